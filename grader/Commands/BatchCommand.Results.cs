@@ -40,7 +40,7 @@ internal sealed partial class BatchCommand
 
     private Option[] ResultOptions => [_regrade, _deadline, _attempts, _gradeFile, _gradeColumn, _feedback, _detailedStatus];
 
-    private CourseRules Rules(ParseResult parsed, Suite suite, IReadOnlyList<Scenario> scenarios, Authorship authorship)
+    private CourseRules Rules(ParseResult parsed, Suite suite, IReadOnlyList<Scenario> scenarios, Authorship authorship, SeenWork seen)
     {
         var folder = PathOf(parsed, _out);
         var adjustments = folder is null ? AdjustmentFile.None : AdjustmentFile.In(folder);
@@ -51,6 +51,7 @@ internal sealed partial class BatchCommand
             Rubric = rubric,
             MaxScore = scenarios.Sum(scenario => rubric.PointsOf(scenario.Name)),
             KnownTimes = folder is null ? KnownTimes.None : KnownTimes.Read(folder),
+            Seen = seen,
             Attempts = parsed.GetValue(_attempts) switch
             {
                 "latest" => AttemptPolicy.Latest,

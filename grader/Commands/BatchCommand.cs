@@ -92,7 +92,10 @@ internal sealed partial class BatchCommand(CommandContext context)
         if (request.Shard is null) matching.Write(results);
         import.Listing.Unpacker.Write();
         return Grade(parsed, request, results, files, report, rows =>
-            new ImportReport(import, request.Rules, [.. rows.UnionBy(plan, row => row.Submission.Name)]).Write(results));
+        {
+            new ImportReport(import, request.Rules, [.. rows.UnionBy(plan, row => row.Submission.Name)]).Write(results);
+            foreach (string line in matching.SettledBy(rows)) report.Print(line);
+        });
     }
 
     // Applies all rules that need no trials. Reading a clone takes several processes, so that is done for many at once.
@@ -172,13 +175,15 @@ internal sealed partial class BatchCommand(CommandContext context)
         var labs = LabsOf(suite.Suite, scenarios);
         var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), labs, parsed.GetValue(_gradeColumn))
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
-        var import = ClassImport.Read(
-            Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });
-        return (import, Request(parsed, suite, scenarios, course, import));
+        var seen = SeenWork.Read(results.Folder);
+        settings = settings with { Decisions = Decisions.Read(results.Folder, seen) };
+        var import = ClassImport.Read(Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings);
+        if (seen == SeenWork.None) seen = FormerlySeen.In(results, import);
+        return (import, Request(parsed, suite, scenarios, course, import, seen));
     }
 
     private BatchRequest Request(
-        ParseResult parsed, BuiltSuite suite, IReadOnlyList<Scenario> scenarios, SubmissionChoice course, ClassImport import)
+        ParseResult parsed, BuiltSuite suite, IReadOnlyList<Scenario> scenarios, SubmissionChoice course, ClassImport import, SeenWork seen)
     {
         var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name, Context.Error);
         // An earlier release may have read the same file as another secret.
@@ -192,7 +197,7 @@ internal sealed partial class BatchCommand(CommandContext context)
             Scenarios = scenarios,
             Submissions = import.Submissions,
             Only = Only(parsed, import),
-            Rules = Rules(parsed, suite.Suite, scenarios, import.Authorship),
+            Rules = Rules(parsed, suite.Suite, scenarios, import.Authorship, seen),
             Regrade = parsed.GetValue(_regrade),
             ReferenceHash = SubmissionCheck.HashOfReferences(Catalog, course.WithReference),
             BaseSeed = secret?.SetId ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name),

@@ -28,6 +28,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         foreach (string line in matching.Facts.Append("").Concat(matching.Table.Lines()).Concat(matching.Warnings())) Print(line);
         foreach (string line in checklist.Lines()) Print(line);
         foreach (string line in matching.Cases(hasFolder ? folder : null)) Write(line);
+        foreach (string line in OpenQuestion.Shortcut(matching.Questions)) Write(line);
         string table = hasFolder ? $" {Path.Combine(folder, MatchingTable.FileName)} has the whole table." : "";
         Write($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
     }
@@ -96,8 +97,10 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         Write(
             $"{request.Suite.Suite.Lab.Name}: {Count(rows.Count, "submission")}, {full:N0} with all points, {refused:N0} not run{grader}; "
             + $"in {_watch.Elapsed.TotalSeconds:0.0} s.");
-        if (request.Rules.Questions(rows).Count is > 0 and var cases)
-            Write($"{Count(cases, "unresolved case")}: see the top of {Path.Combine(folder, "index.html")}, decide, then repeat the command with --resume.");
+        var questions = request.Rules.Questions(rows);
+        if (questions.Count > 0)
+            Write($"{Count(questions.Count, "unresolved case")}: see the top of {Path.Combine(folder, "index.html")}, decide, then repeat the command with --resume.");
+        foreach (string line in OpenQuestion.Shortcut(questions)) Write(line);
         if (request.HasOpenSeeds)
         {
             Print(

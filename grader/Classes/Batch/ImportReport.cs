@@ -53,21 +53,33 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         ];
     }
 
-    /// <summary>Writes the table and the record of the times, and adds the open questions to the file of decisions.</summary>
+    /// <summary>Says which of the unresolved cases the grading has settled, in one sentence; none if it has settled none.</summary>
+    public IEnumerable<string> SettledBy(IReadOnlyList<GradedSubmission> graded)
+    {
+        var open = rows.Where(row => row.Hold is not null).Select(row => row.Submission.Name);
+        var settled = graded.Where(row => row is { Hold: null, Result: not null }).Select(row => row.Submission.Name);
+        return NameList.Note(
+            "These cases need no answer after all, because the results show that it would change no score", open.Intersect(settled));
+    }
+
+    /// <summary>Writes the table and the records of the times and versions, and adds the open questions to the decisions.</summary>
     public void Write(ResultsFolder results)
     {
         OutputFile.CreateFolder(results.Folder);
         var files = new DirectoryInfo(results.Folder).EnumerateFileSystemInfos();
         if (!results.HasBatch && files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name)))
             throw new InputException($"{results.Folder} contains other files; name an empty folder for the results");
+        // The instructor may have edited the file during the grading.
+        var decisions = Decisions.Read(results.Folder);
+        results.Write(ResultsLayout.Versions, rules.Seen.With(import.Listing.Submissions, decisions));
         results.Write(MatchingTable.FileName, Table.Write(Facts));
         if (rules.KnownTimes.With(rows) is { } times) results.Write(ResultsLayout.Times, times);
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Adjustments))) results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
         var aboutLateDays = rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
-        var open = Questions.Concat(aboutLateDays);
-        // The instructor may have edited the file during the grading.
-        if (Decisions.Read(results.Folder).With(open.SelectMany(one => one.Rows, (one, row) => (row, one.Problem))) is { } decisions)
-            results.Write(Decisions.FileName, decisions);
+        var open = Questions.Concat(aboutLateDays).ToList();
+        var repeated = open.Where(one => one.IsRepeated).SelectMany(one => one.Rows);
+        if (decisions.With(open.SelectMany(one => one.Rows, (one, row) => (row, one.Problem)), repeated) is { } changed)
+            results.Write(Decisions.FileName, changed);
     }
 
     private static string ZoneOf(Deadline deadline) => $"{deadline.Zone.Id}, from "
@@ -75,14 +87,15 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
 
     private bool IsAboutCommit(Decision decision) => import.Submissions
         .Where(submission => decision.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal))
-        .SelectMany(submission => submission.Candidates)
+        .SelectMany(submission => submission.Versions)
         .Any(version => version.Git?.Value.Commits?.Has(decision) == true);
 
     // Null if the decision does what it says.
     private string? FaultOf(Decision decision)
     {
         string name = decision.Submission, shown = PlainText.Line(name);
-        if (Questions.FirstOrDefault(question => question.Rows.Any(Is)) is { } open) return $"doesn't answer the question about {shown}; {open.Fix}";
+        if (Questions.FirstOrDefault(question => question.Rows.Any(Is)) is { } open)
+            return open.IsRepeated ? null : $"doesn't answer the question about {shown}; {open.Fix}";
         if (IsAboutCommit(decision))
             return decision.Ignores ? "has no effect: a commit can't be ignored; write 'counts' beside another one" : null;
         if (rows.FirstOrDefault(one => one.Submission.Names.Any(Is)) is not { } row)

@@ -22,6 +22,15 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersi
     /// <summary>The names of the submission's files and folders at the top of the download.</summary>
     public IEnumerable<string> Entries => Candidates.SelectMany(version => version.Entries).Distinct();
 
+    /// <summary>The decision that has chosen an attempt or a folder; null for most.</summary>
+    public Decision? Choice { get; init; }
+
+    /// <summary>The versions that this decision leaves out.</summary>
+    public IReadOnlyList<SubmittedVersion> SetAside { get; init; } = [];
+
+    /// <summary>All versions, whether or not they may count.</summary>
+    public IEnumerable<SubmittedVersion> Versions => Candidates.Concat(SetAside);
+
     /// <summary>The labels of all versions, including those that a decision leaves out.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
@@ -72,11 +81,21 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>Whether the sources are from a commit that is not checked out.</summary>
     public bool IsOtherCommit { get; init; }
 
+    /// <summary>Whether it is a clone without any sources of the lab, as when the student never took the update that has it.</summary>
+    public bool IsCloneWithoutLab => IsEmpty && Git?.Value.History is not null;
+
     /// <summary>The key of its result, which versions with the same sources share.</summary>
     public string Key => Hash.Length > 0 ? Hash : Label;
 
     /// <summary>Reads a student's own folder or archive again, and returns whether it now lacks these sources.</summary>
     public Func<bool> HasChanged { get; init; } = () => false;
+
+    /// <summary>Lists a text that identifies these sources, and then one for each commit of their clone.</summary>
+    public IEnumerable<string> ListSources()
+    {
+        var commits = Git?.Value.History?.Snapshots.Select(snapshot => snapshot.First.Sources) ?? [];
+        return commits.Prepend(Git?.Value.Snapshot?.First.Sources ?? Key);
+    }
 
     /// <summary>Whether a result is for these sources. Older releases had other hashes for them, and 1.0.0 sometimes had none.</summary>
     public bool IsSourceOf(LabResult result)

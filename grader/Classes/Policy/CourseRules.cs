@@ -32,6 +32,9 @@ internal sealed class CourseRules
     /// <summary>The sources that the times of the roster and the decisions are for.</summary>
     public KnownTimes KnownTimes { get; init; } = KnownTimes.None;
 
+    /// <summary>The versions that the instructor's answers are about.</summary>
+    public SeenWork Seen { get; init; } = SeenWork.None;
+
     /// <summary>The points of the scenarios.</summary>
     public Rubric Rubric { get; init; } = new([], AdjustmentFile.None);
 
@@ -46,8 +49,11 @@ internal sealed class CourseRules
     {
         ClassSubmission[] team = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var results = new VersionResults(MaxScore, version => resultOf(version) is { } stored ? Rubric.Apply(stored) : null);
-        var versions = VersionList.Of(submission, team, version => LatenessOf(submission, team, version, GradedAt(version)), results);
+        var versions = new VersionFinder(submission, team, TimeOf, results, Seen).Find();
+        versions = versions with { Answers = [.. versions.Answers, .. AnswersAgainstOthers(submission, results)] };
         return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _haveTimes);
+
+        Lateness TimeOf(SubmittedVersion version) => LatenessOf(submission, team, version, GradedAt(version));
 
         // A stored time may be that of another attempt with the same sources.
         DateTimeOffset? GradedAt(SubmittedVersion version) =>
@@ -67,7 +73,7 @@ internal sealed class CourseRules
         var result = stored is null ? null : Rubric.Apply(stored);
 
         // Until there is a result, the questions are asked as if the work got all points.
-        int expected = counted.IsUnchanged ? 0 : MaxScore;
+        int expected = counted.IsUnchanged || counted.IsCloneWithoutLab ? 0 : MaxScore;
         int score = result?.Score ?? expected;
         bool getsNothing = score == 0 || counted.IsUnchanged;
         var question = work.Question ?? (getsNothing ? WorkElsewhere(submission) : null);
@@ -120,6 +126,18 @@ internal sealed class CourseRules
         return Grade.Of(recipient, points, maxScore, work: null, [fact], GradeState.NoSubmission);
     }
 
+    // The roster's times are about the submission that counts.
+    private IEnumerable<Answer> AnswersAgainstOthers(ClassSubmission submission, VersionResults results)
+    {
+        RosterStudent[] team = [.. Authorship.Of(submission)];
+        foreach (var (other, decision) in Authorship.OverruledBy(submission))
+        {
+            yield return new VersionFinder(other, [other], TimeOf, results, Seen).LeftOutBy(decision);
+
+            Lateness TimeOf(SubmittedVersion version) => new(other.Name, version, authors: [], team, Deadline, KnownTimes);
+        }
+    }
+
     // A class that is known only by its names has no hashes to compare.
     private static bool IsFor(LabResult? result, SubmittedVersion version) =>
         result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
@@ -150,7 +168,7 @@ internal sealed class CourseRules
     {
         var counted = work.Counted;
         if (score > 0 && work.Version.Lateness.Describe(score) is { } time) yield return time;
-        if (work.DescribeCommits() is { } earlier) yield return earlier;
+        foreach (var fact in work.Describe()) yield return fact;
         if (submission.Labels.Count > 1)
             yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", Reasons.Version);
         if (counted.Ignored.Count > 0) yield return new($"not graded: {NameList.Of(counted.Ignored, ", ")}", Reasons.Version);
@@ -162,7 +180,7 @@ internal sealed class CourseRules
         string name = row.Submission.Name;
         if (row.Hold is not null || row.Absence is not null) return [new(row.Absence ?? GradeState.Unresolved, Reasons.Open)];
         var facts = row.Facts.ToList();
-        if (row is { Result.Score: 0 } or { Result: null, Counted.IsUnchanged: true })
+        if (row is { Result.Score: 0 } or { Result: null, Counted: { IsUnchanged: true } or { IsCloneWithoutLab: true } })
             facts.Insert(0, new(Standing.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario", Reasons.NoPoints));
         if (row.IsIncomplete) facts.Insert(0, new(IncompleteGrade.Describe(row.Result!.HiddenPoints)));
         if (recipient.Member is not { } member) return facts;

@@ -38,6 +38,7 @@ internal static class Standing
     public static (string Name, string Words) StateOf(GradedSubmission graded) => graded.Result switch
     {
         null when graded.Absence == GradeState.Failed => ("the grader failed", "the grader failed"),
+        _ when graded.Counted.IsCloneWithoutLab => ("the clone lacks this lab", "not started: the clone has no sources of this lab"),
         null => graded.Counted.IsUnchanged ? ("not started", "not started: the files are unchanged") : ("not graded", "not graded yet"),
         // If the first line is only a heading, the next one has the reason.
         { Refusal: { } refusal } => (

@@ -51,7 +51,7 @@ internal static class BatchInputs
         var file = folder.Combine(name);
         byte[]? content = name switch
         {
-            Decisions.FileName => Bytes(Decisions.Read(folder).All.Select(one => $"{one.Submission}|{one.Students}|{one.At}")),
+            Decisions.FileName => Bytes(Decisions.Read(folder).All.SelectMany(RowsOf)),
             ResultsLayout.Adjustments => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ when new FileInfo(file) is not { Exists: true, Length: > 0 } => null,
             _ when Path.GetFileName(name) == Lab.FileName => Bytes(PointsIn(Lab.Load(file))),
@@ -61,6 +61,9 @@ internal static class BatchInputs
 
         static byte[] Bytes(IEnumerable<string> rows) => Encoding.UTF8.GetBytes(string.Join('\n', rows));
     }
+
+    private static IEnumerable<string> RowsOf(Decision decision) =>
+        Enumerable.Repeat($"{decision.Submission}|{decision.Students}|{decision.At}", decision.Choices);
 
     private static IEnumerable<string> PointsIn(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
         .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);

@@ -23,6 +23,13 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     /// <inheritdoc cref="Find()"/>
     public LabResult? Find(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(NameOf(version));
 
+    /// <summary>Reads all results, including those that were replaced.</summary>
+    /// <inheritdoc cref="Find()"/>
+    public IEnumerable<LabResult> FindAll() => Directory.Exists(Folder)
+        ? Directory.GetFiles(Folder, "result*.json").Concat(Directory.GetFiles(Folder, "candidate-*.json"))
+            .Select(file => Read(Path.GetFileName(file))).OfType<LabResult>()
+        : [];
+
     /// <summary>Writes the result of one of several versions.</summary>
     public void Write(SubmittedVersion version, LabResult result) => Write(NameOf(version), result);
 

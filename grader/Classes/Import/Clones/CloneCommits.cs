@@ -36,10 +36,13 @@ internal sealed class CloneCommits
     /// <summary>The clone's history.</summary>
     public CloneHistory History { get; }
 
-    /// <summary>The sources about which the instructor has decided something.</summary>
-    public IEnumerable<Snapshot> Decided => _decisions.Select(same => same.Key).OfType<Snapshot>();
+    /// <summary>The sources about which the instructor has decided something. Null stands for those that are not committed.</summary>
+    public IEnumerable<Snapshot?> Decided => _decisions.Select(same => same.Key);
 
     private string Prefix => $"{Path.GetFileName(_copies)}~";
+
+    /// <summary>Lists the decisions about some of these sources.</summary>
+    public IEnumerable<Decision> DecisionsAbout(Snapshot? snapshot) => _decisions[snapshot];
 
     /// <summary>Whether a decision is about one of these commits.</summary>
     public bool Has(Decision decision) => _decisions.Any(same => same.Contains(decision));

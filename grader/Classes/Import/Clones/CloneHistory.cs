@@ -23,6 +23,9 @@ internal sealed class CloneHistory
     /// <summary>The sources of the checked-out commit.</summary>
     public Snapshot Head => SnapshotOf(_commits[0]);
 
+    /// <summary>The sources of all commits, even of those that lack the lab.</summary>
+    public IEnumerable<Snapshot> Snapshots => _commits.Select(SnapshotOf).Distinct();
+
     /// <summary>All sources that the lab has had, the latest first.</summary>
     /// <remarks>The commit before the lab's folder appeared is among them, because the lab may have been moved.</remarks>
     public IEnumerable<Snapshot> All => _commits.Where(commit => commit.LabSources is not null)
@@ -45,11 +48,12 @@ internal sealed class CloneHistory
     /// <summary>Lists the sources with which each line of work ended a day.</summary>
     /// <typeparam name="TDay">What tells days apart.</typeparam>
     /// <param name="dayOf">Returns the day of a time.</param>
-    public IEnumerable<Snapshot> LastOfEach<TDay>(Func<DateTimeOffset, TDay> dayOf)
+    /// <param name="timeOf">Returns the time that counts for some sources, which the instructor may have corrected.</param>
+    public IEnumerable<Snapshot> LastOfEach<TDay>(Func<DateTimeOffset, TDay> dayOf, Func<Snapshot, DateTimeOffset> timeOf)
     {
         // A rebase or a squash gives a commit a later date than its work has, so each of its dates can end a day.
         var days = _byId.Values.ToDictionary(
-            commit => commit.Id, commit => (dayOf(commit.At), dayOf(commit.WrittenAt), dayOf(SnapshotOf(commit).First.At)));
+            commit => commit.Id, commit => (dayOf(commit.At), dayOf(commit.WrittenAt), dayOf(timeOf(SnapshotOf(commit)))));
         var continuedLater =
             from child in _commits
             from parent in ParentsOf(child)

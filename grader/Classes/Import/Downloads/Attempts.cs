@@ -31,12 +31,10 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
     public ClassSubmission Open(string name, IReadOnlyList<Upload[]> attempts)
     {
         var all = attempts.Index().SelectMany(attempt => Open(name, attempt.Item, attempt.Index)).ToList();
-        var kept = Unless(all, one => one.Sources.IsEmpty);
-        kept = Unless(kept, one => Decisions.Ignoring(one.Label) is not null);
-        var decided = kept.FindAll(one => Decisions.Chooses(one.Label) && one.Label != name && !one.Entries.Contains(one.Label));
-        if (decided.Count == 0) decided = kept.FindAll(one => one.Entries.Any(Decisions.Chooses));
-        if (decided.Count > 0) kept = decided;
-        if (kept[0].Sources.IsEmpty) kept = [kept[0]];
+        var wanted = Unless(all, one => one.Sources.IsEmpty);
+        wanted = Unless(wanted, one => Decisions.Ignoring(one.Label) is not null);
+        if (wanted[0].Sources.IsEmpty) wanted = [wanted[0]];
+        var (kept, choice) = Chosen(name, wanted);
 
         foreach (var other in all.ExceptBy(kept.Select(one => one.Age), one => one.Age))
         {
@@ -45,15 +43,37 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
                 : new LeftOut(entry, $"{kept[0].Label} counts", Outcome.Replaced) { IsRoutine = true }));
         }
 
-        var paths = kept.Select(one => one.Age).Distinct().Index()
-            .ToDictionary(age => age.Item, age => age.Index == 0 ? name : $"{name}~{age.Item + 1}");
-        var uploads = attempts[kept[0].Age];
-        return new ClassSubmission(name, [.. kept.Select(one => VersionOf(one, paths[one.Age], one.Age == kept[0].Age ? name : null))])
+        int age = kept[0].Age;
+        var uploads = attempts[age];
+        return new ClassSubmission(name, [.. kept.Select(Planned)])
         {
+            SetAside = [.. wanted.Except(kept).Select(Planned)],
+            Choice = choice,
             Authors = uploads[0].Authors,
             Doubt = uploads.Select(upload => upload.Doubt).FirstOrDefault(doubt => doubt is not null),
             Labels = [.. all.Select(one => one.Label)],
         };
+
+        SubmittedVersion Planned(Found one) =>
+            one.Age == age ? VersionOf(one, copy: name, submission: name) : VersionOf(one, $"{name}~{one.Age + 1}", submission: null);
+    }
+
+    // A later answer replaces an earlier one about another attempt. A decision about a folder comes before one about its whole attempt.
+    private (List<Found> Kept, Decision? Choice) Chosen(string name, List<Found> wanted)
+    {
+        var choices = (
+            from one in wanted
+            from row in one.Entries.Append(one.Label)
+            let decision = Decisions.ChoiceOf(row)
+            where decision is not null
+            select (Version: one, Decision: decision, IsOfFolder: row != name && !one.Entries.Contains(row))).ToList();
+        if (choices.Count == 0) return (wanted, null);
+
+        int round = choices.Max(one => one.Decision.Round);
+        var ages = choices.Where(one => one.Decision.Round == round).Select(one => one.Version.Age).ToHashSet();
+        var strongest = choices.Where(one => ages.Contains(one.Version.Age))
+            .GroupBy(one => (one.IsOfFolder, one.Decision.Round)).MaxBy(same => same.Key)!;
+        return ([.. strongest.Select(one => one.Version).Distinct()], strongest.First().Decision);
     }
 
     private static List<Found> Unless(List<Found> all, Predicate<Found> isLeftOut) =>

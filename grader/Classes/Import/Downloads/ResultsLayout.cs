@@ -20,6 +20,9 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the file that says which sources each written time is for.</summary>
     public const string Times = "times.csv";
 
+    /// <summary>The name of the file that says which versions each answer is about.</summary>
+    public const string Versions = "versions.csv";
+
     /// <summary>The name of the file that says what the gradebook was computed from.</summary>
     public const string Inputs = "inputs.csv";
 
@@ -40,7 +43,8 @@ internal sealed partial class ResultsLayout(UserPath path)
     private const string CopiesName = "submissions";
 
     /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
-    public static readonly string[] Early = ["matching.csv", Decisions.FileName, Times, Options, Dropped, Adjustments, "adjustments.xlsx"];
+    public static readonly string[] Early =
+        ["matching.csv", Decisions.FileName, Times, Versions, Options, Dropped, Adjustments, "adjustments.xlsx"];
 
     private static readonly string[] Reserved =
         [SettingsFile, Inputs, Outputs, PageName, GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];

@@ -28,7 +28,7 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
             return [.. Decided(decision).Select(member => new Claim(submission, member, ClaimKind.Decided, Decisions.FileName))];
         Claim[] claims = [.. submission.Authors.SelectMany(author => ClaimsOf(submission, author))];
         if (submission.Doubt is { } doubt) return [.. claims.Select(claim => claim with { Kind = ClaimKind.Guess, By = $"{submission.Name} {doubt}" })];
-        return decisions.Counts(submission) && (claims.Length == 1 || claims.All(claim => claim.Kind != ClaimKind.Guess))
+        return decisions.ChoiceOf(submission) is not null && (claims.Length == 1 || claims.All(claim => claim.Kind != ClaimKind.Guess))
             ? [.. claims.Select(claim => claim with { Kind = ClaimKind.Decided, By = Decisions.FileName, IsChosen = true })]
             : claims;
     }

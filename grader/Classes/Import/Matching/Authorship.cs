@@ -12,6 +12,7 @@ internal sealed class Authorship
     private readonly ILookup<string, Claim> _claims;
     private readonly ILookup<string, string> _others;
     private readonly ILookup<string, Claim> _counted;
+    private readonly ILookup<string, (ClassSubmission Other, Decision Decision)> _overruled;
     private readonly ClassSubmission? _stranger;
     private readonly Dictionary<string, OpenQuestion> _cases = [];
 
@@ -24,14 +25,18 @@ internal sealed class Authorship
     public Authorship(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions? decisions = null, bool? hasTeams = null)
     {
         Roster = roster;
-        var search = new AuthorSearch(roster, submissions, decisions ?? Decisions.None);
+        decisions ??= Decisions.None;
+        var search = new AuthorSearch(roster, submissions, decisions);
         var named = submissions.SelectMany(search.ClaimsOf).ToLookup(claim => claim.Submission.Name);
         var teams = new Teams(roster, [.. named.SelectMany(claims => claims)], hasTeams);
         // A decision that names several students names all authors.
         var all = named.OrderBy(claims => claims.First().Member.ListedTime()?.SortKey)
             .SelectMany(claims => claims.SelectMany(teams.WithTeammates)
                 .Where(claim => claim.Kind != ClaimKind.Classmate || claims.Count(one => one.Kind == ClaimKind.Decided) < 2)).ToList();
-        var replaced = Dismissed(named, all).ToDictionary();
+        var overruled = Overruled(named.Where(claims => !IsOfTestStudent(claims)), all, decisions).ToList();
+        _overruled = overruled.ToLookup(one => one.Chosen.Name, one => (one.Other, decisions.ChoiceOf(one.Chosen)!));
+        var replaced = overruled.ToDictionary(one => one.Other.Name, one => $"{Decisions.FileName} says that {one.Chosen.Name} counts");
+        foreach (var claims in named.Where(IsOfTestStudent)) replaced[claims.Key] = "it is from Canvas's test student";
         _claims = all.Where(claim => !replaced.ContainsKey(claim.Submission.Name)).ToLookup(claim => claim.Member.Login);
         var members = roster.Members.Count > 0 ? roster.Members : [.. _claims.Select(own => own.First().Member)];
         var rivals = members.Select(member => (Member: member, Claims: Strongest([.. _claims[member.Login]]))).ToList();
@@ -109,6 +114,9 @@ internal sealed class Authorship
         .Where(claim => claim.Kind <= ClaimKind.Teammate && Teams.WorkOf(claim.Submission) == Teams.WorkOf(submission))
         .Select(claim => claim.Submission).Prepend(submission).DistinctBy(one => one.Name);
 
+    /// <summary>Returns the submissions that are not graded because a decision prefers this one, each with that decision.</summary>
+    public IEnumerable<(ClassSubmission Other, Decision Decision)> OverruledBy(ClassSubmission submission) => _overruled[submission.Name];
+
     /// <summary>Returns the reasons why a submission counts for its students.</summary>
     public IEnumerable<Claim> ClaimsOf(ClassSubmission submission) => _counted[submission.Name];
 
@@ -145,17 +153,26 @@ internal sealed class Authorship
         bool IsOfTeam(Claim claim) => claim.HasOneScore || (hasOneScore && claim.Kind <= ClaimKind.Teammate);
     }
 
-    private static IEnumerable<(string Name, string Reason)> Dismissed(ILookup<string, Claim> named, List<Claim> all)
-    {
-        var decided = all.Where(claim => claim.Kind == ClaimKind.Decided).ToLookup(claim => claim.Member.Login, claim => claim.Submission);
-        foreach (var claims in named)
-        {
-            if (claims.All(claim => claim is { Member.IsTest: true, Kind: ClaimKind.Own })) yield return (claims.Key, "it is from Canvas's test student");
-            else if (claims.All(IsOverruled)) yield return (claims.Key, $"{Decisions.FileName} says that {decided[claims.First().Member.Login].First().Name} counts");
-        }
+    private static bool IsOfTestStudent(IEnumerable<Claim> claims) =>
+        claims.All(claim => claim is { Member.IsTest: true, Kind: ClaimKind.Own });
 
-        bool IsOverruled(Claim claim) => claim.Kind != ClaimKind.Decided
-            && decided[claim.Member.Login].Any(chosen => claim.Kind != ClaimKind.Guess || AreCopies(chosen, claim.Submission));
+    // A later 'counts' replaces an earlier answer. A login that is given to two submissions may be a slip, so it raises a question.
+    private static IEnumerable<(ClassSubmission Other, ClassSubmission Chosen)> Overruled(
+        IEnumerable<IEnumerable<Claim>> named, List<Claim> all, Decisions decisions)
+    {
+        var decided = all.Where(claim => claim.Kind == ClaimKind.Decided).OrderByDescending(claim => RoundOf(claim.Submission))
+            .ToLookup(claim => claim.Member.Login, claim => claim.Submission);
+        return named.Where(claims => claims.All(IsOverruled)).Select(claims => claims.First())
+            .Select(claim => (claim.Submission, decided[claim.Member.Login].First()));
+
+        int RoundOf(ClassSubmission submission) => decisions.ChoiceOf(submission)?.Round ?? 0;
+
+        bool Replaces(ClassSubmission chosen, ClassSubmission other) =>
+            RoundOf(chosen) > RoundOf(other) && decisions.ChoiceOf(chosen) is { NamesStudents: false } or { Choices: > 1 };
+
+        bool IsOverruled(Claim claim) => claim.Kind == ClaimKind.Decided
+            ? decided[claim.Member.Login].Any(chosen => Replaces(chosen, claim.Submission))
+            : decided[claim.Member.Login].Any(chosen => claim.Kind != ClaimKind.Guess || AreCopies(chosen, claim.Submission));
     }
 
     // The download may be older than the roster, or incomplete.

@@ -25,8 +25,10 @@ internal sealed class Decisions
     public IEnumerable<Decision> All => _decisions.Values;
 
     /// <summary>Reads the decisions in a folder of results; none if it has no such file.</summary>
+    /// <param name="folder">The folder.</param>
+    /// <param name="seen">The folder's record of what its answers are about; null to treat all answers as equally old.</param>
     /// <exception cref="InputException">The file has other columns, a wrong time, or two rows that contradict each other.</exception>
-    public static Decisions Read(UserPath folder)
+    public static Decisions Read(UserPath folder, SeenWork? seen = null)
     {
         var path = folder.Combine(FileName);
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
@@ -36,7 +38,7 @@ internal sealed class Decisions
             ?? throw new InputException($"{path}, line {first.Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
         var decisions = new Decisions(columns);
         var order = Moment.OrderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
-        foreach (var row in columns.Rows) decisions.Add(path.Shown, row, order);
+        foreach (var row in columns.Rows) decisions.Add(path.Shown, row, order, seen ?? SeenWork.None);
         return decisions;
     }
 
@@ -45,12 +47,15 @@ internal sealed class Decisions
         ? null
         : submission.Names.Select(name => _decisions.GetValueOrDefault(name.Trim())).FirstOrDefault(one => one is { NamesStudents: true });
 
-    /// <summary>Whether a decision prefers a submission to the others of its students, and not only one of its versions.</summary>
-    public bool Counts(ClassSubmission submission) =>
-        Chooses(submission.Name) || (submission.Labels.Count < 2 && submission.Names.Any(Chooses));
+    /// <summary>Returns the decision that prefers a submission to the others of its students, not only one of its versions.</summary>
+    public Decision? ChoiceOf(ClassSubmission submission)
+    {
+        var names = submission.Labels.Count < 2 ? submission.Names : [submission.Name];
+        return names.Select(ChoiceOf).Append(Of(submission)).OfType<Decision>().MaxBy(decision => decision.Round);
+    }
 
-    /// <summary>Whether a decision says that a submission, an entry or a folder counts.</summary>
-    public bool Chooses(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Chooses: true };
+    /// <summary>Returns the decision that a submission, an entry or a folder counts; null if there is none.</summary>
+    public Decision? ChoiceOf(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Chooses: true } decision ? decision : null;
 
     /// <summary>Returns the time that a decision gives a submission, an entry or a folder; null if there is none.</summary>
     public Moment? TimeOf(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: false } decision ? decision.At : null;
@@ -60,13 +65,15 @@ internal sealed class Decisions
 
     /// <summary>Returns the file with a row for each open question; null if it needs no change.</summary>
     /// <param name="questions">The names of submissions, each with what the instructor should decide.</param>
-    public byte[]? With(IEnumerable<(string Submission, string Question)> questions)
+    /// <param name="repeated">The names that get a new row even if they have one that is filled in.</param>
+    public byte[]? With(IEnumerable<(string Submission, string Question)> questions, IEnumerable<string>? repeated = null)
     {
         var (table, head) = _columns;
         var (name, question) = (_columns.IndexOf("submission"), _columns.IndexOf("question"));
         var kept = _columns.Rows.Where(row => row.Cells.Where((_, i) => i != name && i != question).Any(cell => cell.Trim().Length > 0))
             .ToList();
-        var added = questions.ExceptBy(kept.Select(row => _columns.Text(row, "submission")), one => one.Submission).Select(one =>
+        var answered = kept.Select(row => _columns.Text(row, "submission")).Except(repeated ?? []);
+        var added = questions.ExceptBy(answered, one => one.Submission).Select(one =>
             head.Cells.Select((_, i) => CsvFile.Plain(i == name ? one.Submission : i == question ? one.Question : "")));
         string text = Write(kept) + CsvFile.Write(added, table.Separator);
         // The byte order mark tells Excel the encoding.
@@ -77,7 +84,7 @@ internal sealed class Decisions
         string Write(IEnumerable<TableRow> rows) => CsvFile.Write(rows.Select(row => row.Cells), table.Separator);
     }
 
-    private void Add(string path, TableRow row, DateOrder order)
+    private void Add(string path, TableRow row, DateOrder order, SeenWork seen)
     {
         string submission = _columns.Text(row, "submission"), students = _columns.Text(row, "student");
         string time = _columns.Text(row, "submitted");
@@ -85,8 +92,13 @@ internal sealed class Decisions
         string place = $"{path}, line {row.Line}";
         var at = time.Length == 0 ? null : InputException.OnFormatError($"{place}: ", () => Moment.Parse(time, order));
         var decision = new Decision(place, submission, students, at);
-        if (!_decisions.TryAdd(submission, decision) && _decisions[submission] with { Place = place } != decision)
-            throw new InputException($"{_decisions[submission].Place} and line {row.Line} both decide '{PlainText.Line(submission)}'; keep one line");
+        if (_decisions.GetValueOrDefault(submission) is { } first)
+        {
+            decision = first.With(decision)
+                ?? throw new InputException($"{first.Place} and line {row.Line} both decide '{PlainText.Line(submission)}'; keep one line");
+        }
+
+        _decisions[submission] = decision with { Round = seen.RoundOf(decision) };
     }
 }
 
@@ -97,6 +109,12 @@ internal sealed class Decisions
 /// <param name="At">The time of the submission; null to keep it.</param>
 internal sealed record Decision(string Place, string Submission, string Students, Moment? At)
 {
+    /// <summary>The number of rows that choose it. The instructor confirms an answer with one more.</summary>
+    public int Choices { get; init; } = 1;
+
+    /// <summary>The round of <see cref="SeenWork"/> that the decision is about.</summary>
+    public int Round { get; init; }
+
     /// <summary>Whether the submission or the entry is not graded.</summary>
     public bool Ignores => Students.ToLowerInvariant() is "ignore" or "ignored";
 
@@ -105,4 +123,20 @@ internal sealed record Decision(string Place, string Submission, string Students
 
     /// <summary>Whether the decision says whose submission it is, and not only which of its versions counts.</summary>
     public bool NamesStudents => !Ignores && Students.ToLowerInvariant() is not ("" or "counts");
+
+    /// <summary>Adds a second row with the same name; returns null if the two contradict each other.</summary>
+    public Decision? With(Decision other)
+    {
+        bool isConfirmed = Chooses && other.Chooses && !(NamesStudents && other.NamesStudents);
+        bool studentsAgree = isConfirmed || Students == other.Students || Students.Length == 0 || other.Students.Length == 0;
+        bool timesAgree = At is null || other.At is null || At == other.At;
+        if (!studentsAgree || !timesAgree) return null;
+
+        return this with
+        {
+            Students = other.NamesStudents || Students.Length == 0 ? other.Students : Students,
+            At = At ?? other.At,
+            Choices = Chooses && other.Chooses ? Choices + 1 : Choices,
+        };
+    }
 }

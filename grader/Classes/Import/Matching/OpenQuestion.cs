@@ -1,3 +1,5 @@
+using static Labs.Grader.Terminal.Quantity;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>Something that the instructor must decide before points can count.</summary>
@@ -7,7 +9,22 @@ namespace Labs.Grader.Classes;
 /// <param name="Rows">The names for which the file of decisions gets a row.</param>
 /// <param name="Members">The students who may be the authors, if that is the question.</param>
 internal sealed record OpenQuestion(
-    QuestionKind Kind, string Problem, string Fix, IReadOnlyList<string> Rows, IReadOnlyList<RosterStudent>? Members = null);
+    QuestionKind Kind, string Problem, string Fix, IReadOnlyList<string> Rows, IReadOnlyList<RosterStudent>? Members = null)
+{
+    /// <summary>Whether it asks for an answer again, so that it needs new rows beside the old one.</summary>
+    public bool IsRepeated { get; init; }
+
+    /// <summary>Whether <c>--attempts best</c> would settle it.</summary>
+    public bool IsSettledByBest { get; init; }
+
+    /// <summary>Returns a sentence about the option that would settle some of the questions, if there is one.</summary>
+    public static IEnumerable<string> Shortcut(IEnumerable<OpenQuestion> questions)
+    {
+        int settled = questions.Count(question => question.IsSettledByBest);
+        if (settled > 0)
+            yield return $"--attempts best should settle {Count(settled, "case")}: the version with the most points then counts.";
+    }
+}
 
 /// <summary>The things that can be unclear about a submission.</summary>
 internal enum QuestionKind

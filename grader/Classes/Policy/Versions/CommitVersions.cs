@@ -17,10 +17,12 @@ internal sealed class CommitVersions(
     /// <summary>All commits, the latest first.</summary>
     public IEnumerable<WorkVersion> All => VersionsOf(History.All);
 
-    /// <summary>The commits beside which the instructor has written 'counts'.</summary>
-    public IEnumerable<WorkVersion> Chosen => IsChosen(head)
-        ? [checkedOut]
-        : VersionsOf(commits.Decided).Where(version => IsChosen(version.Git));
+    /// <summary>The commits beside which the instructor has written 'counts', each with that decision.</summary>
+    public IEnumerable<(WorkVersion Version, Decision Decision)> Chosen =>
+        from snapshot in commits.Decided
+        from decision in commits.DecisionsAbout(snapshot)
+        where decision.Chooses && (snapshot is not null || head.Snapshot is null)
+        select (snapshot is null ? checkedOut : VersionOf(snapshot), decision);
 
     /// <summary>The later work on other branches; none for most clones.</summary>
     public IEnumerable<WorkVersion> Later => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
@@ -34,7 +36,8 @@ internal sealed class CommitVersions(
     public IEnumerable<WorkVersion> LastOfEachDay()
     {
         if (!CommitsCompete) return [];
-        var last = VersionsOf(History.LastOfEach(checkedOut.Lateness.PeriodOf)).Except([checkedOut]).ToList();
+        var ends = History.LastOfEach(checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
+        var last = VersionsOf(ends).Except([checkedOut]).ToList();
         var unmerged = last.Where(version => version.Branch is not null && version.Lateness.Days < checkedOut.Lateness.Days)
             .OrderBy(version => version.Lateness.Days).ThenByDescending(version => version.Lateness.At);
         return last.Where(version => version.Branch is null).Concat(unmerged.Take(UnmergedMax));
@@ -42,8 +45,6 @@ internal sealed class CommitVersions(
 
     /// <summary>Lists the commits that the checked-out one has replaced.</summary>
     public IEnumerable<WorkVersion> BeforeHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
-
-    private static bool IsChosen(CloneState? commit) => commit?.Decisions.Any(decision => decision.Chooses) == true;
 
     private IEnumerable<WorkVersion> VersionsOf(IEnumerable<Snapshot> snapshots) => snapshots.Select(VersionOf);
 

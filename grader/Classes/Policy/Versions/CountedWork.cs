@@ -12,6 +12,7 @@ internal sealed class CountedWork
     private readonly VersionResults _results;
     private readonly AttemptPolicy _policy;
     private readonly bool _othersHaveTimes;
+    private readonly Choice _choice;
 
     private CountedWork(string name, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
     {
@@ -21,17 +22,16 @@ internal sealed class CountedWork
         _policy = policy;
         _othersHaveTimes = othersHaveTimes;
 
-        var choice = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
-        Version = choice.Counted;
+        _choice = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
         Counted = Version.Open();
-        Question = GradeAndAsk(choice, lateDays: 0);
+        Question = GradeAndAsk(_choice, lateDays: 0);
         WithLateDays = Question is null ? GradeWithLateDays() : LateDayScores.None;
         // A question about late days holds back only the total. But a 0 is not final while another version could get points.
         if (WithLateDays.HasRivals && Version.RecallPoints(lateDays: 0) == 0) Question ??= WithLateDays.Question;
     }
 
     /// <summary>The version that counts without shared late days.</summary>
-    public WorkVersion Version { get; }
+    public WorkVersion Version => _choice.Counted;
 
     /// <summary>Its sources.</summary>
     public SubmittedVersion Counted { get; }
@@ -55,12 +55,14 @@ internal sealed class CountedWork
         string name, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes) =>
         new(name, versions, results, policy, othersHaveTimes);
 
-    /// <inheritdoc cref="VersionText.AboutCommits"/>
-    public Fact? DescribeCommits() => VersionText.AboutCommits(_versions, Version, _policy);
+    /// <summary>Says what the instructor should know about the other versions.</summary>
+    public IEnumerable<Fact> Describe() =>
+        new[] { VersionText.AboutCommits(_versions, _choice, _policy), VersionText.AboutLaterWork(_versions, Version) }.OfType<Fact>();
 
     private LateDayScores GradeWithLateDays()
     {
-        int useful = Math.Min(LateDaysMax, _versions.HandedIn.Concat(_versions.Commits).Max(version => version.Lateness.Days));
+        var newer = _versions.Answers.SelectMany(answer => answer.Others.HandedIn.Concat(answer.Others.History).Where(answer.IsNewer));
+        int useful = Math.Min(LateDaysMax, _versions.HandedIn.Concat(_versions.Commits).Concat(newer).Max(one => one.Lateness.Days));
         List<decimal> points = [];
         for (int days = 1; days <= useful; days++)
         {
@@ -81,19 +83,25 @@ internal sealed class CountedWork
     private OpenQuestion? GradeAndAsk(Choice choice, int lateDays)
     {
         // Before the grading, the best version is not known. That needs no decision.
-        var rivals = _policy == AttemptPolicy.Best && IsWaiting ? [] : choice.Rivals;
+        bool needsResults = _policy == AttemptPolicy.Best || choice.Outdated is not null;
+        var rivals = needsResults && IsWaiting ? [] : choice.Rivals;
 
-        // The answer about a time may settle the choice, so it comes first.
-        foreach (var version in rivals.Prepend(choice.Counted))
+        // The answer about a time may settle the choice, so it comes first. But to confirm an old answer must take only one step.
+        var timed = choice.Outdated is null ? rivals : [];
+        foreach (var version in timed.Prepend(choice.Counted))
         {
             var question = GradeAndCheckTime(version, lateDays);
             if (question is not null) return question;
         }
 
+        if (rivals.Count > 0 && choice.Outdated is { } answer)
+            return VersionText.WhichCountsNow(_name, choice, answer, lateDays);
+
         if (rivals.Count > 0)
             return VersionText.WhichCounts(_name, choice, _policy, lateDays);
 
-        return choice.Counted.Open().Refusal is { } refusal ? VersionText.Unopened(_name, refusal) : null;
+        var counted = choice.Counted.Open();
+        return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.Unopened(_name, counted);
     }
 
     // The time of work without points doesn't matter.

@@ -1,108 +1,100 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Decides which version of a submission counts, or which other versions the instructor must be asked about.</summary>
-/// <remarks>It asks for the result of a version only if that can change the choice, so most submissions are graded once.</remarks>
+/// <remarks>It grades a version only if that can change the choice, so most submissions are graded once.</remarks>
 internal static class VersionChoice
 {
     /// <summary>Grades the versions that matter, and chooses one.</summary>
     /// <param name="versions">The versions.</param>
     /// <param name="policy">What the instructor says about attempts.</param>
     /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
-    public static Choice GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays) => policy switch
+    public static Choice GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
-        AttemptPolicy.Best => Best(versions, lateDays),
-        AttemptPolicy.Latest => Latest(versions.OnlyLatest(), lateDays),
-        _ => Latest(versions, lateDays),
-    };
+        var search = SearchIn(versions);
+        var choice = policy == AttemptPolicy.Best ? Best(search, lateDays) : Latest(search, lateDays);
+        if (choice.Counted.RecallPoints(lateDays) is not { } points)
+            return choice;
 
-    private static Choice Latest(VersionList versions, int lateDays)
-    {
-        var latest = versions.Latest;
-        decimal? points = latest.GradeForPoints(lateDays);
-        var rivals = versions.HandedIn.Skip(1).Where(other => UploadDoubts.GradeToCompare(other, latest, lateDays)).ToList();
-        if (points is 0)
+        // The work that the instructor should choose may be on a branch.
+        if (choice.Rivals.Count > 0)
+            return choice with { Rivals = [.. choice.Rivals.Union(Winners(search.GradeBranches(points), points, lateDays))] };
+
+        foreach (var answer in versions.Answers)
         {
-            var best = Best(versions, lateDays);
-            rivals.AddRange(best.Rivals.Prepend(best.Counted).Where(other => other.GradeToBeat(0, lateDays)));
+            var newer = SearchIn(answer.Others) with { Includes = version => version != choice.Counted && answer.IsNewer(version) };
+            var (_, tried) = newer.GradeContenders(choice.Counted);
+            var rivals = Winners(tried.Union(newer.GradeBranches(points)).Union(newer.GradeEarlier(points)), points, lateDays);
+            if (rivals.Count > 0) return choice with { Rivals = rivals, Outdated = answer };
         }
 
-        return new Choice(latest, [.. rivals.Except([latest])]);
+        return choice;
+
+        VersionSearch SearchIn(VersionList list) => new(policy == AttemptPolicy.Latest ? list.OnlyLatest() : list, lateDays);
     }
 
-    private static Choice Best(VersionList versions, int lateDays)
+    private static Choice Latest(VersionSearch search, int lateDays)
     {
-        var (best, tried) = Search(versions, lateDays);
+        var latest = search.Versions.Latest;
+        decimal? points = latest.GradeForPoints(lateDays);
+        var rivals = search.Versions.HandedIn.Skip(1).Where(other => UploadDoubts.GradeToCompare(other, latest, lateDays)).ToList();
+        if (points is not 0)
+            return new Choice(latest, rivals) { IsClearUnderBest = true };
+
+        var best = Best(search, lateDays);
+        var winners = Winners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0, lateDays);
+        return new Choice(latest, [.. rivals.Union(winners)])
+        {
+            Tried = best.Tried,
+            IsClearUnderBest = best.Rivals.All(rival => rival.Recall().Stage == VersionStage.NotGradedYet),
+        };
+    }
+
+    private static Choice Best(VersionSearch search, int lateDays)
+    {
+        var (best, tried) = search.GradeContenders(chosen: null);
         if (best.RecallPoints(lateDays) is not { } points)
             return new Choice(best, Rivals: []);
 
         // A rival can't be opened, is not graded, has an unclear time, or is on an unmerged branch.
-        var rivals = tried.FindAll(other => other != best && other.GradeToBeat(points, lateDays));
+        var rivals = Winners(tried.Except([best]), points, lateDays);
 
-        // A long extension has many days with commits. They are no reason to ask about a student who is on time.
-        if (points > 0 && versions.Latest.Lateness.Days == 0)
+        // Many commits are no reason to ask about a student who is on time with a long extension, or who has skipped this week.
+        var latest = search.Versions.Latest;
+        bool isLimitFinal = points > 0 ? latest.Lateness.Days == 0 : latest.Grade().Score == 0;
+        if (isLimitFinal)
             rivals.RemoveAll(other => other.Recall().Stage == VersionStage.BeyondLimit);
 
-        // A 0 is final only if no version at all could get points.
-        var others = versions.HandedIn.Concat(versions.History).Except([best]);
-        if (points == 0 && rivals.Count == 0)
-            rivals.AddRange(others.Where(other => other.GradeToBeat(0, lateDays)).Take(1));
+        if (points > 0 || rivals.Count > 0)
+            return new Choice(best, rivals);
 
-        return new Choice(best, rivals);
+        // A 0 is final if no attempt, no branch and none of the latest commits could get points.
+        var branches = search.GradeBranches(points);
+        rivals = Winners(search.Versions.HandedIn.Concat(branches).Except([best]), points, lateDays);
+        if (rivals.Count > 0)
+            return new Choice(best, rivals);
+
+        var earlier = search.GradeEarlier(points);
+        return new Choice(best, Winners(earlier, points, lateDays)) { Tried = [.. tried.Union(branches).Union(earlier)] };
     }
 
-    // A version is skipped only if it is too late to beat 'best'. A tie stays with the version that was tried first.
-    // Parents go on top, so they are graded before the limit of commits is spent on later contenders.
-    private static (WorkVersion Best, List<WorkVersion> Tried) Search(VersionList versions, int lateDays)
-    {
-        var contenders = Contenders(versions);
-        var best = contenders[0];
-        decimal? toBeat = best.GradeForPoints(lateDays);
-        var leastLateFirst = contenders.OrderByDescending(version => version.Ceiling(lateDays));
-        var waiting = new Stack<WorkVersion>(leastLateFirst.Reverse());
-        List<WorkVersion> tried = [];
-        while (waiting.Count > 0)
-        {
-            var version = waiting.Pop();
-            // Until the best version has a result, as in a dry run, any other could win.
-            bool isTooLate = toBeat is not null && version.Ceiling(lateDays) <= toBeat;
-            if (isTooLate || tried.Contains(version))
-                continue;
-
-            tried.Add(version);
-            var grade = version.Grade();
-            if (grade.Stage == VersionStage.BeyondLimit)
-                break;
-
-            if (version.Branch is null && toBeat is not null && version.RecallPoints(lateDays) is { } points && points > toBeat)
-            {
-                best = version;
-                toBeat = points;
-            }
-
-            // A commit that doesn't compile must not hide the work before it.
-            if (grade.IsUnfinished)
-            {
-                foreach (var parent in version.Parents()) waiting.Push(parent);
-            }
-        }
-
-        return (best, tried);
-    }
-
-    // The first one wins a tie. Canvas doesn't say how late an attempt is, so an equal one that is on time is better.
-    private static List<WorkVersion> Contenders(VersionList versions)
-    {
-        // A student who uploads again has replaced a damaged archive.
-        var handedIn = versions.HandedIn.Where(version => version == versions.Latest || version.Open().Refusal is null);
-        var gradableFirst = handedIn.OrderBy(one => one.Open() is not { MayHaveWork: true, Refusal: null });
-        return [.. gradableFirst.ThenBy(one => one.Open().IsLate == true), .. versions.Commits];
-    }
+    private static List<WorkVersion> Winners(IEnumerable<WorkVersion> versions, decimal points, int lateDays) =>
+        [.. versions.Where(version => version.GradeToBeat(points, lateDays))];
 }
 
 /// <summary>The outcome of a choice among versions.</summary>
 /// <param name="Counted">The version that counts.</param>
 /// <param name="Rivals">The versions that should perhaps count instead. If there are any, the instructor must decide.</param>
-internal sealed record Choice(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals);
+internal sealed record Choice(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
+{
+    /// <summary>The answer that the rivals are newer than; null if the instructor has not been asked yet.</summary>
+    public Answer? Outdated { get; init; }
+
+    /// <summary>The versions that were tried before a 0 became final; none if the version that counts gets points.</summary>
+    public IReadOnlyList<WorkVersion> Tried { get; init; } = [];
+
+    /// <summary>Whether the rule that the best version counts would find one with points, as far as the results show.</summary>
+    public bool IsClearUnderBest { get; init; }
+}
 
 /// <summary>The rules for a student with several attempts.</summary>
 internal enum AttemptPolicy

@@ -6,6 +6,9 @@ namespace Labs.Grader.Classes;
 /// <param name="MaxScore">The maximum points.</param>
 internal readonly record struct VersionGrade(VersionStage Stage, int Score, int MaxScore)
 {
+    /// <summary>Whether it has been graded.</summary>
+    public bool HasResult => Stage is VersionStage.Refused or VersionStage.Graded;
+
     /// <summary>Whether it has work that can be graded, but no result.</summary>
     public bool IsUngraded => Stage is VersionStage.NotGradedYet or VersionStage.BeyondLimit;
 

@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// <param name="grade">Grades a version, or returns its stored result; null if there is none yet.</param>
 internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabResult?> grade)
 {
-    /// <summary>The most commits that are graded beside the checked-out one.</summary>
+    /// <summary>The most competing commits that are graded beside the checked-out one.</summary>
     public const int CommitsMax = 8;
 
     private readonly Dictionary<string, LabResult?> _fetched = [];
@@ -30,6 +30,12 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
         }
 
         return Recall(version);
+    }
+
+    /// <summary>Grades a version on the first call, however many commits have been graded.</summary>
+    public void GradeWithoutLimit(SubmittedVersion version)
+    {
+        if (Recall(version).IsUngraded && !_fetched.ContainsKey(version.Key)) _fetched[version.Key] = grade(version);
     }
 
     /// <summary>Returns what is known about a version so far, and grades nothing.</summary>

@@ -1,65 +1,134 @@
+using Labs.Reporting;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Puts a choice among versions into words.</summary>
+/// <summary>Puts a choice among versions into words. It grades nothing.</summary>
 internal static class VersionText
 {
     private const int NamedMax = 4;
 
     private const string Choose = $"in {Decisions.FileName}, write 'counts' beside one of them";
 
+    private const string ChooseAgain = $"in {Decisions.FileName}, keep your old row, and write 'counts' in the new row of one of them";
+
     private const string Replace = "put its sources into a folder that is named after the student's login, in place of that file "
         + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {ResultsLayout.Adjustments}";
 
     /// <summary>Asks for the sources of a submission that can't be opened.</summary>
-    public static OpenQuestion Unopened(string name, string refusal) =>
-        new(QuestionKind.Content, $"{name} can't be opened: {refusal}", Replace, []);
+    public static OpenQuestion Unopened(string name, SubmittedVersion version)
+    {
+        string fix = version.IsEmpty ? $"{Replace}, to 0 if the student has not begun the lab" : Replace;
+        return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, []);
+    }
 
     /// <summary>Asks which version of a submission counts.</summary>
     public static OpenQuestion WhichCounts(string name, Choice choice, AttemptPolicy policy, int lateDays)
     {
         var all = choice.Rivals.Prepend(choice.Counted).DistinctBy(version => version.Open().Label).ToList();
         bool hasCommits = all.Exists(version => version.Open().IsOtherCommit);
-        var lost = all.FindAll(version => version.Open() is { IsOtherCommit: true, Refusal: not null });
+        var lost = all.FindAll(IsLost);
+        bool mayComplete = policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.MayComplete(other, choice.Counted));
 
         string fix = Choose;
-        if (policy == AttemptPolicy.Ask) fix += " (the option --attempts would set a rule for the whole class)";
         if (lost.Count > 0) fix += "; or clone the whole repository again, without --depth or --filter";
-        if (policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.MayComplete(other, choice.Counted)))
-            fix += "; or, if they belong together, copy the missing files into the latest attempt";
+        if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
-        string versions = NameList.Of(all.Select(version => $"{NameOf(version)}{When(version)} {Outcome(version, lateDays)}"));
-        return new OpenQuestion(
-            QuestionKind.Score, $"it is not clear which version of {name} counts: {versions}", fix, [.. all.Except(lost).Select(NameOf)]);
+        string problem = $"it is not clear which version of {name} counts: {Outcomes(all, RowOf, lateDays)}";
+        bool areAllEligible = choice.Rivals.All(rival => rival.Branch is null && rival.Open().Refusal is null);
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(lost).Select(RowOf)])
+        {
+            IsSettledByBest = policy == AttemptPolicy.Ask && choice.IsClearUnderBest && areAllEligible && !mayComplete,
+        };
 
-        string NameOf(WorkVersion version) => hasCommits && version.Git?.Name is { } commit ? commit : version.Open().Label;
+        string RowOf(WorkVersion version) => hasCommits ? NameOf(version) : version.Open().Label;
     }
 
-    /// <summary>Names the commit that counts, or the commits with a smaller penalty; null if there are none.</summary>
-    public static Fact? AboutCommits(VersionList versions, WorkVersion counted, AttemptPolicy policy)
+    /// <summary>Asks whether an answer still holds, now that there is newer work.</summary>
+    public static OpenQuestion WhichCountsNow(string name, Choice choice, Answer answer, int lateDays)
     {
+        var newer = choice.Rivals.DistinctBy(NameOf).ToList();
+        string old = $"you chose {PlainText.Line(answer.Row)}, which {Outcome(choice.Counted, lateDays)}";
+        string problem = $"{name} has newer work than your answer: {old}, but {Outcomes(newer, NameOf, lateDays)}";
+        var rows = newer.Where(version => !IsLost(version)).Select(version => answer.Submission ?? NameOf(version));
+        return new OpenQuestion(QuestionKind.Score, problem, ChooseAgain, [.. rows.Prepend(answer.Row).Distinct()]) { IsRepeated = true };
+    }
+
+    /// <summary>Names the commit that counts, the commits that were tried for a 0, or those with a smaller penalty.</summary>
+    /// <returns>The fact; null if there are no such commits.</returns>
+    public static Fact? AboutCommits(VersionList versions, Choice choice, AttemptPolicy policy)
+    {
+        var counted = choice.Counted;
         if (versions.IsDecided)
-            return new Fact($"{counted.Git?.Name ?? counted.Open().Label} counts ({Decisions.FileName})", Reasons.Version);
+            return new Fact($"{NameOf(counted)} counts ({Decisions.FileName})", Reasons.Version);
 
         if (counted.Open().IsOtherCommit)
             return new Fact($"{counted.Open().Label} counts, because it gets more points than the latest work", Reasons.Version);
 
+        var tried = choice.Tried.Where(version => version.Open().IsOtherCommit && version.Recall().HasResult).ToList();
+        if (tried.Count > 0)
+            return new Fact(HowFar(tried), Reasons.Version);
+
         var earlier = versions.Commits.Where(commit => IsEarlier(commit, counted) && commit.Open().MayHaveWork)
-            .Select(commit => commit.Open().Label + When(commit)).Distinct().Take(NamedMax).ToList();
+            .DistinctBy(commit => commit.Open().Label).Take(NamedMax).ToList();
         if (earlier.Count == 0)
             return null;
 
-        string advice = policy == AttemptPolicy.Best
-            ? "which counts only if it gets more points"
-            : "which the instructor can grade by checking it out and resuming, or with --attempts best";
-        return new Fact($"there is earlier work in {string.Join(" and ", earlier)}, {advice}", Reasons.Version);
+        if (policy == AttemptPolicy.Best)
+        {
+            var outcomes = earlier.Select(commit => $"{Describe(commit)}, which {WhyNot(commit, counted)}");
+            return new Fact($"there is earlier work in {string.Join(", and in ", outcomes)}", Reasons.Version);
+        }
+
+        string advice = $"which the instructor can choose with 'counts' beside {string.Join(" or ", earlier.Select(NameOf))} in "
+            + $"{Decisions.FileName}, or with --attempts best";
+        return new Fact($"there is earlier work in {string.Join(" and ", earlier.Select(Describe))}, {advice}", Reasons.Version);
     }
+
+    /// <summary>Names the latest work of a submission if an answer leaves it out; otherwise returns null.</summary>
+    public static Fact? AboutLaterWork(VersionList versions, WorkVersion counted)
+    {
+        var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.Others.Latest;
+        if (latest is null) return null;
+        bool isLater = latest.Open().Age < counted.Open().Age || latest.Lateness.At > counted.Lateness.At;
+        if (!isLater) return null;
+
+        string name = PlainText.Line(NameOf(latest));
+        return new Fact($"{Decisions.FileName} leaves out the later work in {name}{When(latest)}", Reasons.Version);
+    }
+
+    private static string NameOf(WorkVersion version) => version.Git?.Name ?? version.Open().Label;
+
+    private static string Describe(WorkVersion commit) => commit.Open().Label + When(commit);
+
+    private static bool IsLost(WorkVersion version) => version.Open() is { IsOtherCommit: true, Refusal: not null };
 
     private static bool IsMissing(WorkVersion version) => version.Git?.Snapshot?.First == GitCommit.Missing;
 
     private static bool IsEarlier(WorkVersion commit, WorkVersion counted) =>
         !IsMissing(commit) && (commit.Lateness.Days < counted.Lateness.Days || commit.Ceiling(0) > counted.Ceiling(0));
+
+    private static string HowFar(List<WorkVersion> tried)
+    {
+        List<string> places = [];
+        var earlier = tried.Where(commit => commit.Branch is null).DistinctBy(commit => commit.Open().Key).ToList();
+        if (earlier.MinBy(commit => commit.Lateness.At) is { } oldest)
+            places.Add($"{Count(earlier.Count, "earlier commit")}, back to {Describe(oldest)}");
+
+        places.AddRange(tried.Select(commit => commit.Branch).OfType<string>().Distinct().Select(branch => $"the branch {branch}"));
+        return $"the grader also tried {string.Join(", and ", places)}, but found no points";
+    }
+
+    private static string WhyNot(WorkVersion commit, WorkVersion counted)
+    {
+        if (commit.RecallPoints(lateDays: 0) is not null)
+            return Outcome(commit, lateDays: 0);
+
+        if (counted.RecallPoints(lateDays: 0) is { } points && commit.Ceiling(lateDays: 0) <= points)
+            return "can't get more points";
+
+        return commit.Recall().Stage == VersionStage.BeyondLimit ? "is not graded" : "counts only if it gets more points";
+    }
 
     private static string When(WorkVersion version)
     {
@@ -69,6 +138,14 @@ internal static class VersionText
 
         string branch = version.Branch is null ? "" : $", on the branch {version.Branch}";
         return $" ({lateness.Describe(at)}{branch})";
+    }
+
+    // A long list is cut, so the versions without a result come last.
+    private static string Outcomes(List<WorkVersion> versions, Func<WorkVersion, string> nameOf, int lateDays)
+    {
+        var byLimit = versions.ToLookup(version => version.Recall().Stage == VersionStage.BeyondLimit);
+        var outcomes = byLimit[false].Concat(byLimit[true]).Select(one => $"{nameOf(one)}{When(one)} {Outcome(one, lateDays)}");
+        return NameList.Of(outcomes) + (byLimit.Contains(true) ? $"; only {VersionResults.CommitsMax} earlier commits are graded" : "");
     }
 
     private static string Outcome(WorkVersion version, int lateDays)
@@ -82,9 +159,6 @@ internal static class VersionText
         if (version.RecallPoints(lateDays) is { } points)
             return $"gets {PointsText.Write(points)} {(points == 1 ? "point" : "points")}";
 
-        string limit = version.Recall().Stage == VersionStage.BeyondLimit
-            ? $", but only {VersionResults.CommitsMax} earlier commits are graded"
-            : "";
-        return $"may get points{limit}";
+        return "may get points";
     }
 }

@@ -21,11 +21,11 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <summary>Lists the commits that it has replaced.</summary>
     public Func<IEnumerable<WorkVersion>> Parents { get; init; } = () => [];
 
-    /// <summary>Returns the same version without the commits that it has replaced.</summary>
-    public WorkVersion Alone() => new(lateness, open, results) { Git = Git };
-
     /// <summary>Reads its sources on the first call. For a commit, that runs Git.</summary>
     public SubmittedVersion Open() => _opened.Value;
+
+    /// <summary>Returns its text of <see cref="SubmittedVersion.ListSources"/>, without opening a commit.</summary>
+    public string NameSources() => Git?.Snapshot?.First.Sources ?? Open().Key;
 
     /// <summary>Returns the most points that any work of its time could get. This needs neither its sources nor its result.</summary>
     public decimal Ceiling(int lateDays) => lateness.HighestScoreOf(results.MaxScore, lateDays);
@@ -44,6 +44,9 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
 
     /// <inheritdoc cref="VersionResults.Grade"/>
     public VersionGrade Grade() => results.Grade(Open());
+
+    /// <inheritdoc cref="VersionResults.GradeWithoutLimit"/>
+    public void GradeWithoutLimit() => results.GradeWithoutLimit(Open());
 
     /// <summary>Grades it unless it is too late for any points, and returns its points after the penalty; null without a result.</summary>
     public decimal? GradeForPoints(int lateDays)

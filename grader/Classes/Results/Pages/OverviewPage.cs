@@ -31,9 +31,11 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     {
         var scenarios = ScenarioColumn.Of(_graded.Select(row => row.Result!));
         var alike = Alike().ToList();
+        var questions = rules.Questions(rows);
         var model = new
         {
-            Unresolved = rules.Questions(rows).Select(open => $"{open.Problem}. To decide, {open.Fix}.").Concat(Problems).ToArray(),
+            Unresolved = questions.GroupBy(open => open.Fix).SelectMany(WithOneFix).Concat(Problems).ToArray(),
+            Shortcuts = OpenQuestion.Shortcut(questions).ToArray(),
             Checklist = new Checklist(rows, others) { Notes = Checks },
             Notices,
             Submissions = rows.Count,
@@ -51,6 +53,13 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
                 .Select(same => same.Select(result => _names[result.Submission]).ToArray()).ToArray(),
         };
         return HtmlPage.Write(lab.Title, "overview", model, "class.js");
+    }
+
+    // Cases with the same advice have it once, after the last of them.
+    private static IEnumerable<string> WithOneFix(IGrouping<string, OpenQuestion> same)
+    {
+        string cases = same.Count() > 1 ? $" these {same.Count():N0} cases" : "";
+        return same.SkipLast(1).Select(open => $"{open.Problem}.").Append($"{same.Last().Problem}. To decide{cases}, {same.Key}.");
     }
 
     private IEnumerable<object> Parts(IReadOnlyList<ScenarioColumn> scenarios)

@@ -238,7 +238,7 @@ public sealed partial class BatchTests
             Times without a zone are in Europe/Berlin, from the deadline.
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
-        Assert.That(written, Is.EqualTo(new[] { "adjustments.csv", "decisions.csv", "matching.csv", "options.csv" }));
+        Assert.That(written, Is.EqualTo(new[] { "adjustments.csv", "decisions.csv", "matching.csv", "options.csv", "versions.csv" }));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
         Assert.That(_class.Read("out/matching.csv"), Does.Contain("\"echo-ana\",\"replaced\","));

@@ -7,18 +7,21 @@ public sealed class EarlierCommitTests
 {
     private const string Due = "2026-10-15 23:59 UTC, 1 point a day, 4 days";
 
-    [TestCase("right 14; right 15; right 18", "latest", "2", @"earlier work in commit \w{7} \(15 Oct 08:00, on time\), .*--attempts best")]
+    [TestCase("right 14; right 15; right 18", "latest", "2", @"work in commit \w{7} \(15 Oct 08:00, on time\), .*'counts' beside ana~")]
     [TestCase("right 15; broken 18", "latest", "0", "earlier work in commit")]
     [TestCase("skeleton 01; right 18", "latest", "2", @"no extension\)$")]
     [TestCase("right 15; broken 18", "best", "5", @"commit \w{7} counts")]
     [TestCase("right 15; right 25", "best", "5", @"commit \w{7} counts")]
     [TestCase("broken 15; right 16; right 18", "best", "4", "1 day late")]
-    [TestCase("broken 15; right 18", "best", "2", "counts only if it gets more points")]
+    [TestCase("broken 15; right 18", "best", "2", @"earlier work in commit \w{7} \(15 Oct 08:00, on time\), which gets 0 points")]
     [TestCase("right 17; right 15; right 18", "best", "", "unresolved")]
     [TestCase("right 15; lose; right 18", "best", "", "unresolved")]
     [TestCase("skeleton 01; lose; right 18", "best", "2", @"no extension\)$")]
     [TestCase("right 14; right 15; git mv ../src ../../../src; broken 18", "best", "5", @"commit \w{7} counts")]
     [TestCase("right 14; broken 15; git rev-parse HEAD > ../../../.git/shallow", "best", "", "unresolved")]
+    [TestCase("broken 12; broken 13; broken 14", "best", "0", @"also tried 2 earlier commits, back to commit \w{7} \(12 Oct 08:00")]
+    [TestCase("rm ./*.cs; echo notes > README; save 01", "best", "0", "the clone lacks this lab")]
+    [TestCase("right 14; rm ./*.cs; echo notes > README; save 15", "best", "", "unresolved")]
     [TestCase("right 14; echo { >> Theirs.cs", "best", "", "unresolved")]
     [TestCase("right 14; echo { >> Theirs.cs", "latest", "0", "doesn't compile")]
     public void An_earlier_commit_with_work_is_named_and_can_be_the_best(string commits, string policy, string score, string line)
@@ -69,6 +72,17 @@ public sealed class EarlierCommitTests
 
         Assert.That(echo.Column("final_score"), Is.EqualTo(new[] { "3" }));
         Assert.That(outcome.Output, Does.Contain("line 3 has no effect").And.Not.Contain("line 2 has no effect"));
+    }
+
+    [Test]
+    public void The_end_of_a_run_names_the_cases_that_the_results_have_settled()
+    {
+        using var echo = ClassOf("broken 15; right 25");
+
+        var outcome = echo.Grade("out", "--deadline", Due);
+
+        Assert.That(outcome.Output, Does.Contain("1 case is unresolved").And.Contain("would change no score: ana."));
+        Assert.That(echo.Column("final_score"), Is.EqualTo(new[] { "0" }));
     }
 
     private static EchoClass ClassOf(string commits)

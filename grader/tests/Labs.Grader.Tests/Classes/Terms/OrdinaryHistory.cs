@@ -1,6 +1,6 @@
 namespace Labs.Grader.Tests.Terms;
 
-/// <summary>Draws the clone of an ordinary student in a later week. It is pulled five days after the deadline.</summary>
+/// <summary>Draws the clone of an ordinary student in a later week.</summary>
 /// <param name="random">Decides the habits.</param>
 /// <param name="week">The week.</param>
 /// <param name="commitsMin">The fewest commits of a week.</param>
@@ -9,6 +9,9 @@ internal sealed class OrdinaryHistory(Random random, Week week, int commitsMin, 
 {
     private readonly List<Step> _steps = [new(Work.Skeleton, week.Due.AddDays(-14))];
     private readonly int _habit = random.Next(9);
+
+    /// <summary>Whether a third of the punctual students go on with the next part, for five days before the clone is pulled.</summary>
+    public bool HasNextPart { get; init; }
 
     private int Head => _steps.Count - 1;
 
@@ -22,7 +25,8 @@ internal sealed class OrdinaryHistory(Random random, Week week, int commitsMin, 
         var end = isLate ? week.Due.AddHours(random.Next(1, 72)) : week.Due.AddMinutes(-random.Next(1, 2880));
         int passes = random.OneIn(3) ? random.Next(1, MadeUpGrader.ScenariosOf(week).Count()) : MadeUpGrader.ScenariosOf(week).Count();
         Write(end.AddDays(-4), end, random.Next(commitsMin, commitsMax + 1), passesBefore: 0, passes);
-        if (!isLate && random.OneIn(3)) Write(week.Due.AddHours(8), week.Due.AddDays(5), random.Next(1, commitsMax / 2), passes, passes);
+        if (HasNextPart && !isLate && random.OneIn(3))
+            Write(week.Due.AddHours(8), week.Due.AddDays(5), random.Next(1, commitsMax / 2), passes, passes);
         return new History([.. _steps]);
     }
 

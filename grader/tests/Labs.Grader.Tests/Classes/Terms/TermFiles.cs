@@ -40,7 +40,7 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
         }
     }
 
-    private void HandIn(Student student, Step[] steps)
+    public void HandIn(Student student, Step[] steps)
     {
         foreach (var step in steps)
         {
