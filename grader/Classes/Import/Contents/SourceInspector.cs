@@ -18,7 +18,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
     /// <summary>The files of the lab's skeleton.</summary>
     public IReadOnlyList<SourceFile> Skeleton { get; } = SubmissionLocator.ReadSkeleton(catalog, lab);
 
-    private ILookup<string, string> SkeletonKeys => field ??= Skeleton.ToLookup(KeyOf, file => Path.GetFileName(file.Path));
+    private HashSet<string> SkeletonKeys => field ??= [.. Skeleton.Select(KeyOf), .. FormerSkeletons.KeysOf(catalog, lab.Name)];
 
     /// <summary>Lists the different sets of sources, with the one that the usual rules choose first.</summary>
     /// <param name="name">The submission's name, for messages.</param>
@@ -44,7 +44,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
     private static SourceVersion Unreadable(string place, string name, Exception error) =>
         new(place) { Refusal = PlainText.Line(error is InputException ? error.Message : $"{name} can't be read: {error.Message}") };
 
-    private static string KeyOf(SourceFile file) => SourceHash.Of([file with { Path = Path.GetFileName(file.Path) }]);
+    private static string KeyOf(SourceFile file) => FormerSkeletons.KeyOf(file);
 
     private List<SourceVersion> Inspect(string name, HandedInFiles files)
     {
@@ -58,7 +58,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
         // Most submissions have one folder with sources, and perhaps the course's other folders.
         if (alone is not null && all.Count == alone.Own.Count && all.DistinctBy(file => Path.GetDirectoryName(file.Path)).Count() == 1)
             return [alone];
-        var folders = new SourceFolders(lab.Name, _labs, [.. SkeletonKeys.SelectMany(names => names)]).Among(all);
+        var folders = new SourceFolders(lab.Name, _labs, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).Among(all);
         if (alone is not null && folders is [var own] && own.Files.Count == alone.Own.Count) return [alone];
         if (found.Count == 0 && folders.Count == 0) return [new("") { Refusal = locator.NotFound(name), IsEmpty = !locator.HasUnread }];
 
@@ -87,7 +87,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
     // A copy of a file that is graded, or of one of the skeleton, loses nothing.
     private string[] Ignored(SourceVersion version, IReadOnlyList<SourceFolder> folders, Dictionary<string, string> keys)
     {
-        var known = version.Own.Select(KeyOf).Concat(SkeletonKeys.Select(same => same.Key)).ToHashSet();
+        var known = version.Own.Select(KeyOf).Concat(SkeletonKeys).ToHashSet();
         return [.. folders.SelectMany(folder => folder.Files).Select(file => file.Path)
             .Where(path => !known.Contains(keys.GetValueOrDefault(path, "")))];
     }
