@@ -120,7 +120,10 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         if (!purpose.GivesPoints) return StatusOf(result.Tests.All(test => test.Verdict == TestVerdict.Passed));
         if (purpose.IsRemembered) new LastGrades(Catalog).Keep(request.Suite, result);
         if (purpose.StoresEvidence) result = FailureEvidence.Add(result, new StoredFailures(request, Replay));
-        var forStudent = BugOrder.ReportOn(result, request.Suite.Suite.Lab) with { ShowsSeeds = purpose.ShowsSeeds };
+        var forStudent = BugOrder.ReportOn(result, request, request.Submission.Replay.WithReference) with
+        {
+            ShowsSeeds = purpose.ShowsSeeds,
+        };
         Publish(parsed, forStudent, request.Submission.Root);
         return check is null ? StatusOf(result.Score == result.MaxScore) : check.PrintComparison(request, result);
 

@@ -68,7 +68,7 @@ internal sealed record BatchRequest : GradeSettings
     public StudentReport Report(GradedSubmission graded)
     {
         var terms = new ReportTerms(Rules, graded, graded.Result!);
-        return BugOrder.ReportOn(graded.Result!, Suite.Suite.Lab) with
+        return BugOrder.ReportOn(graded.Result!, this, Course.WithReference) with
         {
             ShowsSeeds = ShowsSeeds,
             HasSecretSeeds = Secret is not null,
