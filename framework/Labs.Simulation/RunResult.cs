@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Labs.Simulation;
 
 /// <summary>The result of a run.</summary>
@@ -50,8 +48,4 @@ public sealed record RunResult(
 
     /// <summary>Whether the suite has recorded a history, but has given <see cref="World.AtAnyEnd"/> no check.</summary>
     public bool HasUncheckedHistory { get; init; }
-
-    /// <summary>The groups of the nodes, by which a report names them even without events; null if they are unknown.</summary>
-    [JsonInclude]
-    internal IReadOnlyList<string>? Groups { get; init; }
 }

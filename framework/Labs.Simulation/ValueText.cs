@@ -14,7 +14,7 @@ internal sealed class ValueText(bool mayRunCode)
 
     private const int DepthMax = 4;
 
-    private static readonly Notation Buffers = new(TextMax: 200, BytesMax: 200, JsonMax: 200);
+    private static readonly Notation Buffers = new(TextMax: 200, BytesMax: 200, StructureMax: 200);
 
     private static readonly Type[] Containers =
     [

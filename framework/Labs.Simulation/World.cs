@@ -354,7 +354,6 @@ public sealed partial class World
             Advice = Kernel.Judge.Advice,
             Search = NotesOfSearch(),
             CanBeExplained = Kernel.Checks.CanBeExplained && NeedsExplanation(failure),
-            Groups = [.. _nodes.Where(node => node != _tester).Select(node => node.Group).Distinct()],
             HasUncheckedHistory = _lastMoment >= TimeSpan.Zero && !Kernel.Judge.HasFinalChecks,
         };
     }

@@ -9,7 +9,7 @@ internal sealed class Description(StringBuilder text)
     private const int ItemsMax = 8;
     private const int LastItems = 3;
 
-    private static readonly Notation Leaves = new(TextMax: 64, BytesMax: 32, JsonMax: 140);
+    private static readonly Notation Leaves = new(TextMax: 64, BytesMax: 32, StructureMax: 140);
 
     private readonly int _end = text.Length + LengthMax;
 

@@ -9,8 +9,8 @@ namespace Labs.Wire;
 /// <remarks>These places differ only in how much they show of a long value.</remarks>
 /// <param name="TextMax">The characters to show of a long string.</param>
 /// <param name="BytesMax">The bytes to show of a long text in bytes.</param>
-/// <param name="JsonMax">The characters to show of long JSON.</param>
-internal sealed record Notation(int TextMax, int BytesMax, int JsonMax)
+/// <param name="StructureMax">The characters to show of long JSON.</param>
+internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
 {
     // A cut must save more than the words that give the whole length.
     private const int SavingMin = 20;
@@ -101,7 +101,7 @@ internal sealed record Notation(int TextMax, int BytesMax, int JsonMax)
     private string Short(string text, int length, string size)
     {
         if (IsJson(text))
-            return text.Length <= JsonMax + SavingMin ? text : $"{Ellipsis.AtEnd(text[..(JsonMax + SavingMin)], JsonMax)} of {size}";
+            return text.Length <= StructureMax + SavingMin ? text : $"{Ellipsis.AtEnd(text[..(StructureMax + SavingMin)], StructureMax)} of {size}";
         if (text.Length <= length + SavingMin)
             return Quote(text);
         int end = char.IsSurrogatePair(text, length - 1) ? length - 1 : length;

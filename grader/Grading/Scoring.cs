@@ -65,7 +65,7 @@ internal static class Scoring
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, ReplayLine replay)
     {
         var failure = result.Run.Failure;
-        var found = ReasonWords.Of(result.Run);
+        var found = ReasonWords.Of(result);
         return new TrialFailure
         {
             Trial = trial,

@@ -11,10 +11,10 @@ internal sealed record Advice(Scenario Scenario, ulong Seed, Violation Finding, 
 {
     /// <summary>Returns the wrong state of a trial that has passed; null if it has none.</summary>
     public static Violation? StateIn(TrialResult trial) =>
-        trial is { Verdict: Verdict.Passed, Run.Explanation: { } state } ? ReasonWords.Of(state.Violation, trial.Run) : null;
+        trial is { Verdict: Verdict.Passed, Run.Explanation: { } state } ? ReasonWords.Of(state.Violation, trial) : null;
 
     /// <summary>Returns the rule of advice that a trial has broken; null if it has broken none.</summary>
-    public static Violation? RuleIn(TrialResult trial) => trial.Run.Advice is { } broken ? ReasonWords.Of(broken, trial.Run) : null;
+    public static Violation? RuleIn(TrialResult trial) => trial.Run.Advice is { } broken ? ReasonWords.Of(broken, trial) : null;
 
     /// <summary>Lists the wrong states and the broken rules in some trials of a scenario.</summary>
     public static IEnumerable<Advice> In(Scenario scenario, IEnumerable<TrialResult> trials)

@@ -188,7 +188,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         var (run, failure) = (result.Run, result.Run.Failure);
         return new FailureReport(scenario.Part, scenario.Name, failure is null ? Undecided : Word(failure.Kind), "")
         {
-            Violation = ReasonWords.Of(run),
+            Violation = ReasonWords.Of(result),
             Seed = result.Seed,
             Details = failure?.Details ?? "",
             At = failure is { Kind: FailureKind.Hang or FailureKind.Memory or FailureKind.Worker } ? null : failure?.At ?? run.VirtualTime,

@@ -8,15 +8,15 @@ internal static class ReasonWords
     private const string NotWritten = "not written yet";
 
     /// <summary>Returns what a check has found, in texts of one line that name nodes and records as a timeline does.</summary>
-    public static Violation Of(Violation found, RunResult run)
+    public static Violation Of(Violation found, TrialResult trial)
     {
-        string? group = NodeNames.OnlyGroup(run);
+        string? group = trial.ServerGroup ?? NodeNames.OnlyGroup(trial.Run.Trace.Where(TracedEvents.IsAtNode).Select(one => one.Node));
         var worded = found.WithTexts(text => TraceText.Plain(Wording.In(text, group)));
         return worded with { Text = TextOf(worded) };
     }
 
-    /// <summary>Returns the same for the reason why a run has failed, or was not checked.</summary>
-    public static Violation Of(RunResult run) => Of(run.Failure?.Violation ?? new Violation(run.Inconclusive ?? ""), run);
+    /// <summary>Returns the same for the reason why a trial has failed, or was not checked.</summary>
+    public static Violation Of(TrialResult trial) => Of(trial.Run.Failure?.Violation ?? new Violation(trial.Run.Inconclusive ?? ""), trial);
 
     /// <summary>Returns the first line of a report: the kind and the reason, after the first wrong state if a probe showed one.</summary>
     public static string Headline(string kind, Violation found)

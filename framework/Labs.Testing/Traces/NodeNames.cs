@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Labs.Simulation;
 
 namespace Labs.Testing;
 
@@ -7,11 +6,11 @@ namespace Labs.Testing;
 internal static partial class NodeNames
 {
     /// <summary>Returns the group of a run's servers; null if there are several, so that 'server 0' would be ambiguous.</summary>
-    public static string? OnlyGroup(RunIndex index) => OnlyOne(index.Nodes.Select(TracedEvents.GroupOf));
+    public static string? OnlyGroup(RunIndex index) => OnlyGroup(index.Nodes);
 
-    /// <summary>Returns the same for a run that may have kept no events.</summary>
-    public static string? OnlyGroup(RunResult run) =>
-        OnlyOne(run.Groups ?? run.Trace.Where(TracedEvents.IsAtNode).Select(happened => TracedEvents.GroupOf(happened.Node)));
+    /// <summary>Returns the same for some addresses.</summary>
+    public static string? OnlyGroup(IEnumerable<string> nodes) =>
+        nodes.Select(TracedEvents.GroupOf).Except(["client"]).ToList() is [var only] ? only : null;
 
     /// <summary>Replaces the addresses in a text.</summary>
     public static string In(string text, string? onlyGroup) => Address().Replace(text, address =>
@@ -20,8 +19,6 @@ internal static partial class NodeNames
         string? name = group is "client" or "worker" ? group : group == onlyGroup ? "server" : null;
         return name is null ? address.Value : $"{name} {address.Groups["id"].Value}";
     });
-
-    private static string? OnlyOne(IEnumerable<string> groups) => groups.Except(["client"]).ToList() is [var only] ? only : null;
 
     // Some suites write 'server' before the address. An address in quotation marks is a value, and stays.
     [GeneratedRegex(@"(?:\bserver )?(?<![\w/""'-])(?<group>[a-z]+)/(?<id>\d+)\b(?!/)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -12,6 +13,10 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
 {
     /// <summary>The reason why the trial was not checked; <see langword="null"/> if it was.</summary>
     public UncheckedCause? UncheckedCause { get; init; }
+
+    /// <summary>The group whose nodes a report calls servers, even without events; empty if there are several, null if unknown.</summary>
+    [JsonInclude]
+    internal string? ServerGroup { get; init; }
 
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;

@@ -48,7 +48,11 @@ public static class TrialRunner
             return full with { Run = run };
         const string Reason = "the plan could not run as it is written, because it reached the work limit of a trial; "
             + "look for timers or messages that repeat too often, or make the plan shorter";
-        return Outcome.NotChecked(seed, run, Reason, EarlyEnd.Cap, UncheckedCause.Limit) with { Console = full.Console };
+        return Outcome.NotChecked(seed, run, Reason, EarlyEnd.Cap, UncheckedCause.Limit) with
+        {
+            Console = full.Console,
+            ServerGroup = full.ServerGroup,
+        };
     }
 
     private static TrialResult RunExplained(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
@@ -163,7 +167,11 @@ public static class TrialRunner
                 return scenario.RunAsync(trial);
             });
             var judge = world.Kernel.Judge;
-            return Outcome.Of(seed, judge.End!, judge.Rules, run) with { Console = console.ToString() };
+            return Outcome.Of(seed, judge.End!, judge.Rules, run) with
+            {
+                Console = console.ToString(),
+                ServerGroup = NodeNames.OnlyGroup(world.Nodes.Select(node => node.Address)) ?? "",
+            };
         }
         catch (SubjectException missing)
         {

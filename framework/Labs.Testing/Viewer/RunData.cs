@@ -74,7 +74,7 @@ internal sealed class RunData(RunPage page)
     private JsonObject Head()
     {
         var advice = Run is { Failure: null, Inconclusive: null } ? Advice.RuleIn(page.Result) : null;
-        var violation = (advice ?? ReasonWords.Of(Run)).WithTexts(_code.WithPaths);
+        var violation = (advice ?? ReasonWords.Of(page.Result)).WithTexts(_code.WithPaths);
         string verdict = Run.Failure is { } failure ? FailureReport.Word(failure.Kind) : $"{page.Result.Verdict}".ToLowerInvariant();
         var hint = page.SourceFolder is { } folder ? HandoutSection.For(violation.FirstSection(), folder) : [];
         return new JsonObject

@@ -41,7 +41,7 @@ internal sealed class ShapeDescribeTests
     {
         AssertMember("put x 1"u8.ToArray(), "\"put x 1\"");
         AssertMember<byte[]>([0, 1, 0xFE], "0x0001FE");
-        AssertMember<byte[]>([], "\"\"");
+        AssertMember<byte[]>([], "0 bytes");
         AssertMember<byte[]?>(null, "null");
         AssertMember<ReadOnlyMemory<byte>>("abc"u8.ToArray(), "\"abc\"");
         AssertMember<Memory<byte>>("abc"u8.ToArray(), "\"abc\"");
