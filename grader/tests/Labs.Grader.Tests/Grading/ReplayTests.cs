@@ -40,7 +40,7 @@ public sealed class ReplayTests
         using var submission = EchoSubmission.Saying(Wrong);
 
         string screen = OnScreen(submission);
-        string all = Regex.Match(screen, @"--last\s+(\d+)", RegexOptions.None, TimeSpan.FromMinutes(1)).Groups[1].Value;
+        string all = Regex.Match(screen, @"(?<=--last\s+)\d+", RegexOptions.None, TimeSpan.FromMinutes(1)).Value;
 
         Assert.That(screen, Does.Contain("step 99;").And.Not.Contain("step 50;").And.Contain("Trace hash 0x"));
         Assert.That(screen.Split('\n').TakeLast(22), Has.Some.Contains("exception: server 0 threw"));

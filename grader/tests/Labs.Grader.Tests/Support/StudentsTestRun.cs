@@ -39,6 +39,7 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
             WorkingDirectory = root,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            UseShellExecute = false,
         };
         start.Environment["LABS_SEED"] = seed;
         start.Environment["LABS_TRIALS"] = $"{trials}";

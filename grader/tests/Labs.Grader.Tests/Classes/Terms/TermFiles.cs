@@ -75,7 +75,12 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
         Directory.CreateDirectory(Path.Combine(git, "objects"));
         Directory.CreateDirectory(Path.Combine(git, "refs"));
         string[] arguments = ["--git-dir", git, "-c", "core.fsync=none", "-c", "fastimport.unpackLimit=0", "fast-import", "--quiet"];
-        var start = new ProcessStartInfo("git", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("git", arguments)
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
         using var import = Process.Start(start)!;
         foreach (var (index, step) in steps.Index())
         {
