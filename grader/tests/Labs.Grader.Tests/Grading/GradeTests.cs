@@ -176,7 +176,7 @@ public sealed partial class GradeTests
 
         Assert.That(outcome.Output, Does.Contain(@"\u{1b}[2J\u{202e}\n::error::full points"));
         Assert.That(outcome.Output, Does.Not.Contain('\u001b').And.Not.Contain('\u202e').And.Not.Contain("\n::error"));
-        Assert.That(json, Does.Contain(@"\\u{1b}[2J\\u{202e}\\u{a}::error::full points"));
+        Assert.That(json, Does.Contain(@"\\u{1b}[2J\\u{202e}\\n::error::full points"));
     }
 
     private static string Members(JsonElement element) => string.Join(' ', element.EnumerateObject().Select(member => member.Name));

@@ -191,7 +191,7 @@ public sealed class HostileTests
         Assert.That(result.Failures.Select(one => one.Trial), Is.EqualTo([0, 20, 40]), "each was run again in another process");
         Assert.That(failure.Kind, Is.EqualTo("nondeterministic"));
         Assert.That(failure.Reason, Does.Contain("two runs with the same seed, in two processes, differed: event "));
-        Assert.That(failure.Reason, Does.Match(@"Hash \{ Value = -?\d+ \}.* in one run and \[.*Hash \{ Value = -?\d+ \}"));
+        Assert.That(failure.Reason, Does.Match(@"Hash\(Value=-?\d+\).* in one run and \[.*Hash\(Value=-?\d+\)"));
         Assert.That(result.Failures[1].Reason, Does.Contain("their traces had the hashes"), "only the first failure is explained");
     }
 
