@@ -62,6 +62,15 @@ public static class Rules
     /// <summary>A read or a write of a channel that a token can cancel.</summary>
     internal static readonly DiagnosticDescriptor ChannelToken = Warning("LABS015", "A wait for a channel has a token", "Simulation");
 
+    /// <summary>A static initializer that reads a field before that field is set.</summary>
+    internal static readonly DiagnosticDescriptor InitializerOrder = Warning("LABS016", "A static field is read too early", "Usage");
+
+    /// <summary>A student's own type <c>LabCodec</c> that a build can't prefer to the framework's.</summary>
+    internal static readonly DiagnosticDescriptor AmbiguousCodec = Rule(
+        "LABS018",
+        "LabCodec has two meanings",
+        "Labs.Framework has a LabCodec, too: to use yours, add 'using LabCodec = {0};' below the last using directive of this file");
+
     /// <summary>A compile error in <c>my-tests</c> about a name that both the student and the lab have.</summary>
     internal static readonly DiagnosticDescriptor NameOfTwoTypes = Rule(
         "LABS010",
@@ -98,7 +107,7 @@ public static class Rules
 
     /// <summary>Whether a rule only warns. Such code may never run, so it isn't refused, and the warning can be suppressed.</summary>
     public static bool IsWarning(string id) =>
-        id == UnsendableType.Id || id == LostInJson.Id || id == UnusedQuery.Id || id == ChannelToken.Id;
+        id == UnsendableType.Id || id == LostInJson.Id || id == UnusedQuery.Id || id == ChannelToken.Id || id == InitializerOrder.Id;
 
     private static DiagnosticDescriptor Warning(string id, string title, string category = "Serialization") =>
         new(id, title, "{0}", category, DiagnosticSeverity.Warning, isEnabledByDefault: true);

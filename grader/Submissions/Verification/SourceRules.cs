@@ -18,6 +18,7 @@ internal static class SourceRules
         new AsyncVoidAnalyzer(),
         new ChannelTokenAnalyzer(),
         new DroppedTaskAnalyzer(),
+        new InitializerOrderAnalyzer(),
         new JsonAnalyzer(),
         new JsonLossAnalyzer(),
         new ForbiddenConstructAnalyzer(),
