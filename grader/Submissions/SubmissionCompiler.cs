@@ -1,5 +1,6 @@
 using System.Text;
 using Basic.Reference.Assemblies;
+using Labs.Analyzers;
 using Labs.Testing;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -70,7 +71,7 @@ internal static class SubmissionCompiler
             nullableContextOptions: NullableContextOptions.Enable,
             metadataImportOptions: MetadataImportOptions.Public);
         var encoding = new SourceEncoding(files);
-        return CSharpCompilation.Create(
+        var compilation = CSharpCompilation.Create(
             name,
             [
                 Parse("implicit usings", SourceText.From(ImplicitUsings, Encoding.UTF8)),
@@ -82,6 +83,7 @@ internal static class SubmissionCompiler
                 .. (libraries ?? []).Select(bytes => MetadataReference.CreateFromImage(bytes)),
             ],
             options);
+        return (CSharpCompilation)OwnCodec.Qualify(compilation, compilation.SyntaxTrees, CancellationToken.None);
     }
 
     /// <summary>Compiles parsed sources; returns null and their errors if they don't compile.</summary>

@@ -7,7 +7,9 @@ using Microsoft.CodeAnalysis.Text;
 namespace Labs.Analyzers;
 
 /// <summary>Gives the compiler the files of <c>my-tests</c>, with the meanings that <see cref="MyTestsNames"/> has chosen.</summary>
-/// <remarks>A generator can't change a file, so <c>Suites.targets</c> passes them as additional files. Errors, stack traces and
+/// <remarks>Plain tests need the student's classes, whose namespace encloses that of the tests. These classes would hide the suite's from a
+/// scenario, and C# has no references for single files.
+/// A generator can't change a file, so <c>Suites.targets</c> passes them as additional files. Errors, stack traces and
 /// breakpoints still refer to the student's own files. A file that another generator must see is also compiled as it is, so this one only
 /// checks it.</remarks>
 [Generator(LanguageNames.CSharp)]
@@ -31,10 +33,11 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
         var cancel = output.CancellationToken;
         var compiled = rest.SyntaxTrees.Select(tree => tree.FilePath).ToImmutableHashSet(StringComparer.Ordinal);
         var trees = files.Where(file => !compiled.Contains(file.Path)).Select(file => Parse(file, options, cancel)).ToList();
-        var code = new MyTestsCode(rest.AddSyntaxTrees(trees), cancel);
+        var code = new MyTestsCode(OwnCodec.Qualify(rest.AddSyntaxTrees(trees), trees, cancel), cancel);
+        var added = code.Compilation.SyntaxTrees.Skip(rest.SyntaxTrees.Count()).ToList();
         var names = new MyTestsNames(code, cancel);
         for (int i = 0; i < trees.Count; i++)
-            output.AddSource($"File{i}.cs", SourceText.From(HeadOf(trees[i], cancel) + names.TextOf(trees[i]), Encoding.UTF8));
+            output.AddSource($"File{i}.cs", SourceText.From(HeadOf(trees[i], cancel) + names.TextOf(added[i]), Encoding.UTF8));
         var unchangeable = rest.SyntaxTrees.SelectMany(names.QualifiedIn)
             .Where(name => code.IsSimulated(name.Syntax))
             .Select(name => name.Report(Rules.HiddenBesideGenerator, name.Syntax.GetLocation()));

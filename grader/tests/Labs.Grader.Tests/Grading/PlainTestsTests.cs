@@ -28,6 +28,7 @@ public sealed class PlainTestsTests
         internal static class Expect { public const int Own = 1; }
         internal sealed class Queue<T>;
         internal sealed class Journal { public int Last => 1; }
+        internal static class Tools { internal class LabCodec(Labs.Framework.INode node) { public const int Own = 1; } }
         internal static class Times { public static int Seconds(this int count) => count; }
         """;
 
@@ -71,6 +72,7 @@ public sealed class PlainTestsTests
                 [TestCaseSource(nameof(All))] public void It_is(KeeperCluster own) => Assert.AreEqual(own.Size, own.Size);
             }
             """),
+        Case("an own LabCodec", "using Labs.Framework; using static Labs.KeeperLab.Tools;" + Mine("_ = LabCodec.Own;"), AnyTest),
         Case("a classic assertion in a scenario", Mine("Assert.AreEqual(1, 1);")),
         Case("a scenario that uses a class of the student", Mine("Expect.Safety(new Journal().Last == 1, \"no\");"), AnyTest),
         Case(
@@ -250,7 +252,7 @@ public sealed class PlainTestsTests
     // A build compiles a file as it is written if another generator must see it.
     private (Compilation Compilation, List<Diagnostic> Errors) Generate(string[] files, string[] asWritten)
     {
-        var project = Empty().AddSyntaxTrees(asWritten.Select((text, i) => Parse(Head + text, $"{i}.cs")));
+        var project = Empty().AddSyntaxTrees(asWritten.Select((text, i) => Parse(Head + text, $"{i}.cs")).ToList());
         var texts = asWritten.Concat(files).Select((text, i) => new SourceOfTest($"{i}.cs", Head + text));
         var options = (CSharpParseOptions)project.SyntaxTrees[0].Options;
         CSharpGeneratorDriver.Create([new MyTestsGenerator().AsSourceGenerator()], texts, options)
@@ -264,7 +266,7 @@ public sealed class PlainTestsTests
         var suite = new LabCatalog(_course.Root).Open("keeper");
         string own = suite.Suite.Lab.Assembly;
         var friend = SourceFile.OfText("Friend.cs", $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{own}.MyTests\")]");
-        var classes = SubmissionCompiler.Compile(own, [friend, SourceFile.OfText("Own.cs", OwnClasses)], []);
+        var classes = SubmissionCompiler.Compile(own, [friend, SourceFile.OfText("Own.cs", OwnClasses)], [typeof(INode).Assembly.Location]);
         Type[] libraries = [typeof(INode), typeof(World), typeof(Scenario), typeof(Assert), typeof(ClassicAssert)];
         return SubmissionCompiler.Parse(
             $"{own}.MyTests",
