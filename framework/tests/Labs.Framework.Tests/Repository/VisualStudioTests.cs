@@ -15,6 +15,7 @@ internal sealed class VisualStudioTests
         "System.IO.Path::GetDirectoryName/1", "System.IO.Path::GetFileName/1", "System.IO.Path::GetFullPath/1", "System.String::Copy/1",
         "System.String::Join/2", "System.Text.RegularExpressions.Regex::Escape/1", "System.Text.RegularExpressions.Regex::IsMatch/2",
         "System.Text.RegularExpressions.Regex::Match/2", "System.Text.RegularExpressions.Regex::Replace/3",
+        "System.String::CompareOrdinal/2",
         "Contains/1", "EndsWith/1", "EndsWith/2", "Replace/2", "Split/1", "StartsWith/1", "StartsWith/2", "Substring/1", "Substring/2",
         "ToLowerInvariant/0", "Trim/0", "Trim/1", "TrimEnd/1",
     ];
