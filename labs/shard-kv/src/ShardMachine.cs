@@ -7,7 +7,7 @@ namespace Labs.ShardKvLab;
 /// <remarks><see cref="LabCodec"/> turns commands, answers and snapshots into bytes, and back.</remarks>
 internal sealed class ShardMachine : IStateMachine
 {
-    // TODO(A): add what the group knows about each shard. Keep what moves with the shard in one object.
+    // TODO(A): add what the group knows about each shard. Keep what moves with the shard in one record.
 
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)
     {

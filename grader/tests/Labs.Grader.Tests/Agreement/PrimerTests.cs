@@ -31,6 +31,7 @@ public sealed class PrimerTests
                 machine.Apply(StockMachine.BuyTea());
                 restored.Restore(machine.Snapshot());
                 Expect.Safety(LabCodec.Decode<int>(restored.Apply(LabCodec.Encode(new Count("tea")))) == 3, "snapshot");
+                Expect.Safety(LabCodec.Decode<Stock>(restored.Snapshot()).Purchases == 1, "a member that changes");
             }
         }
 
