@@ -19,7 +19,7 @@ jobs:
         with:
           global-json-file: global.json
       - run: bash .ci/run
-  # Each step runs in the system's own shell, so Windows uses lab.cmd.
+  # Each step runs in the system's own shell, so Windows uses lab.cmd. A failed step skips no other, so one run shows all faults.
   laptop:
     # A private repository pays for its minutes, and most for those of macOS. There, this job starts only by hand.
     if: github.event_name == 'workflow_dispatch' || !github.event.repository.private
@@ -42,18 +42,25 @@ jobs:
       # The two commands of the README.
       - run: ./lab grade raft --submission solutions-private
       - run: dotnet test
-      - name: Repeat trials that were graded on Linux
-        run: ${{ matrix.lab }} grade kv-server --verify grader/tests/releases/1.2.0/result.json --submission grader/tests/releases/hasty
+        if: ${{ !cancelled() }}
+      - name: Repeat trials that were recorded on Linux
+        if: ${{ !cancelled() }}
+        run: dotnet test grader/tests/Labs.Grader.Tests --no-build --filter RecordedTrialTests
       - run: ${{ matrix.lab }} run kv-raft --submission solutions-private --servers 5 --duration 20s --faults "kill,pause,cut"
+        if: ${{ !cancelled() }}
       - run: ${{ matrix.lab }} run map-reduce --submission solutions-private --input grader/reference
+        if: ${{ !cancelled() }}
       - run: dotnet test framework/tests/Labs.Runtime.Tests --no-build --filter TestCategory=Thorough
+        if: ${{ !cancelled() }}
       - run: ${{ matrix.lab }} handout "${{ runner.temp }}/students"
+        if: ${{ !cancelled() }}
       - name: Use the handout's own launcher
+        if: ${{ !cancelled() }}
         run: ${{ matrix.lab }} grade kv-server --part A --trials 1 --submission "${{ github.workspace }}/solutions-private"
         working-directory: ${{ runner.temp }}/students
       # Unlike dotnet, this MSBuild runs on .NET Framework. The SDK 10 needs its version 18.
       - name: Build the handout with Visual Studio's MSBuild
-        if: runner.os == 'Windows'
+        if: ${{ !cancelled() && runner.os == 'Windows' }}
         shell: pwsh
         run: |
           $vswhere = "${env:ProgramFiles(x86)}\Microsoft Visual Studio\Installer\vswhere.exe"

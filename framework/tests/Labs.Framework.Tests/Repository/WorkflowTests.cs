@@ -25,6 +25,15 @@ internal sealed class WorkflowTests
         Assert.That(commands, Is.SubsetOf(steps));
     }
 
+    [Test]
+    public void A_failed_step_on_a_laptop_skips_no_later_one()
+    {
+        string job = Find(".github/workflows/ci.yml", "(?s)  laptop:.*").Single();
+        var steps = job.Split("\n      - ").Where(step => step.Contains("run: ", StringComparison.Ordinal));
+
+        Assert.That(steps.Skip(1), Is.Not.Empty.And.All.Contain("if: ${{ !cancelled()"));
+    }
+
     private static IEnumerable<string> Find(string path, string pattern) =>
         Regex.Matches(File.ReadAllText(WorkingTree.FullPath(path)), pattern).Select(match => match.Value);
 }

@@ -125,6 +125,7 @@ public sealed class ProtocolTests
         var subject = Any;
         var world = new World(new WorldOptions { Seed = 1 });
         List<string> shown = [];
+        using var console = new CapturedConsole();
 
         var run = world.Run(async () =>
         {
@@ -147,6 +148,7 @@ public sealed class ProtocolTests
         Assert.That(shown.Select(line => line.Split([';', ','])[0]).SkipLast(1), Is.EqualTo(
             ["server 1 can't name itself in send", "done", "7 has already been used", "done"]));
         Assert.That(shown[^1], Is.EqualTo("shows left = true, shows last = 7"));
+        Assert.That(console.Text, Is.EqualTo("deliver(7)\n"));
     }
 
     [TestCase("MayStop = servers => servers;", "leave one server")]

@@ -67,20 +67,11 @@ public sealed class StudentConsoleTests
     [Test]
     public void The_output_of_a_submission_is_kept_with_its_trial_and_not_printed()
     {
-        var console = Console.Out;
-        using var real = new StringWriter();
-        Console.SetOut(real);
-        TrialResult result;
-        try
-        {
-            result = TrialRunner.Run(_scenario, Load(lines: 2), 1);
-        }
-        finally
-        {
-            Console.SetOut(console);
-        }
+        using var console = new CapturedConsole();
 
-        Assert.That(real.ToString(), Is.Empty);
+        var result = TrialRunner.Run(_scenario, Load(lines: 2), 1);
+
+        Assert.That(console.Text, Is.Empty);
         Assert.That(result.Console, Does.Match("^([0-9a-f]{8} 0\noe\n[0-9a-f]{8} 1\noe\n){3}$"));
     }
 

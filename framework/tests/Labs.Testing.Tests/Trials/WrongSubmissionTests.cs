@@ -66,6 +66,6 @@ public sealed partial class WrongSubmissionTests
     private static (string Reason, TimeSpan At, ulong Hash) Outcome(TrialResult result) =>
         (result.Run.Failure!.Reason, result.Run.Failure.At, result.Run.TraceHash);
 
-    [GeneratedRegex(@"^// (?<scenario>\w+) fails \((?<kind>[a-z-]+)\): (?<words>.+)$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^// (?<scenario>\w+) fails \((?<kind>[a-z-]+)\): (?<words>.+)$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Expectation();
 }

@@ -40,7 +40,7 @@ public sealed class LaptopTests
     {
         const int Narrow = 40;
         using var screen = new StringWriter { NewLine = "\n" };
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new Window(screen, Narrow) });
+        var console = TestConsole.On(new Window(screen, Narrow));
         var suite = new LabCatalog(LabsProcess.Root).Open("echo").Suite;
 
         new ListReport(console).Print(suite);

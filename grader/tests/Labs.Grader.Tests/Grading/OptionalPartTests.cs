@@ -73,7 +73,7 @@ public sealed class OptionalPartTests
             Limits = WorkerLimits.Default,
         };
         using var screen = new StringWriter { NewLine = "\n" };
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(screen) });
+        var console = TestConsole.On(new AnsiConsoleOutput(screen));
         console.Profile.Width = 160;
         var report = new GradeReport(console, catalog, request, GradeDetail.Normal);
         using var run = new GradingRun(request, (_, _) => { });

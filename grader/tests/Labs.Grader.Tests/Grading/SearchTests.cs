@@ -61,7 +61,7 @@ public sealed class SearchTests
     public void A_search_without_a_finished_trial_does_not_read_like_a_pass()
     {
         using var screen = new StringWriter();
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(screen) });
+        var console = TestConsole.On(new AnsiConsoleOutput(screen));
 
         new SearchReport(console).Print(new RandomSearch(BuiltLab.All[0].Suite.Scenarios, baseSeed: 1), found: null);
 

@@ -143,12 +143,7 @@ public sealed class WatchTests
         public Watching(SubmissionChoice choice, string lab, int? terminalRows = null)
         {
             _output = TextWriter.Synchronized(_screen);
-            var console = AnsiConsole.Create(new AnsiConsoleSettings
-            {
-                Ansi = terminalRows is null ? AnsiSupport.No : AnsiSupport.Yes,
-                Interactive = InteractionSupport.No,
-                Out = new AnsiConsoleOutput(_output),
-            });
+            var console = TestConsole.On(new AnsiConsoleOutput(_output), terminalRows is null ? AnsiSupport.No : AnsiSupport.Yes);
             if (terminalRows is { } rows)
             {
                 console.Profile.Height = rows;
