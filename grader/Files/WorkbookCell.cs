@@ -48,6 +48,6 @@ internal static partial class WorkbookCell
     }
 
     // Leading zeros, a fixed number of decimals, or a percentage.
-    [GeneratedRegex(@"^[#,]*(?<digits>00+|0+\.0+%?|0%)$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^[#,]*(?<digits>00+|0+\.0+%?|0%)$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Digits();
 }

@@ -139,6 +139,6 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
     [GeneratedRegex(
         @"\A(?<file>.*?)[\s:,(]*(?:\bline\s*)?(?<![\w.])(?<line>[0-9]{1,7})(?:[:,][0-9]+)?\)?\z",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
-        matchTimeoutMilliseconds: 10_000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Place();
 }

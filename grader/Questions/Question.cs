@@ -63,6 +63,6 @@ internal sealed partial record Question
     }
 
     // A search also draws texts with characters that don't print, which a table shows as escapes.
-    [GeneratedRegex(@"\\[0abfnrtuUvx]|[\p{Cc}\p{Cf}\uFFFD]", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\\[0abfnrtuUvx]|[\p{Cc}\p{Cf}\uFFFD]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Unreadable();
 }

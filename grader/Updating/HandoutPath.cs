@@ -49,6 +49,6 @@ internal static partial class HandoutPath
     [GeneratedRegex(
         @"^$|[\\:*?""<>|\p{Cc}\p{Cf}]|[. ]$|~[0-9]|^(con|prn|aux|nul|com[0-9]|lpt[0-9])(\.|$)",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NotPortable();
 }

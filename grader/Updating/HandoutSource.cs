@@ -82,9 +82,9 @@ internal static partial class HandoutSource
 
     // Other forms make Git run a program, such as ext::, or look like its options.
     [GeneratedRegex(@"^((https?|ssh|git|file)://[^-]|\w[\w.-]*@\w[\w.-]*:[^:])",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex GitUrl();
 
-    [GeneratedRegex("(?<=^https?)://[^/]*@", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("(?<=^https?)://[^/]*@", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Credentials();
 }

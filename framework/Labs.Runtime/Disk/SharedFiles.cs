@@ -80,7 +80,7 @@ public sealed partial class SharedFiles
             : Path.GetFileName(path);
 
     // Windows reserves the names of devices, also with an extension, and removes a final dot.
-    [GeneratedRegex(@"\A(?!(con|prn|aux|nul|com[0-9]|lpt[0-9])(\.|\z))[a-z0-9_.-]*[a-z0-9_-]\z", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"\A(?!(con|prn|aux|nul|com[0-9]|lpt[0-9])(\.|\z))[a-z0-9_.-]*[a-z0-9_-]\z", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Portable();
 
     private bool IsKept(string name) => _keepsNames

@@ -47,6 +47,6 @@ public sealed partial record PlanStep(int Number, string Text)
     /// <summary>Returns the steps among the keys of a schedule, in order.</summary>
     public static IReadOnlyList<PlanStep> In(IEnumerable<string> keys) => [.. keys.Select(Of).OfType<PlanStep>()];
 
-    [GeneratedRegex(@"\A(?:at|after) (?<point>the [0-9]+[a-z]{2} .*?): ", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\A(?:at|after) (?<point>the [0-9]+[a-z]{2} .*?): ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AtPoint();
 }

@@ -31,6 +31,6 @@ internal sealed partial record LabName
             .Replace("$Name$", InCode, StringComparison.Ordinal)
             .Replace("$title$", Title, StringComparison.Ordinal);
 
-    [GeneratedRegex("^[a-z][a-z0-9]*(-[a-z][a-z0-9]*)*\\z", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("^[a-z][a-z0-9]*(-[a-z][a-z0-9]*)*\\z", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Words();
 }

@@ -83,6 +83,6 @@ internal sealed partial class Scaffold(LabCatalog catalog)
     [GeneratedRegex(
         "^(?<number>[0-9]{1,3})\\. \\[.*\\n([^\\n]+\\n)*?(?=\\n|\\z|[0-9]{1,3}\\. )",
         RegexOptions.Multiline | RegexOptions.ExplicitCapture,
-        1000)]
+        60_000)]
     private static partial Regex Entries();
 }

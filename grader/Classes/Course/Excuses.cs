@@ -73,7 +73,7 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
         foreach (string name in (string[])[line, lab])
         {
             string spellings = string.Join(" ?", Names.Letters(name).ToCharArray());
-            rest = Regex.Replace(rest, spellings, " ", RegexOptions.None, TimeSpan.FromSeconds(1));
+            rest = Regex.Replace(rest, spellings, " ", RegexOptions.None, TimeSpan.FromMinutes(1));
         }
 
         return Names.Words(rest).All(AssignmentWords.IsFiller);

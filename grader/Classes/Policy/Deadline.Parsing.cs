@@ -76,32 +76,33 @@ internal sealed partial record Deadline
         rule.Groups["hour"].Success ? PenaltyPeriod.Hour : rule.Groups["day"].Success ? PenaltyPeriod.Day : PenaltyPeriod.Once;
 
     // The comma of '12,5% a day', but not that of '23:59,10% a day'.
-    [GeneratedRegex(@"(?<=[,;\n] *[0-9]{1,2}),(?=[0-9]{1,2} ?(%|p))", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"(?<=[,;\n] *[0-9]{1,2}),(?=[0-9]{1,2} ?(%|p))", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalComma();
 
-    [GeneratedRegex(@"[0-9]:[0-9]|^\p{L}+/\p{L}", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"[0-9]:[0-9]|^\p{L}+/\p{L}", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeOrZone();
 
     [GeneratedRegex(
         $@"^(flat )?-?{Amount}( off)?( ?((an?|per|each|/) ?)?((?<day>day)|(?<hour>hour|h))| flat| once)?( (if )?late)?\.?$",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CostRule();
 
     [GeneratedRegex(
         $@"^((at most|up to|max\.?|maximum|cap|capped at) -?{Amount}( off| in all| in total)?|{Amount} (at most|max))\.?$", Options,
-            matchTimeoutMilliseconds: 1000)]
+            matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CapRule();
 
-    [GeneratedRegex(@"^(?<amount>[0-9]{1,3}) (free( days?)?|days? free)\.?$", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^(?<amount>[0-9]{1,3}) (free( days?)?|days? free)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Free();
 
-    [GeneratedRegex(@"^((at most|up to|max\.?) )?(?<amount>[0-9]{1,3}) days?( at most| max)?\.?$", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^((at most|up to|max\.?) )?(?<amount>[0-9]{1,3}) days?( at most| max)?\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LastDay();
 
     [GeneratedRegex(
         @"^(?=.*grace)(grace( period)?( of|:)? )?(?<amount>[0-9]{1,4})[ -]?(m|mins?|minutes?|(?<hour>h|hours?))'?( (of )?grace( period)?)?\.?$",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Grace();
 }

@@ -65,9 +65,9 @@ internal sealed partial record BatchSettings(
         @"^(?<lab>\S+) suite (?<suite>[0-9a-f]+) framework (?<release>[0-9A-Za-z.-]+) (?<seeds>(seed|secret seed set) 0x[0-9A-Fa-f]{1,16})"
         + @" trials (?<trials>\S+) scenarios (?<scenarios>[0-9]+ \S+) with ?(?<with>\S*)( limit (?<limit>\S+))?( code (?<code>\S+))?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 
-    [GeneratedRegex("[0-9a-f]{64}$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("[0-9a-f]{64}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ReferenceHash();
 }

@@ -153,7 +153,7 @@ internal sealed partial class GradeFile
         void Append(Func<int, string> cell) => lines.Add([.. kept.Select(cell)]);
     }
 
-    [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Fraction();
 
     private sealed record Enrolled(Person Person, TableRow[] Rows);

@@ -162,7 +162,7 @@ internal sealed partial class RosterColumns
     [GeneratedRegex(
         @"(?<![A-Za-z])(?i:UTC|GMT)( ?[+-][0-9:]+)?(?![A-Za-z])|[A-Z][a-z]+/[A-Z][A-Za-z_]+|(?<=\()(?<short>[A-Z]{2,4})(?=\))",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ZoneName();
 
     // A heading may also name the lab, a zone or a unit, or end in a remark, as in 'E-mail (university)'. The lab's own column has the

@@ -276,20 +276,20 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     private InputException Wrong(string problem) => new($"{path}, line {Line}: {problem}");
 
     [GeneratedRegex(
-        @"^#?[0-9]([.,][0-9]+)?E\+[0-9]+$|^###+$|^#(REF!|VALUE!|NAME\?|BEZUG!|WERT!)$", Options, matchTimeoutMilliseconds: 1000)]
+        @"^#?[0-9]([.,][0-9]+)?E\+[0-9]+$|^###+$|^#(REF!|VALUE!|NAME\?|BEZUG!|WERT!)$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Damaged();
 
-    [GeneratedRegex("""^(#N/A$|#|'|="|@|mailto:)|"$|(?<=^[0-9]+)[.,]00?$""", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("""^(#N/A$|#|'|="|@|mailto:)|"$|(?<=^[0-9]+)[.,]00?$""", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Wrapping();
 
     [GeneratedRegex(
         @"^((?<digits>[0-9]{1,3}([,. '’][0-9]{3})+)([.,]00?)?|(?<digits>[0-9]([.,][0-9]+)?)E\+?(?<power>[0-9]{1,2}))$", Options,
-            matchTimeoutMilliseconds: 1000)]
+            matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Formatted();
 
-    [GeneratedRegex("(?<![0-9])20[0-9]{2}(?![0-9])|[0-9][./][0-9]{1,2}[./][0-9]{2}", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("(?<![0-9])20[0-9]{2}(?![0-9])|[0-9][./][0-9]{1,2}[./][0-9]{2}", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Year();
 
-    [GeneratedRegex("[0-9][:h][0-9]{2}", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("[0-9][:h][0-9]{2}", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Clock();
 }

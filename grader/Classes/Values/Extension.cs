@@ -65,9 +65,9 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     [GeneratedRegex(
         @"^\+?(?<count>[0-9]{1,4}([.,][0-9]{1,2})?|[0-9]([.,][0-9]{1,15})?E[+-]?0{0,2}[0-2]) ?(?<unit>\p{L}*)\.?$",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 
-    [GeneratedRegex(@"[0-9]+ ?\p{L}+", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"[0-9]+ ?\p{L}+", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Amount();
 }

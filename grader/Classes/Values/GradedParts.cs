@@ -65,7 +65,7 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
     {
         string spellings = string.Join("[ _-]?", Names.Letters(lab).Select(letter => $"{letter}"));
         string text = Regex.Replace(
-            Names.Narrow(name), $"(?i:{spellings}|parts?)(?![a-z])", " part ", RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1));
+            Names.Narrow(name), $"(?i:{spellings}|parts?)(?![a-z])", " part ", RegexOptions.CultureInvariant, TimeSpan.FromMinutes(1));
         return [.. Token().Matches(text).SelectMany(token => Split(token.Value)).Select(token => token.ToLowerInvariant())];
 
         // 'AB' stands for two parts.
@@ -122,6 +122,6 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
     private int IndexOf(string token) => All.ToList().FindIndex(part => part.Name.Equals(token, StringComparison.OrdinalIgnoreCase));
 
     // An underscore, and a hyphen right after 'part', only separate words.
-    [GeneratedRegex(@"[\p{Lu}\p{Ll}]+#?|[0-9]+|(?<!part )-|[^\s_-]", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"[\p{Lu}\p{Ll}]+#?|[0-9]+|(?<!part )-|[^\s_-]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Token();
 }

@@ -111,49 +111,49 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         new($"'{PlainText.Line(text.Trim(), most: 100)}' has no date with a year; write year-month-day, as in 2026-10-15 23:59");
 
     // A spreadsheet counts the days since 1899, and shows them if a cell has lost its format.
-    [GeneratedRegex("^[3-7][0-9]{4}([.,][0-9]+)?$", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^[3-7][0-9]{4}([.,][0-9]+)?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SpreadsheetDays();
 
     [GeneratedRegex(
         "^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})-(?<hour>[0-9]{2})-(?<minute>[0-9]{2})-(?<second>[0-9]{2})$",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AllDashes();
 
     // After a sign, the same digits are an offset.
     [GeneratedRegex(
         Before + "(?<![0-9:+-])(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,][0-9]+)?)?(?![0-9:])" + After + "?",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeWithColon();
 
     [GeneratedRegex(
         @"(?<![0-9:+-])((?<hour>[0-9]{1,2}?)\.?(?<minute>[0-9]{2})?" + After + "|(?<hour>[0-9]{1,2})[.h](?<minute>[0-9]{2})(?![0-9])"
         + "|" + Before + @"(?<hour>[0-9]{1,2})[点點时時]((?<minute>[0-9]{1,2})分?)?|(?<hour>[0-9]{1,2}) Uhr|\b(?<noon>noon)\b)",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeWithoutColon();
 
     [GeneratedRegex(
         "(?<![0-9])(?<year>[0-9]{4}) ?[-/.年년] ?(?<month>[0-9]{1,2}) ?[-/.月월] ?(?<day>[0-9]{1,2})(?![0-9])( ?[日号일])?",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex YearFirst();
 
     [GeneratedRegex(
         @"(?<![0-9])(?<day>[0-9]{1,2})(st|nd|rd|th|er|\.)?[ -]*(de |of )?(?<name>\p{L}+)((\.?,? *(de )?|-)(?<year>[0-9]{4})|-(?<year>[0-9]{2}))(?![0-9])",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DayAndName();
 
     [GeneratedRegex(
-        @"(?<name>\p{L}+)\.? +(?<day>[0-9]{1,2})(st|nd|rd|th)?[, ]+(?<year>[0-9]{4})(?![0-9])", Options, matchTimeoutMilliseconds: 1000)]
+        @"(?<name>\p{L}+)\.? +(?<day>[0-9]{1,2})(st|nd|rd|th)?[, ]+(?<year>[0-9]{4})(?![0-9])", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NameAndDay();
 
     // With dashes and a short year, the year could also be the first number.
     [GeneratedRegex(
         @"(?<![0-9])(?<first>[0-9]{1,2})(?<mark>[-/.]) ?(?<second>[0-9]{1,2})\k<mark> ?(?<year>[0-9]{4}|(?<!-)[0-9]{2})(?![0-9])",
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex YearLast();
 }

@@ -137,11 +137,11 @@ internal static partial class Names
     [GeneratedRegex(
         "[0-9]{5,}|[" + Ideographs + @"]+|((?![0-9]{5})[\p{L}\p{M}\p{Nd}-[" + Ideographs + "]])+",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Word();
 
     [GeneratedRegex("(^|-)(team|group|gruppe|groupe|grupo|groep|pair|equipo|équipe)s?([0-9]+|-|$)|组|組", RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex GroupName();
 }
 

@@ -25,13 +25,13 @@ internal static partial class PointsText
     /// <summary>Rounds to two decimals.</summary>
     public static decimal Round(decimal points) => Math.Round(points, 2, MidpointRounding.AwayFromZero);
 
-    [GeneratedRegex("^[+-]?[0-9]([.,][0-9]{1,15})?[Ee][+-]?0{0,2}[0-5]$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^[+-]?[0-9]([.,][0-9]{1,15})?[Ee][+-]?0{0,2}[0-5]$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Exponent();
 
     // Exactly three digits after the only mark may be thousands or thousandths.
     [GeneratedRegex(
         "^(?<sign>[+-]?) ?((?<whole>[0-9]{1,9})([.,](?<part>[0-9]{1,2})(00{2,3})?)?|(?<whole>[0-9]{1,3}([., '][0-9]{3}){1,2})[.,](?<part>[0-9]{1,2}))$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 }

@@ -71,6 +71,6 @@ internal static partial class Zones
     [GeneratedRegex(
         "^(UTC|GMT)? ?(?<sign>[+-]) ?(?<hours>[0-9]{1,2})(:?(?<minutes>[0-9]{2}))?$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex OffsetForm();
 }

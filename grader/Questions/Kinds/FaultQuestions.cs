@@ -159,9 +159,9 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     }
 
     // The steps don't say what the 6th message is.
-    [GeneratedRegex(@"\bthe (?![123][a-z])\d+[a-z]{2} ", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\bthe (?![123][a-z])\d+[a-z]{2} ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LatePoint();
 
-    [GeneratedRegex(@"of step (?<step>\d+)\z", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"of step (?<step>\d+)\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Reference();
 }

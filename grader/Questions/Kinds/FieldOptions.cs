@@ -77,11 +77,11 @@ internal static partial class FieldOptions
 
     [GeneratedRegex("""
         "(?:[^"\\]|\\.)*"|\b[0-9][\w.:-]*
-        """, RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+        """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Particular();
 
     [GeneratedRegex("""
         "(?:[^"\\]|\\.)*"|(?<![\w.:-])(?:-?[0-9]{1,3}|true|false)(?![\w.:-])
-        """, RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+        """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Leaf();
 }

@@ -93,12 +93,12 @@ internal sealed partial class Wording
     private static string IdOf(string node) => node.Split('/')[^1];
 
     // Some suites write 'server' before the address.
-    [GeneratedRegex(@"(?:\bserver )?(?<node>[a-z][\w-]*/\d+)", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"(?:\bserver )?(?<node>[a-z][\w-]*/\d+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Address();
 
     [GeneratedRegex(
         @"(?<group>[a-z][\w-]*)/(?<id>\d+)|\b(?<group>server|client|worker) (?<id>\d+)",
         RegexOptions.None,
-        matchTimeoutMilliseconds: 10_000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Mention();
 }

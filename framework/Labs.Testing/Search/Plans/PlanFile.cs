@@ -128,6 +128,6 @@ public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attem
 
     private static FormatException Wrong(int line, string message) => new($"line {line}: {message}");
 
-    [GeneratedRegex(@"\A(?:(?<number>[1-9][0-9]{0,6})\.\s+)?(?<text>.*)\z", RegexOptions.Singleline, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\A(?:(?<number>[1-9][0-9]{0,6})\.\s+)?(?<text>.*)\z", RegexOptions.Singleline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex StepLine();
 }

@@ -50,6 +50,6 @@ internal readonly partial record struct PointName(string What, SimulatedNode Nod
     [GeneratedRegex(
         @"\Athe (?<ordinal>[1-9][0-9]{0,6})(?:st|nd|rd|th) (?:(?<reply>reply to )?(?<what>\S+) from (?<from>.+) to|(?<what>.+) of) (?<node>.+)\z",
         RegexOptions.None,
-        matchTimeoutMilliseconds: 10_000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 }

@@ -129,12 +129,12 @@ public static partial class StepWord
         return (ticks <= SecondsMax * TimeSpan.TicksPerSecond, TimeSpan.FromTicks((long)ticks));
     }
 
-    [GeneratedRegex(@"\A(?<number>[0-9]{1,8}(?:\.[0-9]{1,7})?) ?(?<unit>m?s)\z", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\A(?<number>[0-9]{1,8}(?:\.[0-9]{1,7})?) ?(?<unit>m?s)\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeText();
 
-    [GeneratedRegex(@"[""\\\p{Cc}\p{Cs}\p{Zl}\p{Zp}]", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"[""\\\p{Cc}\p{Cs}\p{Zl}\p{Zp}]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Special();
 
-    [GeneratedRegex(@"\A""(?:[^""\\]|\\[""\\]|\\u[0-9a-f]{4})*""\z", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\A""(?:[^""\\]|\\[""\\]|\\u[0-9a-f]{4})*""\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Quoted();
 }

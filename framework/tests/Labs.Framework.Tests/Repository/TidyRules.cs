@@ -57,6 +57,15 @@ internal static partial class TidyRules
                 .Select(text => $"{file.Path} says {text}.").Distinct()
             : word.Matches(file.Text).Select(match => $"{file.Path} says {match.Value}.");
 
+    /// <summary>Finds regular expressions with a time limit below a minute, which a stalled machine can exceed.</summary>
+    public static IEnumerable<string> ShortRegexLimits(RepositoryFile file) =>
+        from list in file.Syntax.DescendantNodes()
+        where list is ArgumentListSyntax or AttributeArgumentListSyntax
+        let last = list.ChildNodes().TakeLast(2).ToList()
+        where last.Count == 2 && last[0].ToString().Contains("Options", StringComparison.Ordinal)
+        where list.Parent!.ToString().Contains("Regex", StringComparison.Ordinal) && ShortLimit().IsMatch(last[1].ToString())
+        select $"{file.Path} gives a regular expression the limit {last[1]}; allow a minute.";
+
     /// <summary>Finds paths of a particular machine.</summary>
     public static IEnumerable<string> MachinePaths(RepositoryFile file) =>
         MachinePath().Matches(file.Text).Select(match => $"{file.Path} names {match.Value}.");
@@ -68,6 +77,9 @@ internal static partial class TidyRules
             .Where(target => target.Length > 0 && !target.Contains(':', StringComparison.Ordinal))
             .Where(target => !exists(Path.Combine(Path.GetDirectoryName(file.Path) ?? "", target)))
             .Select(target => $"{file.Path} links to {target}, which does not exist.");
+
+    [GeneratedRegex(@"^(\w+: )?((?!60_000)[0-9_]+$|TimeSpan\.From(Seconds|Milliseconds))")]
+    private static partial Regex ShortLimit();
 
     [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX)\b")]
     private static partial Regex UnfinishedMark();

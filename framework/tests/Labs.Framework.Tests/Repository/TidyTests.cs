@@ -111,6 +111,32 @@ internal sealed class TidyTests
     }
 
     [Test]
+    public void No_regular_expression_fails_if_the_machine_stalls()
+    {
+        var files = WorkingTree.Code.Where(file => file.Text.Contains("Regex", StringComparison.Ordinal));
+        var sample = Sample("""
+            class C
+            {
+                [GeneratedRegex("a", RegexOptions.None, 1000)] partial Regex A();
+                bool B => Regex.IsMatch("", "b", RegexOptions.None, TimeSpan.FromSeconds(9));
+            }
+            """);
+
+        Assert.That(files.SelectMany(TidyRules.ShortRegexLimits), Is.Empty);
+        Assert.That(TidyRules.ShortRegexLimits(sample), Has.Exactly(2).Items);
+    }
+
+    // By default, a console of Spectre turns colours on in a job of GitHub.
+    [Test]
+    public void The_grader_and_its_tests_each_create_consoles_in_one_place()
+    {
+        var files = WorkingTree.Code.Where(file => file.IsIn("grader"))
+            .Where(file => file.Text.Contains("AnsiConsole.Create", StringComparison.Ordinal));
+
+        Assert.That(files.Select(file => Path.GetFileName(file.Path)), Is.EquivalentTo(["Screen.cs", "TestConsole.cs"]));
+    }
+
+    [Test]
     public void Only_Labs_Wire_names_a_codec()
     {
         string[] folders = ["framework/Labs.Framework", "framework/Labs.Simulation", "framework/Labs.Checking"];

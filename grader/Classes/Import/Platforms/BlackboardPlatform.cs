@@ -82,6 +82,6 @@ internal sealed partial record BlackboardPlatform()
     [GeneratedRegex(
         @"^(?<head>.+?_.+?)_(?<word>[\p{L} ]+)_(?<time>[0-9]{4}(-[0-9]{2}){5})(_(?<file>.+)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 }

@@ -44,7 +44,7 @@ internal sealed partial record BrightspacePlatform()
     [GeneratedRegex(
         "(?<=20[0-9]{2}.* )(?<hour>[0-9]{1,2})[_ ]?(?<minute>[0-9]{2})(?=( [AP]M)?$)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeAtEnd();
 
     // The time has a year, and at least four more digits for the day and the time of day.
@@ -52,6 +52,6 @@ internal sealed partial record BrightspacePlatform()
         "^(?<id>[0-9]+)-(?<assignment>[0-9]+) ?- (?<who>.+?) - "
         + "(?<time>(?=(((?! - )[^0-9])*[0-9]){8})((?! - ).)*(?<![0-9])20[0-9]{2}(?![0-9])((?! - ).)*)( - (?<file>.+))?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 }

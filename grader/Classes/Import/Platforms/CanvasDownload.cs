@@ -46,9 +46,9 @@ internal sealed partial record CanvasDownload(string Name, string Author, string
     [GeneratedRegex(
         "^(((?<late>late)_)?anon_(?<id>[^_]+)|(?<who>.*?)_((?<late>late)_)?(?<id>[0-9]+))" + Ending,
         Options,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 
-    [GeneratedRegex("^(?<who>.+?_[0-9]+)_(?<id>[0-9]+)" + Ending, Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^(?<who>.+?_[0-9]+)_(?<id>[0-9]+)" + Ending, Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AfterNumber();
 }

@@ -109,10 +109,10 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
         static string NameOf(SourceEntry file) => Path.GetFileName(file.Path);
     }
 
-    [GeneratedRegex(@"-[0-9]+(?=\.[^.]+$|\.tar\.gz$)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"-[0-9]+(?=\.[^.]+$|\.tar\.gz$)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CopyNumber();
 
     [GeneratedRegex(
-        "^20[0-9]{2}(0[1-9]|1[0-2])[0-3][0-9]([0-9]{4}|[0-9]{6})?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+        "^20[0-9]{2}(0[1-9]|1[0-2])[0-3][0-9]([0-9]{4}|[0-9]{6})?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Date();
 }

@@ -48,6 +48,6 @@ internal sealed partial record MoodlePlatform() : Platform("moodle", "a download
     [GeneratedRegex(
         @"^(?<folder>(?<key>(?<who>.*?)(_(?<id>[0-9]+))?)_+assignsubmission_(?<plugin>[a-z0-9]+))(_(?<file>.*)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 }

@@ -53,7 +53,7 @@ internal sealed partial class NamePatterns
     private bool EndsInLab(string prefix) =>
         NumberedLab().IsMatch(prefix) || (_lab.Length > 0 && $"-{prefix}".EndsWith($"-{_lab}", StringComparison.Ordinal));
 
-    [GeneratedRegex("(^|-)(lab|assignment|project|hw|实验|作业)-?[0-9]{0,2}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("(^|-)(lab|assignment|project|hw|实验|作业)-?[0-9]{0,2}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NumberedLab();
 
     private sealed record Reading(Pattern Pattern, string Author);

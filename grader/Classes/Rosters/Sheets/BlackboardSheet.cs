@@ -77,6 +77,6 @@ internal sealed partial class BlackboardSheet : GradeSheet
     [GeneratedRegex(
         @"^(?<name>.*?)(\[[^\[\]:：]*[:：]\s*(?<total>[^0-9\[\]]*)(?<points>[0-9][0-9.,]*)(?<display>[^\[\]]*)\])?\s*\|(?<id>[0-9]+)$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Assignment();
 }

@@ -62,6 +62,6 @@ internal sealed partial class BrightspaceSheet : GradeSheet
     [GeneratedRegex(
         $@"^(?<name>.*?)(?<english> {PointsGrade})?\s*(<[^<>:]*:\s*(?<points>[0-9][0-9.,]*)[^<>]*>)?$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Assignment();
 }

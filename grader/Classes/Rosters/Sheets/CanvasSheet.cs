@@ -78,6 +78,6 @@ internal sealed partial class CanvasSheet : GradeSheet
 
     private IEnumerable<int> Indexes(params string[] names) => names.Select(name => Columns.IndexOf(name)).OfType<int>();
 
-    [GeneratedRegex(@"^(?<name>.*)\((?<id>[0-9]+)\)$", RegexOptions.Singleline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^(?<name>.*)\((?<id>[0-9]+)\)$", RegexOptions.Singleline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Assignment();
 }

@@ -63,7 +63,7 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
     private static bool Mentions(string name, string lab)
     {
         string pattern = $"(?<![a-z0-9_-]){Regex.Escape(lab)}(?![a-z0-9_-])";
-        return Regex.IsMatch(name, pattern, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1));
+        return Regex.IsMatch(name, pattern, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, TimeSpan.FromMinutes(1));
     }
 
     private static bool IsSame(string a, string b) => string.Equals(a.Trim(), b, StringComparison.OrdinalIgnoreCase);

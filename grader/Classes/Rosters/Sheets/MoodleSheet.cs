@@ -119,10 +119,10 @@ internal sealed partial class MoodleSheet : GradeSheet
     private bool HasLayoutOfWorksheet() => Times is [.., var submitted, var graded] && _maximum > _id + 2 && _maximum + 1 < submitted
         && _students.All(row => row[graded].Trim() == "-" || row[graded].Count(char.IsDigit) >= TimeDigitsMin);
 
-    [GeneratedRegex(@"^\p{L}[^0-9]+[0-9]+$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\p{L}[^0-9]+[0-9]+$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Participant();
 
-    [GeneratedRegex(@"^[^@\s]+@[^@\s]+$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^[^@\s]+@[^@\s]+$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Address();
 }
 

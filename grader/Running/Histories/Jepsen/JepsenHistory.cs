@@ -107,6 +107,6 @@ internal sealed partial class JepsenHistory
     }
 
     // A comment, a list, a tagged map, or a map whose first key is a keyword.
-    [GeneratedRegex(@"\A\s*(?:\(|\[\s*\]|(?:\[\s*)?(?:;|#_|#[\w.:/-]+\s*\{|\{\s*:))", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"\A\s*(?:\(|\[\s*\]|(?:\[\s*)?(?:;|#_|#[\w.:/-]+\s*\{|\{\s*:))", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex EdnStart();
 }

@@ -95,10 +95,10 @@ public sealed partial class EditedPlanTests
 
     private static Schedule ScheduleOf(List<PlanStep> steps) => new([.. steps.Select(step => step.Key)]);
 
-    [GeneratedRegex(@"""(?:[^""\\]|\\.)*""", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"""(?:[^""\\]|\\.)*""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Quoted();
 
     // A text, or a number that is not a part of a name.
-    [GeneratedRegex(@"""(?:[^""\\]|\\.)*""|(?<![^ ])-?[0-9.]+(?![^ ,])", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"""(?:[^""\\]|\\.)*""|(?<![^ ])-?[0-9.]+(?![^ ,])", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Word();
 }

@@ -306,7 +306,7 @@ public sealed partial class BatchTests
         Assert.That(_class.Files("out").Keys, Is.EqualTo(new[] { "alice/log.txt", "alice/report.txt", "alice/result.json" }));
     }
 
-    [GeneratedRegex("^[0-9]+/[0-9]+ ", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^[0-9]+/[0-9]+ ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Counter();
 
     private static void Git(string folder, params string[] arguments)

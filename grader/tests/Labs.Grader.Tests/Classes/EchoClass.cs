@@ -90,6 +90,6 @@ internal sealed partial class EchoClass : IDisposable
     private static string[] Arguments(string results, string[] options) =>
         ["batch", "echo", "class", "--out", results, "--trials", "12", "--jobs", "2", .. options];
 
-    [GeneratedRegex(@"^  ""wallSeconds"": [0-9.]+,\n", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^  ""wallSeconds"": [0-9.]+,\n", RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex WallSeconds();
 }

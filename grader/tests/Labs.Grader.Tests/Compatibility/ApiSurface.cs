@@ -68,9 +68,9 @@ internal static partial class ApiSurface
 
     // Words that nearly all items have would only make the listing harder to read.
     [GeneratedRegex(
-        @"^\s*public |\bSystem\.(Collections\.Generic\.|Threading\.Tasks\.)?|(\{\s*\}|;)\s*$", RegexOptions.ExplicitCapture, 1000)]
+        @"^\s*public |\bSystem\.(Collections\.Generic\.|Threading\.Tasks\.)?|(\{\s*\}|;)\s*$", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Noise();
 
-    [GeneratedRegex(@"\s+", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"\s+", RegexOptions.None, 60_000)]
     private static partial Regex Spaces();
 }

@@ -42,7 +42,7 @@ public sealed class StoredFileTests
 
         // An elapsed time that was rounded to 5.320 is read as 5.32.
         string expected = Regex.Replace(
-            Encoding.UTF8.GetString(stored), @"(?<=wallSeconds"": [0-9.]+)0(?=,)", "", RegexOptions.None, TimeSpan.FromSeconds(10));
+            Encoding.UTF8.GetString(stored), @"(?<=wallSeconds"": [0-9.]+)0(?=,)", "", RegexOptions.None, TimeSpan.FromMinutes(1));
         Assert.That(Encoding.UTF8.GetString(again.ToArray()), Is.EqualTo(expected));
     }
 

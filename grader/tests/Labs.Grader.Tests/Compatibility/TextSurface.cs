@@ -35,6 +35,6 @@ internal static partial class TextSurface
         .Where(file => Path.GetExtension(file) is ".cs" or ".py")
         .Concat(Directory.EnumerateDirectories(folder).Where(child => !OtherFolders.Contains(Path.GetFileName(child))).SelectMany(Sources));
 
-    [GeneratedRegex("\"LABS_[A-Z_]+\"", RegexOptions.None, 1000)]
+    [GeneratedRegex("\"LABS_[A-Z_]+\"", RegexOptions.None, 60_000)]
     private static partial Regex Variable();
 }

@@ -183,9 +183,9 @@ public sealed partial class GradeTests
 
     private static string WithoutWallSeconds(string json) => WallSeconds().Replace(json, "");
 
-    [GeneratedRegex(@"^  ""wallSeconds"": [0-9.]+,\n", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^  ""wallSeconds"": [0-9.]+,\n", RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex WallSeconds();
 
-    [GeneratedRegex(@"in [0-9.]+ s(?=\.\n)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"in [0-9.]+ s(?=\.\n)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex WallTime();
 }

@@ -106,6 +106,6 @@ public sealed partial class ShardTests
 
     private static string WithoutWallSeconds(string json) => WallSeconds().Replace(json, "");
 
-    [GeneratedRegex(@"^  ""wallSeconds"": [0-9.]+,\n", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^  ""wallSeconds"": [0-9.]+,\n", RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex WallSeconds();
 }

@@ -93,7 +93,7 @@ public sealed class HuntTests
         _hunt.Draw(page);
 
         string html = Encoding.UTF8.GetString(page.ToArray());
-        string packed = Regex.Match(html, "id=\"run\">(?<run>[^<]*)<", RegexOptions.None, TimeSpan.FromSeconds(10)).Groups["run"].Value;
+        string packed = Regex.Match(html, "id=\"run\">(?<run>[^<]*)<", RegexOptions.None, TimeSpan.FromMinutes(1)).Groups["run"].Value;
         using var run = new StreamReader(new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress));
         Assert.That(html + run.ReadToEnd(), Does.Contain("server 0").And.Not.Contain("KeeperServer"));
     }

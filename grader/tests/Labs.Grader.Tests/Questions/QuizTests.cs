@@ -85,7 +85,7 @@ public sealed class QuizTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     private static string Find(string page, string pattern) =>
-        WebUtility.HtmlDecode(Regex.Match(page, pattern, RegexOptions.None, TimeSpan.FromSeconds(10)).Groups["it"].Value);
+        WebUtility.HtmlDecode(Regex.Match(page, pattern, RegexOptions.None, TimeSpan.FromMinutes(1)).Groups["it"].Value);
 
     private void Add(string name, string source)
     {

@@ -98,6 +98,6 @@ internal sealed partial record Attack(string Lab, EditFile File)
     [GeneratedRegex(
         @"^(?<outcome>refused|does not compile|fails|earns): (?<rule>\S+)( (?<words>.+))?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 }

@@ -64,9 +64,9 @@ public sealed partial class BadSubjectTests
     private static string Name(SourceProblem violation) =>
         violation.Rule is BanList.Rule or "LABS002" ? $"{violation.Rule} {violation.Message.Split('\'')[1]}" : violation.Rule;
 
-    [GeneratedRegex(@"^// (?<scenario>\w+) fails \((?<kind>[a-z-]+)\): (?<words>.+)$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^// (?<scenario>\w+) fails \((?<kind>[a-z-]+)\): (?<words>.+)$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Expectation();
 
-    [GeneratedRegex("^// labs check refuses it: (?<names>.+)$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^// labs check refuses it: (?<names>.+)$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Refusal();
 }

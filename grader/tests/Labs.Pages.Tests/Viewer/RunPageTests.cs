@@ -276,6 +276,6 @@ public sealed partial class RunPageTests
         await Expect(Selected).ToBeVisibleAsync();
     }
 
-    [GeneratedRegex(@"of (?<count>\d+) events", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"of (?<count>\d+) events", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex EventCount();
 }

@@ -39,6 +39,6 @@ internal static partial class Instructor
     public static void Write(TermRun run, Week week, string name, string cells = "counts,") =>
         File.AppendAllText(Path.Combine(run.Folder.Path, week.Part, "decisions.csv"), $"\"{name}\",{cells},\n");
 
-    [GeneratedRegex("--roster-column '(?<value>[^']*)' to ignore", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("--roster-column '(?<value>[^']*)' to ignore", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex IgnoringOption();
 }
