@@ -17,13 +17,14 @@ internal static class VersionChoice
 
         // The work that the instructor should choose may be on a branch.
         if (choice.Rivals.Count > 0)
-            return choice with { Rivals = [.. choice.Rivals.Union(Winners(search.GradeBranches(points), points, lateDays))] };
+            return choice with { Rivals = [.. choice.Rivals.Union(GradeForWinners(search.GradeBranches(points), points, lateDays))] };
 
         foreach (var answer in versions.Answers)
         {
             var newer = SearchIn(answer.Others) with { Includes = version => version != choice.Counted && answer.IsNewer(version) };
             var (_, tried) = newer.GradeContenders(choice.Counted);
-            var rivals = Winners(tried.Union(newer.GradeBranches(points)).Union(newer.GradeEarlier(points)), points, lateDays);
+            var all = tried.Union(newer.GradeBranches(points)).Union(newer.GradeEarlier(points));
+            var rivals = GradeForWinners(all, points, lateDays);
             if (rivals.Count > 0) return choice with { Rivals = rivals, Outdated = answer };
         }
 
@@ -41,7 +42,7 @@ internal static class VersionChoice
             return new Choice(latest, rivals) { IsClearUnderBest = true };
 
         var best = Best(search, lateDays);
-        var winners = Winners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0, lateDays);
+        var winners = GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0, lateDays);
         return new Choice(latest, [.. rivals.Union(winners)])
         {
             Tried = best.Tried,
@@ -56,7 +57,7 @@ internal static class VersionChoice
             return new Choice(best, Rivals: []);
 
         // A rival can't be opened, is not graded, has an unclear time, or is on an unmerged branch.
-        var rivals = Winners(tried.Except([best]), points, lateDays);
+        var rivals = GradeForWinners(tried.Except([best]), points, lateDays);
 
         // Many commits are no reason to ask about a student who is on time with a long extension, or who has skipped this week.
         var latest = search.Versions.Latest;
@@ -69,15 +70,15 @@ internal static class VersionChoice
 
         // A 0 is final if no attempt, no branch and none of the latest commits could get points.
         var branches = search.GradeBranches(points);
-        rivals = Winners(search.Versions.HandedIn.Concat(branches).Except([best]), points, lateDays);
+        rivals = GradeForWinners(search.Versions.HandedIn.Concat(branches).Except([best]), points, lateDays);
         if (rivals.Count > 0)
             return new Choice(best, rivals);
 
         var earlier = search.GradeEarlier(points);
-        return new Choice(best, Winners(earlier, points, lateDays)) { Tried = [.. tried.Union(branches).Union(earlier)] };
+        return new Choice(best, GradeForWinners(earlier, points, lateDays)) { Tried = [.. tried.Union(branches).Union(earlier)] };
     }
 
-    private static List<WorkVersion> Winners(IEnumerable<WorkVersion> versions, decimal points, int lateDays) =>
+    private static List<WorkVersion> GradeForWinners(IEnumerable<WorkVersion> versions, decimal points, int lateDays) =>
         [.. versions.Where(version => version.GradeToBeat(points, lateDays))];
 }
 
