@@ -45,8 +45,7 @@ internal sealed partial class BatchCommand
         var folder = PathOf(parsed, _out);
         var adjustments = folder is null ? AdjustmentFile.None : AdjustmentFile.In(folder);
         var rubric = new Rubric([.. suite.Scenarios.Select(scenario => (scenario.Names, scenario.Points))], adjustments);
-        var deadline = PathOf(parsed, _deadline) is { } rule ? Deadline.Read(rule) : null;
-        return new CourseRules(authorship, deadline, adjustments)
+        return new CourseRules(authorship, DeadlineOf(parsed), adjustments)
         {
             Rubric = rubric,
             MaxScore = scenarios.Sum(scenario => rubric.PointsOf(scenario.Name)),
@@ -60,6 +59,8 @@ internal sealed partial class BatchCommand
             },
         };
     }
+
+    private Deadline? DeadlineOf(ParseResult parsed) => PathOf(parsed, _deadline) is { } rule ? Deadline.Read(rule) : null;
 
     private int StatusOf(ParseResult parsed, bool hasQuestions, bool hasLostPoints) =>
         hasQuestions && parsed.GetValue(_detailedStatus) ? ExitStatus.Undecided

@@ -173,10 +173,11 @@ internal sealed partial class BatchCommand(CommandContext context)
         course.CheckReferences(lab);
         var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), patterns: null);
         var labs = LabsOf(suite.Suite, scenarios);
-        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), labs, parsed.GetValue(_gradeColumn))
+        var due = DeadlineOf(parsed)?.Due;
+        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), labs, parsed.GetValue(_gradeColumn), due)
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var seen = SeenWork.Read(results.Folder);
-        settings = settings with { Decisions = Decisions.Read(results.Folder, seen) };
+        settings = settings with { Decisions = Decisions.Read(results.Folder, seen, due) };
         var import = ClassImport.Read(Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings);
         if (seen == SeenWork.None) seen = FormerlySeen.In(results, import);
         return (import, Request(parsed, suite, scenarios, course, import, seen));

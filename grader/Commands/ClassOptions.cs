@@ -52,7 +52,9 @@ internal sealed class ClassOptions
     /// <param name="gradeFile">A platform's grade file, if any. It adds ids to the roster, or is the roster if there is no other.</param>
     /// <param name="labs">The lab, and the others of the course.</param>
     /// <param name="gradeColumn">The name or number of the lab's assignment in the grade file; null to look for the lab's name.</param>
-    public ImportSettings Read(ParseResult parsed, CommandContext context, UserPath? gradeFile, LabNames labs, string? gradeColumn = null)
+    /// <param name="deadline">The deadline; null if there is none.</param>
+    public ImportSettings Read(
+        ParseResult parsed, CommandContext context, UserPath? gradeFile, LabNames labs, string? gradeColumn = null, Moment? deadline = null)
     {
         var options = new RosterOptions
         {
@@ -60,6 +62,7 @@ internal sealed class ClassOptions
             Encoding = parsed.GetValue(_encoding) is { } encoding ? Encodings.Named(encoding) : null,
             Sheet = parsed.GetValue(_sheet),
             Labs = labs,
+            Deadline = deadline,
             GradeColumn = gradeColumn,
         };
         var file = RosterOf(parsed, context);

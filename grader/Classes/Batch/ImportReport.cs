@@ -70,7 +70,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         if (!results.HasBatch && files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name)))
             throw new InputException($"{results.Folder} contains other files; name an empty folder for the results");
         // The instructor may have edited the file during the grading.
-        var decisions = Decisions.Read(results.Folder);
+        var decisions = Decisions.ReadToCompare(results.Folder);
         results.Write(ResultsLayout.Versions, rules.Seen.With(import.Listing.Submissions, decisions));
         results.Write(MatchingTable.FileName, Table.Write(Facts));
         if (rules.KnownTimes.With(rows) is { } times) results.Write(ResultsLayout.Times, times);

@@ -20,7 +20,7 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     }
 
     /// <summary>Says how the download and the rosters were read, one sentence each.</summary>
-    public IEnumerable<string> Facts() => Settings.Roster.Facts.Prepend(Listing.Fact);
+    public IEnumerable<string> Facts() => Settings.Roster.Facts.Prepend(Listing.Fact).Concat(Settings.Decisions.Facts);
 
     /// <summary>Lists what the instructor should check, apart from the unresolved cases, one sentence each.</summary>
     public IEnumerable<string> Warnings() =>

@@ -51,7 +51,7 @@ internal static class BatchInputs
         var file = folder.Combine(name);
         byte[]? content = name switch
         {
-            Decisions.FileName => Bytes(Decisions.Read(folder).All.SelectMany(RowsOf)),
+            Decisions.FileName => Bytes(Decisions.ReadToCompare(folder).All.SelectMany(RowsOf)),
             ResultsLayout.Adjustments => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ when new FileInfo(file) is not { Exists: true, Length: > 0 } => null,
             _ when Path.GetFileName(name) == Lab.FileName => Bytes(PointsIn(Lab.Load(file))),

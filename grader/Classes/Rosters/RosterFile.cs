@@ -30,7 +30,8 @@ internal static class RosterFile
         var reasons = all.Select(row => row.WhyNot()).ToList();
         RosterRow[] rows = [.. all.Where((_, i) => reasons[i] is null)];
         if (rows.Length == 0) throw new InputException($"{path} has no students below its header in line {columns.Header.Line}");
-        var order = Moment.OrderOf(rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]));
+        var times = rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]);
+        var order = Moment.OrderOf(times, options.Deadline);
         int[] sparse = SparseColumns(columns, rows);
         int doubtful = rows.SelectMany(row => row.PossibleExtensions(sparse)).Distinct().Count();
         var students = rows.Zip(LoginsOf(rows), (row, login) => (row.Line, Member: row.Read(login, order, sparse, doubtful)))
@@ -165,6 +166,9 @@ internal sealed record RosterOptions
 
     /// <summary>The name of a workbook's sheet; null for the first.</summary>
     public string? Sheet { get; init; }
+
+    /// <summary>The deadline, which settles the order of day and month; null if there is none.</summary>
+    public Moment? Deadline { get; init; }
 
     /// <summary>The labs, each of which may have its own columns.</summary>
     public LabNames Labs { get; init; } = new("", []);

@@ -246,7 +246,9 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         }
         catch (FormatException) when (columns.Extensions.Levels[0].Contains(column))
         {
-            throw Wrong($"the extension of {login} can't be read: '{text}'; {Forms}; or rename the column if it has no extensions");
+            bool isDate = Moment.TryParse(text, DateOrder.DayFirst) is not null;
+            string advice = isDate ? Moment.SpreadsheetAdvice : "or rename the column if it has no extensions";
+            throw Wrong($"the extension of {login} can't be read: '{text}'; {Forms}; {advice}");
         }
         catch (FormatException)
         {

@@ -9,6 +9,11 @@ namespace Labs.Grader.Classes;
 /// <param name="Zone">The time zone; null if none was written, so that the course's applies.</param>
 internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
 {
+    /// <summary>The advice about a date that may begin with the day or with the month.</summary>
+    public const string SpreadsheetAdvice = "a spreadsheet such as Excel rewrites dates when it saves a file, so use a text editor";
+
+    private const int NearDaysMax = 14;
+
     /// <summary>Whether no time of day was written, so that the clock shows 23:59.</summary>
     public bool IsDateOnly { get; init; }
 
@@ -41,10 +46,21 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
     }
 
     /// <summary>Finds the order of day and month that fits all dates of a column, if only one does.</summary>
-    public static DateOrder OrderOf(IEnumerable<string> column) =>
-        column.Select(MomentParser.OrderOf).Where(order => order != DateOrder.Unknown).Distinct().ToArray() is [var only]
-            ? only
-            : DateOrder.Unknown;
+    /// <remarks>If no date shows the order, it is the only one that puts a date near the deadline.</remarks>
+    public static DateOrder OrderOf(IEnumerable<string> column, Moment? deadline = null)
+    {
+        var orders = column.Select(MomentParser.OrderOf).Except([DateOrder.Unknown]).ToList();
+        if (orders.Count == 0 && deadline is not null)
+        {
+            var ambiguous = column.Where(text => text.Length > 0 && TryParse(text) is null).ToList();
+            orders = [DateOrder.DayFirst, DateOrder.MonthFirst];
+            orders = orders.FindAll(order => ambiguous.Exists(text => IsNear(TryParse(text, order))));
+        }
+
+        return orders is [var only] ? only : DateOrder.Unknown;
+
+        bool IsNear(Moment? time) => time is not null && Math.Abs(Period.DaysBetween(deadline.Clock.Date, time.Clock.Date)) <= NearDaysMax;
+    }
 
     /// <summary>Formats a time for display, to the minute.</summary>
     public static string Write(DateTimeOffset moment) => moment.ToString("yyyy-MM-dd HH:mm zzz", CultureInfo.InvariantCulture);

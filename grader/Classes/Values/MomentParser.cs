@@ -80,7 +80,7 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         var (first, second) = (Number(date, "first"), Number(date, "second"));
         var known = OrderOf(date) is not DateOrder.Unknown and var shown ? shown : order;
         if (known == DateOrder.Unknown && first != second)
-            throw new FormatException($"'{date.Value}' may begin with the day or with the month; write year-month-day, as in 2026-10-15");
+            throw new FormatException($"'{date.Value}' may begin with the day or with the month; write year-month-day, as in 2026-10-15; {Moment.SpreadsheetAdvice}");
         return known == DateOrder.DayFirst ? DateOf(date, second, first) : DateOf(date, first, second);
     }
 

@@ -14,6 +14,7 @@ internal sealed class Decisions
     private static readonly string[] Header = ["submission", "student", "submitted", "question"];
 
     private readonly Dictionary<string, Decision> _decisions = [];
+    private readonly List<string> _readings = [];
     private readonly NamedColumns _columns;
 
     private Decisions(NamedColumns columns) => _columns = columns;
@@ -24,11 +25,22 @@ internal sealed class Decisions
     /// <summary>The rows that the instructor has filled in.</summary>
     public IEnumerable<Decision> All => _decisions.Values;
 
+    /// <summary>The sentence that says how ambiguous dates were read; none if there are none.</summary>
+    public IEnumerable<string> Facts => NameList.Note($"These times in {FileName} are read as follows", _readings.Distinct());
+
     /// <summary>Reads the decisions in a folder of results; none if it has no such file.</summary>
     /// <param name="folder">The folder.</param>
     /// <param name="seen">The folder's record of what its answers are about; null to treat all answers as equally old.</param>
+    /// <param name="deadline">The deadline, which settles the order of day and month; null if there is none.</param>
     /// <exception cref="InputException">The file has other columns, a wrong time, or two rows that contradict each other.</exception>
-    public static Decisions Read(UserPath folder, SeenWork? seen = null)
+    public static Decisions Read(UserPath folder, SeenWork? seen = null, Moment? deadline = null) =>
+        Read(folder, seen ?? SeenWork.None, times => Moment.OrderOf(times, deadline));
+
+    /// <summary>Reads the decisions only to notice changes, for which an ambiguous date may have either meaning.</summary>
+    public static Decisions ReadToCompare(UserPath folder) =>
+        Read(folder, SeenWork.None, times => Moment.OrderOf(times) == DateOrder.DayFirst ? DateOrder.DayFirst : DateOrder.MonthFirst);
+
+    private static Decisions Read(UserPath folder, SeenWork seen, Func<IEnumerable<string>, DateOrder> orderOf)
     {
         var path = folder.Combine(FileName);
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
@@ -37,8 +49,8 @@ internal sealed class Decisions
         var columns = NamedColumns.Find(table, head => head.IndexOf("submission") is not null && head.IndexOf("student") is not null)
             ?? throw new InputException($"{path}, line {first.Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
         var decisions = new Decisions(columns);
-        var order = Moment.OrderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
-        foreach (var row in columns.Rows) decisions.Add(path.Shown, row, order, seen ?? SeenWork.None);
+        var order = orderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
+        foreach (var row in columns.Rows) decisions.Add(path.Shown, row, order, seen);
         return decisions;
     }
 
@@ -91,6 +103,7 @@ internal sealed class Decisions
         if (students.Length + time.Length == 0) return;
         string place = $"{path}, line {row.Line}";
         var at = time.Length == 0 ? null : InputException.OnFormatError($"{place}: ", () => Moment.Parse(time, order));
+        if (at is not null && Moment.TryParse(time) is null) _readings.Add($"'{time}' as {at}");
         var decision = new Decision(place, submission, students, at);
         if (_decisions.GetValueOrDefault(submission) is { } first)
         {
