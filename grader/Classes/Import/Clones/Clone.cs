@@ -54,9 +54,12 @@ internal static class Clone
         if (references is not [[var head, "HEAD"], ..])
             return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
 
-        var branches = references.Where(line => line.Length == 2).Select(line => new Branch(Tip: line[0], Reference: line[1]));
+        var branches = references.Where(line => line.Length == 2).Select(line => new Branch(Tip: line[0], Reference: line[1]))
+            .OrderBy(branch => branch.Reference.EndsWith("/HEAD", StringComparison.Ordinal)).ToList();
         var history = new CloneHistory(CommitGraph.Read(git, head, branches, paths));
-        var state = new CloneState(head, null) { History = history };
+        var ahead = branches.FindAll(branch => history.HasOtherWork(branch.Tip));
+        string? upstream = ahead.Count > 0 ? git.FindUpstream() : null;
+        var state = new CloneState(head, null) { History = history, Unpulled = ahead.Find(branch => branch.Reference == upstream)?.Name };
         if (!IsCommitted(git, head, paths.Pathspecs(), files))
             return state with { Note = "The clone has changes that are not committed, so its time is unknown." };
 
@@ -109,6 +112,9 @@ internal sealed record CloneState(string? Commit, DateTimeOffset? At)
 
     /// <summary>The branch that has later work on the labs; null for most clones.</summary>
     public string? LaterBranch { get; init; }
+
+    /// <summary>The upstream branch if it has work that is not checked out, as after a failed pull; null for most clones.</summary>
+    public string? Unpulled { get; init; }
 
     /// <summary>A sentence about work that is not graded, or about why the time is unknown; null for most clones.</summary>
     public string? Note { get; init; }

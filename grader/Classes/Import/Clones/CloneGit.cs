@@ -11,6 +11,7 @@ internal sealed class CloneGit
 {
     private const int FilesMax = 10_000;
     private const int BytesMax = 16 * 1024 * 1024;
+    private const string SettingsCopy = "settings";
 
     private readonly string _folder;
     private readonly string _scratch;
@@ -37,6 +38,19 @@ internal sealed class CloneGit
         string[] lines = Encoding.UTF8.GetString(OutputOf(arguments, input, mayFail))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return [.. lines.Select(line => line.Split(' ', '\t'))];
+    }
+
+    /// <summary>Returns the full name of the branch that the checked-out one pulls from; null if there is none.</summary>
+    public string? FindUpstream()
+    {
+        if (Run(["symbolic-ref", "--quiet", "--short", "HEAD"], mayFail: true) is not [[var branch]]) return null;
+        return Setting("merge")?.Replace("refs/heads/", $"refs/remotes/{Setting("remote")}/", StringComparison.Ordinal);
+
+        string? Setting(string name)
+        {
+            string[] query = ["config", "--no-includes", "--file", Path.Combine(_scratch, SettingsCopy), $"branch.{branch}.{name}"];
+            return Run(query, mayFail: true) is [[var value]] ? value : null;
+        }
     }
 
     /// <summary>Lists commits, the latest first. The list ends at the first one without a readable date.</summary>
@@ -112,6 +126,7 @@ internal sealed class CloneGit
         foreach (string file in files) Copy(file, Path.Combine(scratch, Path.GetRelativePath(shared, file)));
         Copy(Path.Combine(own, "HEAD"), Path.Combine(scratch, "HEAD"));
         string settings = Text(Path.Combine(shared, "config"));
+        File.WriteAllText(Path.Combine(scratch, SettingsCopy), settings);
         File.WriteAllText(
             Path.Combine(scratch, "config"),
             "[core]\nrepositoryformatversion = 1\n[extensions]\n"

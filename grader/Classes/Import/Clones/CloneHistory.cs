@@ -79,6 +79,10 @@ internal sealed class CloneHistory
         }
     }
 
+    /// <summary>Whether a commit is missing from the checked-out history, and has other sources of the lab.</summary>
+    public bool HasOtherWork(string id) =>
+        _byId.GetValueOrDefault(id) is { Branch: not null, LabSources: not null } commit && SnapshotOf(commit) != Head;
+
     /// <summary>Returns the sources of a commit.</summary>
     public Snapshot SnapshotOf(GitCommit commit) => _snapshots[commit.Sources];
 

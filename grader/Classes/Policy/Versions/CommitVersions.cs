@@ -14,6 +14,9 @@ internal sealed class CommitVersions(
 
     private readonly Dictionary<Snapshot, WorkVersion> _versions = [];
 
+    /// <summary>The checked-out commit.</summary>
+    public CloneState Head => head;
+
     /// <summary>All commits, the latest first.</summary>
     public IEnumerable<WorkVersion> All => VersionsOf(History.All);
 

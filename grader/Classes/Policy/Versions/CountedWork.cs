@@ -24,7 +24,7 @@ internal sealed class CountedWork
 
         _choice = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
         Counted = Version.Open();
-        Question = GradeAndAsk(_choice, lateDays: 0);
+        Question = GradeAndCheckClones() ?? GradeAndAsk(_choice, lateDays: 0);
         WithLateDays = Question is null ? GradeWithLateDays() : LateDayScores.None;
         // A question about late days holds back only the total. But a 0 is not final while another version could get points.
         if (WithLateDays.HasRivals && Version.RecallPoints(lateDays: 0) == 0) Question ??= WithLateDays.Question;
@@ -78,6 +78,16 @@ internal sealed class CountedWork
         }
 
         return new LateDayScores(points, Question: null);
+    }
+
+    private OpenQuestion? GradeAndCheckClones()
+    {
+        foreach (var clone in _versions.Clones)
+        {
+            if (clone.Head.Unpulled is not null) return VersionText.OutOfDate(_name, clone.Head);
+        }
+
+        return null;
     }
 
     private OpenQuestion? GradeAndAsk(Choice choice, int lateDays)

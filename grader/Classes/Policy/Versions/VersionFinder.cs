@@ -45,6 +45,7 @@ internal sealed class VersionFinder(
         var ofDays = clones.SelectMany(clone => clone.LastOfEachDay()).OrderBy(version => version.Lateness.At);
         return new VersionList([.. handedIn.Select(one => one.Own).OrderBy(version => version.Open().Age)], [.. ofDays])
         {
+            Clones = clones,
             Later = clones.SelectMany(clone => clone.Later),
             History = clones.SelectMany(clone => clone.All).OrderByDescending(version => version.Lateness.At),
         };

@@ -14,6 +14,9 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
     /// <summary>All commits, the latest first.</summary>
     public IEnumerable<WorkVersion> History { get; init; } = [];
 
+    /// <summary>The clones that have these commits; none if the instructor has chosen one commit.</summary>
+    public IReadOnlyList<CommitVersions> Clones { get; init; } = [];
+
     /// <summary>Whether an unfinished commit is replaced by those that it builds on.</summary>
     public bool HasParents { get; init; } = true;
 

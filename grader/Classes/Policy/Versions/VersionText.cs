@@ -22,6 +22,13 @@ internal static class VersionText
         return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, []);
     }
 
+    /// <summary>Asks for a new clone in place of one that lacks the work of its upstream branch.</summary>
+    public static OpenQuestion OutOfDate(string name, CloneState head) => new(
+        QuestionKind.Score,
+        $"the clone of {name} is out of date: its upstream branch {PlainText.Line($"{head.Unpulled}")} has other work than {head.Name}",
+        $"delete the clone, and clone it again; or, to grade it as it is, write 'counts' beside that commit in {Decisions.FileName}",
+        [head.Name ?? name]);
+
     /// <summary>Asks which version of a submission counts.</summary>
     public static OpenQuestion WhichCounts(string name, Choice choice, AttemptPolicy policy, int lateDays)
     {
