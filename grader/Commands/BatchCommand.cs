@@ -177,7 +177,11 @@ internal sealed partial class BatchCommand(CommandContext context)
         var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), labs, parsed.GetValue(_gradeColumn), due)
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var seen = SeenWork.Read(results.Folder);
-        settings = settings with { Decisions = Decisions.Read(results.Folder, seen, due) };
+        settings = settings with
+        {
+            Decisions = Decisions.Read(results.Folder, seen, due),
+            IsDecidedFor = KnownTimes.Read(results.Folder).IsDecidedFor,
+        };
         var import = ClassImport.Read(Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings);
         if (seen == SeenWork.None) seen = FormerlySeen.In(results, import);
         return (import, Request(parsed, suite, scenarios, course, import, seen));

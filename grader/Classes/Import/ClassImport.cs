@@ -51,6 +51,9 @@ internal sealed record ImportSettings
     /// <summary>The instructor's decisions.</summary>
     public Decisions Decisions { get; init; } = Decisions.None;
 
+    /// <summary>Whether the time beside a submission's name was first read with the sources that have a hash.</summary>
+    public Func<string, Moment, string, bool> IsDecidedFor { get; init; } = (_, _, _) => false;
+
     /// <summary>The platform that the download is from; null to decide by its names.</summary>
     public Platform? Platform { get; init; }
 

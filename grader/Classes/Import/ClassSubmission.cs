@@ -75,6 +75,12 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>The time that the instructor has decided, which replaces all others.</summary>
     public Moment? DecidedAt { get; init; }
 
+    /// <summary>Whether the download has its time, or says whether it is late.</summary>
+    public bool IsTimedByDownload => At is not null || IsLate is not null;
+
+    /// <summary>Whether its time goes beside its label, because a time beside the submission's name is for another attempt.</summary>
+    public bool HasOwnRow { get; init; }
+
     /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
     public Lazy<CloneState>? Git { get; init; }
 

@@ -84,6 +84,7 @@ internal sealed class CourseRules
         var row = new GradedSubmission(submission, result)
         {
             Counted = counted,
+            HandedIn = work.Versions.HandedIn,
             Authors = Authorship.Of(submission),
             Lateness = work.Version.Lateness,
             IsWaiting = work.IsWaiting,
@@ -126,7 +127,6 @@ internal sealed class CourseRules
         return Grade.Of(recipient, points, maxScore, work: null, [fact], GradeState.NoSubmission);
     }
 
-    // The roster's times are about the submission that counts.
     private IEnumerable<Answer> AnswersAgainstOthers(ClassSubmission submission, VersionResults results)
     {
         RosterStudent[] team = [.. Authorship.Of(submission)];
@@ -134,7 +134,7 @@ internal sealed class CourseRules
         {
             yield return new VersionFinder(other, [other], TimeOf, results, Seen).LeftOutBy(decision);
 
-            Lateness TimeOf(SubmittedVersion version) => new(other.Name, version, authors: [], team, Deadline, KnownTimes);
+            Lateness TimeOf(SubmittedVersion version) => new(other.Name, version, Authorship.TimedOnlyBy(other), team, Deadline, KnownTimes);
         }
     }
 
@@ -147,7 +147,11 @@ internal sealed class CourseRules
     {
         RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
         if (copies.Length == 1 || version.IsOtherCommit)
-            return new Lateness(submission.Name, version, team, team, Deadline, KnownTimes) { GradedAt = gradedAt };
+        {
+            var elsewhere = Authorship.OverruledBy(submission).SelectMany(one => Authorship.TimedOnlyBy(one.Other));
+            RosterStudent[] authors = [.. team.ExceptBy(elsewhere.Select(member => member.Login), member => member.Login)];
+            return new Lateness(submission.Name, version, authors, team, Deadline, KnownTimes) { GradedAt = gradedAt };
+        }
 
         var times = copies.OrderBy(copy => TimeOf(copy).At ?? AssumedTime(copy.First)).Select(TimeOf).ToList();
         var earliest = times[0];

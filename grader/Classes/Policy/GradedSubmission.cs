@@ -10,6 +10,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The version that the result is for.</summary>
     public required SubmittedVersion Counted { get; init; }
 
+    /// <summary>The attempts and folders that may count.</summary>
+    public IReadOnlyList<WorkVersion> HandedIn { get; init; } = [];
+
     /// <summary>The students of the roster who get the points.</summary>
     public IReadOnlyList<RosterStudent> Authors { get; init; } = [];
 

@@ -20,6 +20,9 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
     /// <summary>Whether a time was first read with other sources.</summary>
     public bool IsOutdated(WrittenTime time, string hash) => HashesOf(time) is [_, ..] known && !known.Contains(hash);
 
+    /// <summary>Whether a time beside a submission's name was first read with some sources.</summary>
+    public bool IsDecidedFor(string name, Moment at, string hash) => HashesOf(new(name, at, WrittenTime.OfDecision)).Contains(hash);
+
     /// <summary>Lists the times that a roster had for some sources of a student.</summary>
     public IEnumerable<Moment> Of(string login, string hash) => _hashes
         .Where(same => same.Key.Student == login && same.Key.Source == "roster" && same.Contains(hash))
@@ -30,8 +33,9 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
     {
         var current =
             from row in rows
-            from time in row.Lateness.Written
-            from hash in HashesOf(time) is [_, ..] known ? known : row.Submission.Candidates.Select(one => one.Hash)
+            from version in row.HandedIn
+            from time in version.Lateness.Written.Union(row.Lateness.Written.Where(time => time.Source != WrittenTime.OfDecision))
+            from hash in HashesOf(time).DefaultIfEmpty(version.Open().Hash)
             where hash.Length > 0
             select (Time: time, Hash: hash);
         var lines = _hashes.SelectMany(same => same, (same, hash) => (Time: same.Key, Hash: hash)).Where(one => one.Time.Source.Length > 0)
@@ -58,6 +62,9 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
 /// <param name="Source">The word "roster" or "decision"; empty if the time is from a gradebook.</param>
 internal sealed record WrittenTime(string Student, string Clock, string Source)
 {
+    /// <summary>The source of a time in the decisions.</summary>
+    public const string OfDecision = "decision";
+
     /// <summary>Leaves out the zone, which a time may get only from the deadline.</summary>
     public WrittenTime(string student, Moment at, string source)
         : this(student, $"{at with { Zone = null }}", source)

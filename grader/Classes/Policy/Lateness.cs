@@ -35,9 +35,18 @@ internal sealed class Lateness(
     /// <inheritdoc cref="SubmissionTimes.IsOfCommit"/>
     public bool IsOfCommit => Times.IsOfCommit;
 
+    /// <summary>Whether its time was first read with other sources.</summary>
+    public bool IsOutdated => Times.Outdated() is not null;
+
+    /// <summary>Whether the roster has a time for its authors.</summary>
+    public bool IsInRoster => Times.Rows.Any(row => row.HandedInAt is not null);
+
     private SubmissionTimes Times => field ??= new SubmissionTimes(name, version, authors, Zone, known) { GradedAt = GradedAt };
 
     private DateTimeZone Zone => ofClass?.Zone ?? Zones.OfMachine;
+
+    /// <summary>Whether its time stands beside the name of a clone, and not beside a commit.</summary>
+    public bool IsBesideNameOf(CloneState head) => Times.TimedByName == head;
 
     /// <summary>Subtracts the penalty from a score. Work without a known time has none.</summary>
     /// <param name="score">The points of the scenarios.</param>

@@ -24,12 +24,15 @@ internal sealed class SubmissionTimes(
     public IEnumerable<WrittenTime> Written => version switch
     {
         { IsOtherCommit: true } => [],
-        { DecidedAt: { } decided } => [new WrittenTime(name, decided, "decision")],
+        _ when OfName is { } decided => [new WrittenTime(version.HasOwnRow ? version.Label : name, decided, WrittenTime.OfDecision)],
         _ => Listed().Select(time => new WrittenTime(authors[0].Login, time.At, "roster")),
     };
 
-    /// <summary>The time that the instructor has given to the submission, or else to this commit; null for most.</summary>
-    public Moment? Decided => version.DecidedAt ?? Commit()?.Decisions.Select(one => one.At).FirstOrDefault(at => at is not null);
+    /// <summary>The time that the instructor has given to this commit, or else to the submission; null for most.</summary>
+    public Moment? Decided => OfCommit ?? OfName;
+
+    /// <summary>The commit that has its time only from a row with the clone's name; null for most.</summary>
+    public CloneState? TimedByName => OfName is null ? null : Committed;
 
     /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
     public bool IsOfCommit => Commit() is not null && !Written.Any();
@@ -42,17 +45,25 @@ internal sealed class SubmissionTimes(
     {
         get
         {
-            if (IsOfCommit) return Commit()?.Name ?? name;
-            return version is { Age: > 0, DecidedAt: null, IsOtherCommit: false } ? version.Label : name;
+            if (Committed?.Name is { } commit) return commit;
+            return version is { HasOwnRow: true } or { Age: > 0, DecidedAt: null, IsOtherCommit: false } ? version.Label : name;
         }
     }
 
-    private bool DownloadSaysNothing => version.At is null && version.IsLate is null;
+    private bool DownloadSaysNothing => !version.IsTimedByDownload;
+
+    private CloneState? Committed => DownloadSaysNothing && version.Git?.Value is { Snapshot: not null } clone ? clone : null;
+
+    private Moment? OfCommit => Committed?.Decisions.Select(one => one.At).FirstOrDefault(at => at is not null);
+
+    private bool IsNameForOtherCommit => Committed?.Commits?.OwnerOf(version.DecidedAt) is { } owner && owner != Committed.Snapshot;
+
+    private Moment? OfName => OfCommit is null && !IsNameForOtherCommit ? version.DecidedAt : null;
 
     /// <summary>Returns the clone if the time of its commit matters; otherwise null.</summary>
     public CloneState? Commit()
     {
-        if (!DownloadSaysNothing || version.DecidedAt is not null)
+        if (!DownloadSaysNothing || OfName is not null)
             return null;
 
         if (version.Git?.Value is not { At: { } committed } clone)
@@ -66,8 +77,8 @@ internal sealed class SubmissionTimes(
     /// <summary>Returns a written time that was first read with other sources, and that nothing confirms; null if there is none.</summary>
     public WrittenTime? Outdated()
     {
-        bool hasOwnEvidence = version.At is not null || version.IsLate == false || Commit() is not null;
-        if (hasOwnEvidence && version.DecidedAt is null)
+        bool hasOwnEvidence = version.At is not null || version.IsLate == false || Commit() is not null || OfCommit is not null;
+        if (hasOwnEvidence && OfName is null)
             return null;
 
         return Written.FirstOrDefault(time => known.IsOutdated(time, version.Hash));
@@ -76,7 +87,7 @@ internal sealed class SubmissionTimes(
     private List<SourcedTime> Find()
     {
         if (Decided is { } decided)
-            return [new SourcedTime(decided, Decisions.FileName)];
+            return [new SourcedTime(decided, Committed?.Name is { } row ? $"{Decisions.FileName}, for {row}" : Decisions.FileName)];
 
         var times = Listed();
         // Moodle's time is that of the last change of any file, such as a report.

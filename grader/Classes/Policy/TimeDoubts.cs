@@ -53,6 +53,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         if (times.Outdated() is { } old)
         {
             string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Student} in {ResultsLayout.Times}";
+            if (times.TimedByName is not null) fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Row}";
             return Ask($"has changed since its time {old.Clock} was read from the {old.Source}", fix);
         }
 
@@ -114,7 +115,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
             return $"has only a date ({first.Source}), but the penalty depends on the time of day";
 
         bool isLongBefore = ofClass.End - at > DistanceMax;
-        bool isLongAfter = at - ofClass.End > DistanceMax && version.DecidedAt is null;
+        bool isLongAfter = at - ofClass.End > DistanceMax && times.Decided is null;
         if (times.Written.Any() && (isLongBefore || isLongAfter))
             return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
 

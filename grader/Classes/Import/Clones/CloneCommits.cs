@@ -44,6 +44,15 @@ internal sealed class CloneCommits
     /// <summary>Lists the decisions about some of these sources.</summary>
     public IEnumerable<Decision> DecisionsAbout(Snapshot? snapshot) => _decisions[snapshot];
 
+    /// <summary>Finds the commit that a time beside the clone's name is for: one with that time, or else the nearest chosen one.</summary>
+    public Snapshot? OwnerOf(Moment? time)
+    {
+        if (time is null) return null;
+        var decided = Decided.OfType<Snapshot>().OrderBy(snapshot => (snapshot.First.At.UtcDateTime - time.SortKey).Duration()).ToList();
+        return decided.Find(snapshot => _decisions[snapshot].Any(decision => decision.At == time))
+            ?? decided.Find(snapshot => _decisions[snapshot].Any(decision => decision.Chooses));
+    }
+
     /// <summary>Whether a decision is about one of these commits.</summary>
     public bool Has(Decision decision) => _decisions.Any(same => same.Contains(decision));
 
@@ -56,7 +65,7 @@ internal sealed class CloneCommits
 
     /// <summary>Makes the version of a commit.</summary>
     /// <param name="snapshot">The commit's sources.</param>
-    /// <param name="checkedOut">The clone's own version. A time from the download or a decision applies to all its commits.</param>
+    /// <param name="checkedOut">The clone's own version. The time of an upload applies to all its commits.</param>
     /// <param name="sources">The opened sources; null if only the time is needed.</param>
     public SubmittedVersion VersionOf(Snapshot snapshot, SubmittedVersion checkedOut, Inspection? sources = null) =>
         new($"commit {snapshot.First.ShortId}", _copies.Change(path => $"{path}~{snapshot.First.ShortId}"), sources)
@@ -66,7 +75,7 @@ internal sealed class CloneCommits
             Age = checkedOut.Age,
             Uploads = checkedOut.Uploads,
             At = checkedOut.At,
-            DecidedAt = checkedOut.DecidedAt,
+            DecidedAt = checkedOut.IsTimedByDownload || OwnerOf(checkedOut.DecidedAt) == snapshot ? checkedOut.DecidedAt : null,
         };
 
     /// <summary>Returns the sources of a commit. They are read only once.</summary>

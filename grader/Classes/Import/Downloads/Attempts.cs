@@ -44,6 +44,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         }
 
         int age = kept[0].Age;
+        int timed = OwnerOfTime(name, wanted, kept[0]).Age;
         var uploads = attempts[age];
         return new ClassSubmission(name, [.. kept.Select(Planned)])
         {
@@ -55,7 +56,15 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         };
 
         SubmittedVersion Planned(Found one) =>
-            one.Age == age ? VersionOf(one, copy: name, submission: name) : VersionOf(one, $"{name}~{one.Age + 1}", submission: null);
+            VersionOf(one, copy: one.Age == age ? name : $"{name}~{one.Age + 1}", submission: one.Age == timed ? name : null);
+    }
+
+    // A time beside the submission's name stays with its attempt. Canvas's punctual attempts need none.
+    private Found OwnerOfTime(string name, List<Found> wanted, Found usual)
+    {
+        if (Decisions.TimeOf(name) is not { } time) return usual;
+        bool isPunctual = usual.Uploads.All(upload => upload.Canvas is { IsLate: false });
+        return wanted.Find(one => settings.IsDecidedFor(name, time, one.Sources.Hash)) ?? (isPunctual ? wanted[0] : usual);
     }
 
     // A later answer replaces an earlier one about another attempt. A decision about a folder comes before one about its whole attempt.
@@ -120,6 +129,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             Uploads = uploads,
             // A receipt names the zone of the time in a file's name.
             At = uploads[0] is { At: { } at, ReceiptAt: { } receipt } && receipt.Clock == at.Clock ? receipt : uploads[0].At,
+            HasOwnRow = submission is null,
             DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
                 .FirstOrDefault(decided => decided is not null),
         };

@@ -13,6 +13,7 @@ internal sealed class Authorship
     private readonly ILookup<string, string> _others;
     private readonly ILookup<string, Claim> _counted;
     private readonly ILookup<string, (ClassSubmission Other, Decision Decision)> _overruled;
+    private readonly ILookup<string, RosterStudent> _timedOnlyBy;
     private readonly ClassSubmission? _stranger;
     private readonly Dictionary<string, OpenQuestion> _cases = [];
 
@@ -35,6 +36,9 @@ internal sealed class Authorship
                 .Where(claim => claim.Kind != ClaimKind.Classmate || claims.Count(one => one.Kind == ClaimKind.Decided) < 2)).ToList();
         var overruled = Overruled(named.Where(claims => !IsOfTestStudent(claims)), all, decisions).ToList();
         _overruled = overruled.ToLookup(one => one.Chosen.Name, one => (one.Other, decisions.ChoiceOf(one.Chosen)!));
+        _timedOnlyBy = overruled.Where(one => named[one.Chosen.Name].Any(claim => claim.Member.ListedTime() is not null))
+            .SelectMany(one => named[one.Other.Name].ExceptBy(named[one.Chosen.Name].Select(claim => claim.Member), claim => claim.Member))
+            .ToLookup(claim => claim.Submission.Name, claim => claim.Member);
         var replaced = overruled.ToDictionary(one => one.Other.Name, one => $"{Decisions.FileName} says that {one.Chosen.Name} counts");
         foreach (var claims in named.Where(IsOfTestStudent)) replaced[claims.Key] = "it is from Canvas's test student";
         _claims = all.Where(claim => !replaced.ContainsKey(claim.Submission.Name)).ToLookup(claim => claim.Member.Login);
@@ -116,6 +120,9 @@ internal sealed class Authorship
 
     /// <summary>Returns the submissions that are not graded because a decision prefers this one, each with that decision.</summary>
     public IEnumerable<(ClassSubmission Other, Decision Decision)> OverruledBy(ClassSubmission submission) => _overruled[submission.Name];
+
+    /// <summary>Returns the teammates whose times in the roster are about an overruled submission, and not the chosen one.</summary>
+    public IReadOnlyList<RosterStudent> TimedOnlyBy(ClassSubmission overruled) => [.. _timedOnlyBy[overruled.Name]];
 
     /// <summary>Returns the reasons why a submission counts for its students.</summary>
     public IEnumerable<Claim> ClaimsOf(ClassSubmission submission) => _counted[submission.Name];

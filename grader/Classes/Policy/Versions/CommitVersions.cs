@@ -11,6 +11,7 @@ internal sealed class CommitVersions(
 {
     // A team that squashes its pull requests leaves many old branches behind.
     private const int UnmergedMax = 3;
+    private const int MeantMax = 3;
 
     private readonly Dictionary<Snapshot, WorkVersion> _versions = [];
 
@@ -32,7 +33,7 @@ internal sealed class CommitVersions(
 
     private CloneHistory History => commits.History;
 
-    // Any other time applies to the whole clone, so then no commit counts unless the instructor chooses it.
+    // With any other time, no commit counts unless the instructor chooses it.
     private bool CommitsCompete => checkedOut.Lateness.IsOfCommit;
 
     /// <summary>Lists the commits with which the work stood at the deadline and at the end of each late day.</summary>
@@ -48,6 +49,42 @@ internal sealed class CommitVersions(
 
     /// <summary>Lists the commits that the checked-out one has replaced.</summary>
     public IEnumerable<WorkVersion> BeforeHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
+
+    /// <summary>Grades the commits that a time beside the clone's name may be meant for, or may hide.</summary>
+    /// <returns>They and the checked-out commit; none if there is no such time, or if its meaning changes no score.</returns>
+    public List<WorkVersion> GradeOtherMeanings(AttemptPolicy policy)
+    {
+        var time = checkedOut.Lateness;
+        if (!time.IsBesideNameOf(head) || time.At is not { } at) return [];
+
+        var ends = Merged(History.LastOfEach(time.PeriodOf, snapshot => snapshot.First.At));
+        List<WorkVersion> meant = [];
+        if (checkedOut.CommittedAt > at && IsMoved(checkedOut))
+        {
+            // A time usually excuses one of the next few commits. But it may also say when the one before it was pushed.
+            var all = Merged(History.All);
+            bool isHeadNear = checkedOut.CommittedAt < at.AddDays(1) && !time.IsOutdated;
+            var before = all.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(commit => IsMoved(commit) || !isHeadNear);
+            meant = [.. before.Union(NextOf(all)).Union(NextOf(ends)).Where(commit => commit.Open().MayHaveWork)];
+        }
+
+        int score = checkedOut.Grade().Score;
+        foreach (var commit in meant) commit.GradeWithoutLimit();
+        bool matters = time.IsOutdated || meant.Exists(commit => time.ScoreOf(commit.Recall().Score) != time.ScoreOf(score));
+        if (!matters) meant.Clear();
+        if (policy == AttemptPolicy.Best && !time.IsInRoster)
+            meant = [.. meant.Union(ends.Where(commit => commit.GradeToBeat(time.ScoreOf(score), lateDays: 0)))];
+
+        meant.RemoveAll(commit => !commit.Recall().HasResult);
+        return meant.Count == 0 ? [] : [.. meant, checkedOut];
+
+        bool IsMoved(WorkVersion commit) => time.PeriodOf(commit.CommittedAt) != time.PeriodOf(at);
+
+        IEnumerable<WorkVersion> NextOf(List<WorkVersion> some) => some.Where(commit => commit.CommittedAt > at).Take(MeantMax);
+    }
+
+    private List<WorkVersion> Merged(IEnumerable<Snapshot> snapshots) =>
+        [.. VersionsOf(snapshots).Where(commit => commit != checkedOut && commit.Branch is null).OrderBy(commit => commit.CommittedAt)];
 
     private IEnumerable<WorkVersion> VersionsOf(IEnumerable<Snapshot> snapshots) => snapshots.Select(VersionOf);
 

@@ -33,7 +33,10 @@ internal sealed class CountedWork
     /// <summary>The version that counts without shared late days.</summary>
     public WorkVersion Version => _choice.Counted;
 
-    /// <summary>Its sources.</summary>
+    /// <summary>The versions that it was chosen from.</summary>
+    public VersionList Versions => _versions;
+
+    /// <summary>The sources that count.</summary>
     public SubmittedVersion Counted { get; }
 
     /// <summary>What the instructor must decide before its points count; null for most.</summary>
@@ -85,6 +88,8 @@ internal sealed class CountedWork
         foreach (var clone in _versions.Clones)
         {
             if (clone.Head.Unpulled is not null) return VersionText.OutOfDate(_name, clone.Head);
+            var meant = clone.GradeOtherMeanings(_policy);
+            if (meant.Count > 0 && !IsWaiting) return VersionText.WhichHasTime(_name, meant, _policy);
         }
 
         return null;

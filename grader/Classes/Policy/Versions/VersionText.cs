@@ -29,6 +29,17 @@ internal static class VersionText
         $"delete the clone, and clone it again; or, to grade it as it is, write 'counts' beside that commit in {Decisions.FileName}",
         [head.Name ?? name]);
 
+    /// <summary>Asks which commit the time beside a clone's name is meant for.</summary>
+    public static OpenQuestion WhichHasTime(string name, List<WorkVersion> commits, AttemptPolicy policy)
+    {
+        var outcomes = commits.Select(commit =>
+            $"{NameOf(commit)} ({commit.Lateness.Describe(commit.CommittedAt)}) has {Count(commit.Recall().Score, "point")} before any penalty");
+        string fix = $"in {Decisions.FileName}, move the time from the clone's name to the row NAME~COMMIT of that commit";
+        if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
+        string problem = $"it is not clear which commit the time beside {name} is for: {NameList.Of(outcomes)}";
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. commits.Select(NameOf)]);
+    }
+
     /// <summary>Asks which version of a submission counts.</summary>
     public static OpenQuestion WhichCounts(string name, Choice choice, AttemptPolicy policy, int lateDays)
     {

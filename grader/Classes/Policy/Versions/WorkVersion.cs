@@ -18,6 +18,9 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <summary>The branch that has it; null unless that branch was never merged.</summary>
     public string? Branch => Git?.Snapshot?.Branch;
 
+    /// <summary>The date of its commit, whatever the instructor has decided.</summary>
+    public DateTimeOffset CommittedAt => Git?.At ?? default;
+
     /// <summary>Lists the commits that it has replaced.</summary>
     public Func<IEnumerable<WorkVersion>> Parents { get; init; } = () => [];
 
