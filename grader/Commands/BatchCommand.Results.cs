@@ -40,7 +40,9 @@ internal sealed partial class BatchCommand
 
     private Option[] ResultOptions => [_regrade, _deadline, _attempts, _gradeFile, _gradeColumn, _feedback, _detailedStatus];
 
-    private CourseRules Rules(ParseResult parsed, Suite suite, IReadOnlyList<Scenario> scenarios, Authorship authorship, SeenWork seen)
+    private CourseRules Rules(
+        ParseResult parsed, Suite suite, IReadOnlyList<Scenario> scenarios, Authorship authorship, SeenWork seen, KnownTimes times,
+        StoredWork stored)
     {
         var folder = PathOf(parsed, _out);
         var adjustments = folder is null ? AdjustmentFile.None : AdjustmentFile.In(folder);
@@ -49,8 +51,9 @@ internal sealed partial class BatchCommand
         {
             Rubric = rubric,
             MaxScore = scenarios.Sum(scenario => rubric.PointsOf(scenario.Name)),
-            KnownTimes = folder is null ? KnownTimes.None : KnownTimes.Read(folder),
+            KnownTimes = times,
             Seen = seen,
+            Stored = stored,
             Attempts = parsed.GetValue(_attempts) switch
             {
                 "latest" => AttemptPolicy.Latest,

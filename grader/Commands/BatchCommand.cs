@@ -177,18 +177,20 @@ internal sealed partial class BatchCommand(CommandContext context)
         var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), labs, parsed.GetValue(_gradeColumn), due)
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var seen = SeenWork.Read(results.Folder);
-        settings = settings with
-        {
-            Decisions = Decisions.Read(results.Folder, seen, due),
-            IsDecidedFor = KnownTimes.Read(results.Folder).IsDecidedFor,
-        };
+        var decisions = Decisions.Read(results.Folder, seen, due);
+        var log = AttemptLog.Read(results.Folder);
+        var times = KnownTimes.Read(results.Folder).WithAnswers(decisions, log);
+        settings = settings with { Decisions = decisions, IsDecidedFor = times.IsDecidedFor };
         var import = ClassImport.Read(Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings);
         if (seen == SeenWork.None) seen = FormerlySeen.In(results, import);
-        return (import, Request(parsed, suite, scenarios, course, import, seen));
+        var request = Request(parsed, suite, scenarios, course, import);
+        var kept = new KeptResults(request, results);
+        var stored = new StoredWork(import, log, name => new SubmissionFolder(results, name).FindAll(), kept.IsCurrent);
+        return (import, request with { Rules = Rules(parsed, suite.Suite, scenarios, import.Authorship, seen, times, stored) });
     }
 
     private BatchRequest Request(
-        ParseResult parsed, BuiltSuite suite, IReadOnlyList<Scenario> scenarios, SubmissionChoice course, ClassImport import, SeenWork seen)
+        ParseResult parsed, BuiltSuite suite, IReadOnlyList<Scenario> scenarios, SubmissionChoice course, ClassImport import)
     {
         var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name, Context.Error);
         // An earlier release may have read the same file as another secret.
@@ -202,7 +204,6 @@ internal sealed partial class BatchCommand(CommandContext context)
             Scenarios = scenarios,
             Submissions = import.Submissions,
             Only = Only(parsed, import),
-            Rules = Rules(parsed, suite.Suite, scenarios, import.Authorship, seen),
             Regrade = parsed.GetValue(_regrade),
             ReferenceHash = SubmissionCheck.HashOfReferences(Catalog, course.WithReference),
             BaseSeed = secret?.SetId ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name),

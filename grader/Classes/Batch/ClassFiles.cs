@@ -65,7 +65,9 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         ]);
         var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
         string gradebook = Gradebook.Write(rows, others);
-        notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook));
+        var known = rows.Where(row => row.Counted.Former is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted))
+            .Select(row => row.Submission.Name).ToHashSet();
+        notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: known));
         var reports = rows.Where(row => row.Result is not null).Select(row => (row.Submission, Report: request.Report(row))).ToList();
         foreach (var (submission, report) in reports) Write(submission, report, results.Of(submission).PicturesOf(report.Result));
         if (filled is not null) results.Write(filled.Name, filled.Content);

@@ -74,6 +74,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         results.Write(ResultsLayout.Versions, rules.Seen.With(import.Listing.Submissions, decisions));
         results.Write(MatchingTable.FileName, Table.Write(Facts));
         if (rules.KnownTimes.With(rows) is { } times) results.Write(ResultsLayout.Times, times);
+        if (rules.Stored is { } stored) results.Write(ResultsLayout.Attempts, stored.Log.With(rows, rules.MaxScore));
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Adjustments))) results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
         var aboutLateDays = rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
         var open = Questions.Concat(aboutLateDays).ToList();
@@ -96,6 +97,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         string name = decision.Submission, shown = PlainText.Line(name);
         if (Questions.FirstOrDefault(question => question.Rows.Any(Is)) is { } open)
             return open.IsRepeated ? null : $"doesn't answer the question about {shown}; {open.Fix}";
+        if (rows.Any(one => one.Replaced.Any(Is))) return null;
         if (IsAboutCommit(decision))
             return decision.Ignores ? "has no effect: a commit can't be ignored; write 'counts' beside another one" : null;
         if (rows.FirstOrDefault(one => one.Submission.Names.Any(Is)) is not { } row)

@@ -51,7 +51,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         void Write(Graded one)
         {
             var timed = one with { Result = WithTime(one.Result, counted) };
-            var (result, grade) = grader.Explain(submission, counted, timed, cancel);
+            if (counted.OnlyResult is not null) folder.WritePictures(new Dictionary<string, byte[]>());
+            var (result, grade) = counted.OnlyResult is null ? grader.Explain(submission, counted, timed, cancel) : timed;
             folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), Log(counted, result, grade));
         }
     }
@@ -64,7 +65,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var version = request.Rules.Choose(submission, _ => null).Counted;
         return results.Of(submission).Find() is { } known && _kept.Keeps(known, version)
             ? known
-            : grader.Grade(submission, version, trials, cancel).Result;
+            : version.OnlyResult ?? grader.Grade(submission, version, trials, cancel).Result;
     }
 
     // Neither a decided time nor one without a zone is stored, because the decision and the deadline's zone may still change.
@@ -82,6 +83,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     // A stored refusal may have been the machine's fault, and compiling again costs little.
     private Graded KeepOrGrade(ClassSubmission submission, SubmittedVersion version, LabResult? kept, CancellationToken cancel)
     {
+        if (version.OnlyResult is { } only) return new Graded(kept ?? only);
         if (kept is not null && (kept.Refusal is null || !request.Regrade)) return new Graded(kept);
         var graded = grader.Grade(submission, version, previewTrials: null, cancel);
         return kept is not null && kept.Refusal == graded.Result.Refusal ? new Graded(kept) : graded;

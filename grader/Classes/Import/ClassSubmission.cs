@@ -67,7 +67,7 @@ internal sealed record SubmittedVersion : Inspection
     public IEnumerable<string> Entries => Uploads.Select(upload => upload.Entry.Name);
 
     /// <summary>Whether the platform marks the attempt as late; null if it has no such mark.</summary>
-    public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate);
+    public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? Former?.IsLate;
 
     /// <summary>The time of the attempt, if the download has it.</summary>
     public Moment? At { get; init; }
@@ -83,6 +83,12 @@ internal sealed record SubmittedVersion : Inspection
 
     /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
     public Lazy<CloneState>? Git { get; init; }
+
+    /// <summary>What the results folder knows about it; null for a version that was found in the download.</summary>
+    public FormerWork? Former { get; init; }
+
+    /// <summary>Its stored result if its sources are gone, so that it can't be graded again; null for most.</summary>
+    public LabResult? OnlyResult => Sources.Count == 0 ? Former?.Result : null;
 
     /// <summary>Whether the sources are from a commit that is not checked out.</summary>
     public bool IsOtherCommit { get; init; }
@@ -113,6 +119,28 @@ internal sealed record SubmittedVersion : Inspection
 
     /// <summary>Whether a result is from release 1.0.0, which recorded no hash if a submission could not be run.</summary>
     public static bool LacksHash(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
+}
+
+/// <summary>The facts about a version that an earlier run has graded.</summary>
+internal sealed record FormerWork(LabResult Result)
+{
+    /// <summary>Whether it is no longer among the attempts and folders of the download.</summary>
+    public bool IsGone { get; init; }
+
+    /// <summary>Whether Canvas marked it as late; null if its time is known, or if it had no such mark.</summary>
+    public bool? IsLate { get; init; }
+
+    /// <summary>Whether a decision leaves it out.</summary>
+    public bool IsIgnored { get; init; }
+
+    /// <summary>Whether it is an upload that a later one has replaced, and so may still count.</summary>
+    public bool MayCount { get; init; }
+
+    /// <summary>Whether it counts only if the instructor says so.</summary>
+    public bool NeedsAnswer { get; init; }
+
+    /// <summary>The decision that it counts; null for most.</summary>
+    public Decision? Choice { get; init; }
 }
 
 /// <summary>The facts about a version of a submission that are known without compiling it.</summary>

@@ -35,6 +35,9 @@ internal sealed class CourseRules
     /// <summary>The versions that the instructor's answers are about.</summary>
     public SeenWork Seen { get; init; } = SeenWork.None;
 
+    /// <summary>The work that earlier runs have graded; null without a results folder.</summary>
+    public StoredWork? Stored { get; init; }
+
     /// <summary>The points of the scenarios.</summary>
     public Rubric Rubric { get; init; } = new([], AdjustmentFile.None);
 
@@ -48,10 +51,15 @@ internal sealed class CourseRules
     public CountedWork Choose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> resultOf, LabResult? last = null)
     {
         ClassSubmission[] team = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
-        var results = new VersionResults(MaxScore, version => resultOf(version) is { } stored ? Rubric.Apply(stored) : null);
-        var versions = new VersionFinder(submission, team, TimeOf, results, Seen).Find();
-        versions = versions with { Answers = [.. versions.Answers, .. AnswersAgainstOthers(submission, results)] };
+        var results = new VersionResults(MaxScore, ResultOf);
+        var graded = ReadStored([.. team.Select(copy => copy.Name)], [.. team.SelectMany(Authorship.Of)], results);
+        var replaced = graded.FindAll(version => version.Former is { MayCount: true });
+        var versions = new VersionFinder(submission, team, TimeOf, results, Seen).Find(replaced, Attempts);
+        versions = versions with { Stored = graded, Answers = [.. versions.Answers, .. AnswersAgainstOthers(submission, results)] };
         return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _haveTimes);
+
+        LabResult? ResultOf(SubmittedVersion version) =>
+            (resultOf(version) ?? version.OnlyResult) is { } stored ? Rubric.Apply(stored) : null;
 
         Lateness TimeOf(SubmittedVersion version) => LatenessOf(submission, team, version, GradedAt(version));
 
@@ -81,10 +89,12 @@ internal sealed class CourseRules
         var recipients = _recipients[submission.Name].ToList();
         bool areAllScoresSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
         bool isClear = authorQuestion is null && question is null;
+        var replaced = work.Versions.Stored.Where(one => one.Former is { MayCount: true } or { IsIgnored: true });
         var row = new GradedSubmission(submission, result)
         {
             Counted = counted,
             HandedIn = work.Versions.HandedIn,
+            Replaced = [.. replaced.Select(one => one.Name)],
             Authors = Authorship.Of(submission),
             Lateness = work.Version.Lateness,
             IsWaiting = work.IsWaiting,
@@ -96,14 +106,14 @@ internal sealed class CourseRules
         string state = row.Absence ?? (question is null ? GradeState.NotGraded : GradeState.Unresolved);
         int? points = question is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
-        var grades = recipients.Select(one => Grade.Of(one, points, maxScore, work, FactsOf(row, one), state));
+        var grades = recipients.Select(one => WithBetterWork(Grade.Of(one, points, maxScore, work, FactsOf(row, one), state), work));
         return row with { Grades = [.. grades] };
     }
 
     /// <summary>Lists the students for whom no submission counts. They get points only by an adjustment.</summary>
     /// <param name="maxScore">The maximum points of the others' results; null for those of the lab.</param>
     public IReadOnlyList<Grade> Others(int? maxScore = null) =>
-        [.. _recipients[null].Select(one => WithoutWork(one, maxScore ?? MaxScore))];
+        [.. _recipients[null].Select(one => WithBetterWork(WithoutWork(one, maxScore ?? MaxScore), work: null))];
 
     /// <summary>Lists all that the instructor must decide.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
@@ -111,6 +121,22 @@ internal sealed class CourseRules
         .. Authorship.Unresolved.Where(one => !IsSettled(one)),
         .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
+    ];
+
+    // Every grade passes through here, whatever has decided it. A student without a submission has 0 in the total.
+    private Grade WithBetterWork(Grade grade, CountedWork? work)
+    {
+        if (grade.State is not (GradeState.Graded or GradeState.NoSubmission)) return grade;
+        RosterStudent[] alone = grade.Recipient.Member is { } member ? [member] : [];
+        var stored = work?.Versions.Stored ?? ReadStored(grade.Recipient.Case?.Rows ?? [], alone, new VersionResults(MaxScore, _ => null));
+        return grade.With(BetterWork.Find(grade.AfterPenalty, stored, work?.Versions, this));
+    }
+
+    private List<WorkVersion> ReadStored(IReadOnlyList<string> names, RosterStudent[] team, VersionResults results) =>
+    [
+        .. from version in Stored?.Read(names, team) ?? []
+           let lateness = new Lateness(version.Label, version, authors: [], team, Deadline, KnownTimes)
+           select new WorkVersion(lateness, () => version, results) { Former = version.Former },
     ];
 
     private Grade WithoutWork(Recipient recipient, int maxScore)
@@ -134,7 +160,8 @@ internal sealed class CourseRules
         {
             yield return new VersionFinder(other, [other], TimeOf, results, Seen).LeftOutBy(decision);
 
-            Lateness TimeOf(SubmittedVersion version) => new(other.Name, version, Authorship.TimedOnlyBy(other), team, Deadline, KnownTimes);
+            Lateness TimeOf(SubmittedVersion version) =>
+                new(other.Name, version, Authorship.TimedOnlyBy(other), team, Deadline, KnownTimes);
         }
     }
 

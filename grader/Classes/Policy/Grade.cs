@@ -16,6 +16,12 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <summary>The score with its terms, as in "24 = 30 - 6"; empty if there is no score.</summary>
     public string Sum { get; init; } = "";
 
+    /// <summary>The score before the points that the instructor adds or takes away.</summary>
+    public decimal AfterPenalty { get; init; }
+
+    /// <summary>The most points that other graded work would get; null unless that is more.</summary>
+    public decimal? BetterPoints { get; init; }
+
     /// <summary>The facts behind the score.</summary>
     public IReadOnlyList<Fact> Facts { get; init; } = [];
 
@@ -57,8 +63,20 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
         };
     }
 
+    /// <summary>Names the work that would get more points. A set score sets no work aside, because it may be older than the work.</summary>
+    public Grade With(IReadOnlyList<BetterWork> better)
+    {
+        var facts = better.Select(work => new Fact(work.Text, work.IsSetAside && Recipient.Override is null ? null : Reasons.Better));
+        return this with { Facts = [.. Facts, .. facts], BetterPoints = better.Max(work => (decimal?)work.Points) };
+    }
+
     private static Grade Graded(Recipient recipient, ScoreSum sum, int maxScore, IEnumerable<Fact> facts) =>
-        new(recipient, sum.Total, maxScore, GradeState.Graded) { Sum = sum.ToString(), Facts = WithAdjustments(facts, recipient) };
+        new(recipient, sum.Total, maxScore, GradeState.Graded)
+        {
+            Sum = sum.ToString(),
+            AfterPenalty = sum.AfterPenalty,
+            Facts = WithAdjustments(facts, recipient),
+        };
 
     // What needs a check comes first.
     private static Fact[] WithAdjustments(IEnumerable<Fact> facts, Recipient recipient)
@@ -85,6 +103,7 @@ internal static class Reasons
 {
     public const string Open = "No final score yet";
     public const string Excused = "Excused";
+    public const string Better = "Graded work would get more points";
     public const string NoPoints = "No points";
     public const string Adjusted = "Adjusted";
     public const string Penalty = "Late, with a penalty";
@@ -95,7 +114,7 @@ internal static class Reasons
     public const string NoTime = "Time unknown";
 
     /// <summary>All reasons, the most important first.</summary>
-    public static readonly string[] All = [Open, Excused, NoPoints, Adjusted, Penalty, Waived, DecidedTime, Version, Team, NoTime];
+    public static readonly string[] All = [Open, Excused, Better, NoPoints, Adjusted, Penalty, Waived, DecidedTime, Version, Team, NoTime];
 }
 
 /// <summary>The values of the gradebook's column <c>state</c>. Programs read them, so they never change.</summary>

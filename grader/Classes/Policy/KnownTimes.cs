@@ -17,6 +17,19 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
     public static KnownTimes Read(UserPath folder) => new(RowsOf(folder.Combine(ResultsLayout.Times))
         .Concat(File.Exists(folder.Combine(ResultsLayout.Inputs)) ? [] : RowsOf(folder.Combine(ResultsLayout.GradebookName))));
 
+    /// <summary>Ties each new time that answers a question to the late uploads that were known, not to a download since then.</summary>
+    public KnownTimes WithAnswers(Decisions decisions, AttemptLog log)
+    {
+        var answers =
+            from decision in decisions.All
+            let time = decision.At is { } at ? new WrittenTime(decision.Submission, at, WrittenTime.OfDecision) : null
+            let late = log.BySubmission[decision.Submission].Where(attempt => attempt.IsLate == true)
+            where time is not null && HashesOf(time).Length == 0 && late.Any(attempt => attempt.At is null)
+            from attempt in late
+            select (time, attempt.Hash);
+        return new(_hashes.SelectMany(same => same, (same, hash) => (same.Key, hash)).Union(answers));
+    }
+
     /// <summary>Whether a time was first read with other sources.</summary>
     public bool IsOutdated(WrittenTime time, string hash) => HashesOf(time) is [_, ..] known && !known.Contains(hash);
 

@@ -23,7 +23,7 @@ internal sealed class SubmissionTimes(
     /// <summary>The times from the decisions or the roster, which don't change by themselves when the sources do.</summary>
     public IEnumerable<WrittenTime> Written => version switch
     {
-        { IsOtherCommit: true } => [],
+        { IsOtherCommit: true } or { Former: not null } => [],
         _ when OfName is { } decided => [new WrittenTime(version.HasOwnRow ? version.Label : name, decided, WrittenTime.OfDecision)],
         _ => Listed().Select(time => new WrittenTime(authors[0].Login, time.At, "roster")),
     };
@@ -99,7 +99,7 @@ internal sealed class SubmissionTimes(
         }
 
         if (version.At is { } own)
-            times.Add(new SourcedTime(own, "the download"));
+            times.Add(new SourcedTime(own, version.Former is null ? "the download" : "an earlier download"));
 
         if (version.Uploads is [{ ReceiptAt: { } receipt }, ..])
             times.Add(new SourcedTime(receipt, "its receipt"));

@@ -44,7 +44,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         if (version.Git is not null)
             return Ask("has no known time, because its clone has no commit with these sources that Git can read", fix);
 
-        return othersHaveTimes ? Ask("has no known time, although most submissions have one", fix) : null;
+        return othersHaveTimes && version.Former is null ? Ask("has no known time, although most submissions have one", fix) : null;
     }
 
     /// <summary>Returns the question about the time that counts; null if nothing speaks against it.</summary>
@@ -53,7 +53,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         if (times.Outdated() is { } old)
         {
             string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Student} in {ResultsLayout.Times}";
-            if (times.TimedByName is not null) fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Row}";
+            if (times.TimedByName is not null)
+                fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Row}";
             return Ask($"has changed since its time {old.Clock} was read from the {old.Source}", fix);
         }
 

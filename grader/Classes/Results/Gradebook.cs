@@ -45,6 +45,7 @@ internal static class Gradebook
             ("set_score", line => line.Grade?.Recipient.Override is { Excuses: false } set ? PointsText.Write(set.Points) : null),
             ("open_late_days", line => line.Grade?.OpenLateDays?.Days),
             ("open_question", line => line.Grade?.OpenLateDays?.Question is { } open ? $"{open.Problem}. To decide, {open.Fix}." : null),
+            ("better_score", line => line.Grade?.BetterPoints is { } better ? PointsText.Write(better) : null),
         ];
         var lines = graded.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade))
             .Concat(others.Select(grade => new Line(Row: null, grade)));

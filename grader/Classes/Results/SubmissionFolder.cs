@@ -23,11 +23,10 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     /// <inheritdoc cref="Find()"/>
     public LabResult? Find(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(NameOf(version));
 
-    /// <summary>Reads all results, including those that were replaced.</summary>
-    /// <inheritdoc cref="Find()"/>
+    /// <summary>Reads all results, including those that were replaced. A damaged one is left to the grade that needs it.</summary>
     public IEnumerable<LabResult> FindAll() => Directory.Exists(Folder)
         ? Directory.GetFiles(Folder, "result*.json").Concat(Directory.GetFiles(Folder, "candidate-*.json"))
-            .Select(file => Read(Path.GetFileName(file))).OfType<LabResult>()
+            .OrderDescending(StringComparer.Ordinal).Select(file => Read(Path.GetFileName(file), mayFail: true)).OfType<LabResult>()
         : [];
 
     /// <summary>Writes the result of one of several versions.</summary>
@@ -79,7 +78,7 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     private void Write(string file, byte[] content) => results.Write(Path.Combine(name, file), content);
 
-    private LabResult? Read(string fileName)
+    private LabResult? Read(string fileName, bool mayFail = false)
     {
         var file = Folder.Combine(fileName);
         if (!File.Exists(file)) return null;
@@ -90,7 +89,7 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
         }
         catch (FormatException error)
         {
-            throw new InputException($"{file}: {error.Message}; delete it, and it will be created again");
+            return mayFail ? null : throw new InputException($"{file}: {error.Message}; delete it, and it will be created again");
         }
     }
 }

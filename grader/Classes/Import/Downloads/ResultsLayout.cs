@@ -23,6 +23,9 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the file that says which versions each answer is about.</summary>
     public const string Versions = "versions.csv";
 
+    /// <summary>The name of the file with the attempts of all downloads.</summary>
+    public const string Attempts = "attempts.csv";
+
     /// <summary>The name of the file that says what the gradebook was computed from.</summary>
     public const string Inputs = "inputs.csv";
 
@@ -44,7 +47,7 @@ internal sealed partial class ResultsLayout(UserPath path)
 
     /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
     public static readonly string[] Early =
-        ["matching.csv", Decisions.FileName, Times, Versions, Options, Dropped, Adjustments, "adjustments.xlsx"];
+        ["matching.csv", Decisions.FileName, Times, Versions, Attempts, Options, Dropped, Adjustments, "adjustments.xlsx"];
 
     private static readonly string[] Reserved =
         [SettingsFile, Inputs, Outputs, PageName, GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];

@@ -63,8 +63,8 @@ internal sealed class CommitVersions(
         {
             // A time usually excuses one of the next few commits. But it may also say when the one before it was pushed.
             var all = Merged(History.All);
-            bool isHeadNear = checkedOut.CommittedAt < at.AddDays(1) && !time.IsOutdated;
-            var before = all.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(commit => IsMoved(commit) || !isHeadNear);
+            bool isNextNear = NextOf(all).Append(checkedOut).First().CommittedAt < at.AddDays(1);
+            var before = all.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(commit => IsMoved(commit) || !isNextNear);
             meant = [.. before.Union(NextOf(all)).Union(NextOf(ends)).Where(commit => commit.Open().MayHaveWork)];
         }
 

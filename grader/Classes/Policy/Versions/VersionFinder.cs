@@ -9,14 +9,27 @@ namespace Labs.Grader.Classes;
 internal sealed class VersionFinder(
     ClassSubmission submission, ClassSubmission[] team, Func<SubmittedVersion, Lateness> latenessOf, VersionResults results, SeenWork seen)
 {
+    // In Moodle, a new upload has the name of the old one. So an older answer beside that name doesn't choose it.
+    private bool IsCurrentChosen => submission.Choice is ({ NamesStudents: false } or { Choices: > 1 }) and var choice
+        && choice.Round >= seen.RoundOf(submission.Name, submission.First.ListSources().First());
+
     /// <summary>Lists the versions that may count.</summary>
-    public VersionList Find()
+    /// <param name="replaced">The graded uploads that the download no longer has.</param>
+    /// <param name="policy">What the instructor says about attempts.</param>
+    public VersionList Find(IReadOnlyList<WorkVersion> replaced, AttemptPolicy policy)
     {
         var kept = submission.Candidates.Select(VersionsIn).ToList();
         var setAside = submission.SetAside.Select(VersionsIn).ToList();
 
         // A commit of a folder that was set aside can be chosen only by a later answer.
         var chosen = ChosenIn(kept).Concat(ChosenIn(setAside).Where(one => one.Decision.Round > submission.Choice?.Round)).ToList();
+        foreach (var upload in replaced)
+        {
+            if (upload.Former?.Choice is { } own && own.Round >= (submission.Choice?.Round ?? 0)) chosen.Add((upload, own));
+            if (IsCurrentChosen) setAside.Add(new HandedInVersion(upload, Clones: []));
+            else if (policy == AttemptPolicy.Best) kept.Add(new HandedInVersion(upload, Clones: []));
+        }
+
         if (chosen.Count > 0)
         {
             // The latest answer holds. Of several that were given together, the checked-out commit counts, or else the latest.
@@ -52,7 +65,9 @@ internal sealed class VersionFinder(
     }
 
     private Answer AnswerOf(Decision decision, List<HandedInVersion> others) => new(
-        decision.Submission, ListOf(others), version => team.Min(copy => seen.RoundOf(copy.Name, version.NameSources())) > decision.Round);
+        decision.Submission,
+        ListOf(others),
+        version => version.Former is null && team.Min(copy => seen.RoundOf(copy.Name, version.NameSources())) > decision.Round);
 
     private HandedInVersion VersionsIn(SubmittedVersion submitted)
     {

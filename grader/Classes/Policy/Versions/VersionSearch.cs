@@ -36,7 +36,7 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
             tried.Add(version);
             var grade = version.Grade();
             // A version without a result, as in a dry run, beats nothing. So any other could still win.
-            if (version.Branch is null && version.RecallPoints(LateDays) is { } points && Wins(version, points))
+            if (!version.NeedsAnswer && version.RecallPoints(LateDays) is { } points && Wins(version, points))
             {
                 best = version;
                 toBeat = points;
@@ -87,7 +87,8 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     {
         // A student who uploads again has replaced a damaged archive.
         var readable = Versions.HandedIn.Where(version => version == Versions.Latest || version.Open().Refusal is null);
-        var gradableFirst = readable.OrderBy(version => version.Open() is not { MayHaveWork: true, Refusal: null });
+        var gradableFirst = readable.OrderBy(version => version.NeedsAnswer)
+            .ThenBy(version => version.Open() is not { MayHaveWork: true, Refusal: null });
         return [.. gradableFirst.ThenBy(version => version.Open().IsLate == true)];
     }
 

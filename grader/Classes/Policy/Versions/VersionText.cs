@@ -32,8 +32,8 @@ internal static class VersionText
     /// <summary>Asks which commit the time beside a clone's name is meant for.</summary>
     public static OpenQuestion WhichHasTime(string name, List<WorkVersion> commits, AttemptPolicy policy)
     {
-        var outcomes = commits.Select(commit =>
-            $"{NameOf(commit)} ({commit.Lateness.Describe(commit.CommittedAt)}) has {Count(commit.Recall().Score, "point")} before any penalty");
+        var outcomes = commits.Select(commit => $"{NameOf(commit)} ({commit.Lateness.Describe(commit.CommittedAt)}) "
+            + $"has {Count(commit.Recall().Score, "point")} before any penalty");
         string fix = $"in {Decisions.FileName}, move the time from the clone's name to the row NAME~COMMIT of that commit";
         if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
         string problem = $"it is not clear which commit the time beside {name} is for: {NameList.Of(outcomes)}";
@@ -50,12 +50,14 @@ internal static class VersionText
 
         string fix = Choose;
         if (lost.Count > 0) fix += "; or clone the whole repository again, without --depth or --filter";
+        if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
         if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
         string problem = $"it is not clear which version of {name} counts: {Outcomes(all, RowOf, lateDays)}";
         bool areAllEligible = choice.Rivals.All(rival => rival.Branch is null && rival.Open().Refusal is null);
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(lost).Select(RowOf)])
         {
+            IsRepeated = all.Exists(version => version.Former is not null),
             IsSettledByBest = policy == AttemptPolicy.Ask && choice.IsClearUnderBest && areAllEligible && !mayComplete,
         };
 
@@ -79,6 +81,9 @@ internal static class VersionText
         var counted = choice.Counted;
         if (versions.IsDecided)
             return new Fact($"{NameOf(counted)} counts ({Decisions.FileName})", Reasons.Version);
+
+        if (counted.Former is not null)
+            return new Fact($"{PlainText.Line(counted.Name)} from an earlier download counts, as the best attempt", Reasons.Version);
 
         if (counted.Open().IsOtherCommit)
             return new Fact($"{counted.Open().Label} counts, because it gets more points than the latest work", Reasons.Version);
@@ -115,7 +120,19 @@ internal static class VersionText
         return new Fact($"{Decisions.FileName} leaves out the later work in {name}{When(latest)}", Reasons.Version);
     }
 
-    private static string NameOf(WorkVersion version) => version.Git?.Name ?? version.Open().Label;
+    /// <summary>Says what a version would get in place of the final score.</summary>
+    public static string WouldGet(WorkVersion version, int score, decimal points)
+    {
+        bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null;
+        return $"{PlainText.Line(version.Name)}{When(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
+    }
+
+    private static bool HasLostItsTime(WorkVersion version) =>
+        version is { Former: not null, Lateness.At: null } && version.Open().IsLate != false;
+
+    private static string Points(decimal points) => $"{PointsText.Write(points)} {(points == 1 ? "point" : "points")}";
+
+    private static string NameOf(WorkVersion version) => version.Name;
 
     private static string Describe(WorkVersion commit) => commit.Open().Label + When(commit);
 
@@ -151,6 +168,9 @@ internal static class VersionText
     private static string When(WorkVersion version)
     {
         var lateness = version.Lateness;
+        if (version.Former is { IsGone: true })
+            return lateness.At is { } then ? $" (graded earlier; {lateness.Describe(then)})" : " (graded earlier)";
+
         if (version.Git is null || IsMissing(version) || lateness.At is not { } at)
             return lateness.Days == 0 ? "" : $" ({Count(lateness.Days, "day")} late)";
 
@@ -175,7 +195,7 @@ internal static class VersionText
             return "is the unchanged skeleton";
 
         if (version.RecallPoints(lateDays) is { } points)
-            return $"gets {PointsText.Write(points)} {(points == 1 ? "point" : "points")}";
+            return $"gets {Points(points)}";
 
         return "may get points";
     }

@@ -159,7 +159,7 @@ public sealed partial class BatchTests
         Assert.That(first.Output, Does.Contain("The seeds are the lab's default ones (0x"));
         Assert.That(second.Output, Does.Contain("Grading 3 submissions"), "the results folder does not count as a submission");
         Assert.That(second.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
-        Assert.That(second.Output, Does.Contain("\nbob resubmitted, and previously had 5 points. Now: 0 (doesn't compile, or breaks a rule).\n"));
+        Assert.That(second.Output, Does.Match(@"\nbob resubmitted, and previously had 5 points. Now: 0 \(doesn't compile, or breaks a rule; bob~\w{7} \(graded earlier\) would get up to 5 points\).\n"));
         Assert.That(second.Output, Does.Contain("\ncarol had 0 points, and is no longer in the gradebook.\n"));
         Assert.That(second.Output, Does.Contain("\ndora is new. Now: 0 ("));
         Assert.That(_class.Read("class/results/gradebook.csv"), Does.Contain("\"alice\",\"5\"").And.Not.Contain("carol"));
@@ -238,7 +238,8 @@ public sealed partial class BatchTests
             Times without a zone are in Europe/Berlin, from the deadline.
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
-        Assert.That(written, Is.EqualTo(new[] { "adjustments.csv", "decisions.csv", "matching.csv", "options.csv", "versions.csv" }));
+        Assert.That(
+            written, Is.EqualTo(["adjustments.csv", "attempts.csv", "decisions.csv", "matching.csv", "options.csv", "versions.csv"]));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
         Assert.That(_class.Read("out/matching.csv"), Does.Contain("\"echo-ana\",\"replaced\","));
