@@ -232,7 +232,7 @@ public sealed class MatchingTests
 
     [TestCase("zoe,anna,", "line 2: 'anna' is not on the roster; did you mean 'ana'?")]
     [TestCase("zoe,ana,\nzoe,ignore,", "line 2 and line 3 both decide 'zoe'; keep one line")]
-    [TestCase("zoe,,10/11/2026", "line 2: '10/11/2026' may begin with the day or with the month; write year-month-day, as in 2026-10-15")]
+    [TestCase("zoe,,10/11/2026", "line 2: '10/11/2026' may begin with the day or with the month; write year-month-day, as in 2026-10-15; a spreadsheet such as Excel rewrites dates when it saves a file, so use a text editor")]
     public void A_wrong_decision_is_refused_with_its_line(string decisions, string message)
     {
         using var imported = new ImportedClass { Roster = "login\nana\n", Decisions = decisions };

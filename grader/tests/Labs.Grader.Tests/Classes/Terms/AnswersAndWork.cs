@@ -55,6 +55,7 @@ internal sealed class AnswersAndWork(TermRun run, Random random)
         for (int resumes = 0; resumes < 2; resumes++)
         {
             run.Batch(_week);
+            TermCheck.AssertBetterWorkIsNamed(run, _week, hasAnswers: true);
             foreach (var (student, score) in _answered)
                 Assert.That(run.Score(student, _week), Is.EqualTo(score), TermCheck.Describe(run, student, _week));
         }

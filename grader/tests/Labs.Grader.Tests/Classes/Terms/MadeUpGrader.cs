@@ -9,8 +9,8 @@ namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Reads a result from the sources, and runs no trial.</summary>
 /// <param name="request">The batch.</param>
-/// <param name="graded">Gets the submission's name for each version that is graded.</param>
-internal sealed class MadeUpGrader(BatchRequest request, List<string> graded) : IVersionGrader
+/// <param name="graded">Gets the submission's name and the source for each version that is graded.</param>
+internal sealed class MadeUpGrader(BatchRequest request, List<(string Name, string Source)> graded) : IVersionGrader
 {
     public const string SourcePath = $"labs/{Term.Lab}/src/KeyValueServer.cs";
 
@@ -23,8 +23,9 @@ internal sealed class MadeUpGrader(BatchRequest request, List<string> graded) : 
 
     public Graded Grade(ClassSubmission submission, SubmittedVersion version, int? previewTrials, CancellationToken cancel)
     {
-        graded.Add(submission.Name);
-        string[] words = Encoding.UTF8.GetString(version.Files[0].Content).Split(' ');
+        string source = version.Files is [var file, ..] ? Encoding.UTF8.GetString(file.Content) : "";
+        graded.Add((submission.Name, source));
+        string[] words = source.Split(' ');
         int passes = words is ["//", "passes", var count, _] ? int.Parse(count, CultureInfo.InvariantCulture) : 0;
         var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, "it doesn't compile") with
         {

@@ -60,6 +60,8 @@ internal sealed record Student(int Id, StudentWeek[] Weeks)
 
     public string Name => $"{Givens[Id % Givens.Length]} {Families[Id / Givens.Length]}";
 
+    public string CanvasName => string.Concat(Name.Split(' ').Reverse()).ToLowerInvariant();
+
     public int? GeneralExtension { get; init; }
 
     public int? LabExtension { get; init; }

@@ -10,7 +10,31 @@ internal static class TermCheck
             foreach (var week in run.Term.Weeks) AssertScore(run, student, week);
             AssertTotal(run, student);
         }
+
+        foreach (var week in run.Term.Weeks) AssertBetterWorkIsNamed(run, week);
     }
+
+    /// <summary>Checks that each line names the graded work that would get more than the final score.</summary>
+    public static void AssertBetterWorkIsNamed(TermRun run, Week week, bool hasAnswers = false)
+    {
+        foreach (var student in run.Term.Students)
+        {
+            var truth = new TrueScore(run.Term, student, week);
+            string line = run.Cell(student, week, "arithmetic");
+            var graded = truth.Steps.Select(step => step.Work).Where(work => run.HasGraded(student, week, work));
+            foreach (var work in graded.Where(work => truth.Of(work) > run.Score(student, week)))
+            {
+                string where = $"{work} is hidden for {Describe(run, student, week)}";
+                Assert.That(line, Does.Contain($" would get {truth.AfterPenalty(work):0.##} point").Or.Contain(" would get up to "), where);
+                bool isSetAside = !truth.IsSet && (hasAnswers || run.Term.Attempts == "latest");
+                if (!isSetAside) Assert.That(BetterWorkIn(run.Printed(week)), Has.Some.Contain(student.Name), where);
+            }
+        }
+    }
+
+    private static IEnumerable<string> BetterWorkIn(string output) => output.Split('\n')
+        .SkipWhile(line => !line.StartsWith("  Graded work would get more", StringComparison.Ordinal)).Skip(1)
+        .TakeWhile(line => line.StartsWith("    ", StringComparison.Ordinal));
 
     private static void AssertScore(TermRun run, Student student, Week week)
     {

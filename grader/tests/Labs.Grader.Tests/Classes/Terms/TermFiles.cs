@@ -42,11 +42,12 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
 
     public void HandIn(Student student, Step[] steps)
     {
-        foreach (var step in steps)
+        foreach (var step in term.Platform == "canvas" ? steps[^1..] : steps)
         {
             string entry = $"{Download}/{EntryOf(student, Berlin.ClockAt(step.At))}";
-            // Blackboard has no folders, and an archive would need a process that unpacks it.
-            string file = term.Platform == "blackboard" ? $"_{Path.GetFileName(MadeUpGrader.SourcePath)}" : $"/{MadeUpGrader.SourcePath}";
+            // Blackboard and Canvas have no folders, and an archive would need a process that unpacks it.
+            bool isLoose = term.Platform is "blackboard" or "canvas";
+            string file = isLoose ? $"_{Path.GetFileName(MadeUpGrader.SourcePath)}" : $"/{MadeUpGrader.SourcePath}";
             folder.Write(entry + file, MadeUpGrader.SourceOf(step.Work));
         }
 
@@ -63,6 +64,8 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
     {
         "blackboard" => $"Lab_{student.Login}_attempt_{at:yyyy-MM-dd-HH-mm-ss}",
         "brightspace" => $"{student.Id + 100}-55 - {student.Name} - {at:MMM d, yyyy hmm tt}",
+        "canvas" => $"{student.CanvasName}_{(at > week.Due ? "LATE_" : "")}{student.Id + 900}_{at:MMddHHmm}",
+        "moodle" => $"{student.Name}_{student.Id + 500}_assignsubmission_file",
         "gradescope" => $"submission_{student.Id}",
         "git" when term.Seed % 5 == 0 => $"{student.Login}/{student.Login}-labs",
         _ => student.Login,
@@ -116,7 +119,8 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
             ? _random.OneOf("Extension in hours", "Extra hours")
             : _random.OneOf("Extension", "extra days", "Verlängerung");
         string part = _random.OneOf("", "part ");
-        var times = Submissions().Where(_ => term.Platform == "folders").ToDictionary(one => one.Student, one => one.Steps[^1].At);
+        var times = Submissions().Where(_ => term.Platform is "folders" or "canvas" or "moodle")
+            .ToDictionary(one => one.Student, one => one.Steps[^1].At);
         List<(string Heading, Func<Student, string> Cell)> columns =
         [
             (_random.OneOf("login", "Username"), one => one.Login), ("name", one => one.Name), ("email", one => $"{one.Login}@uni.example"),

@@ -7,7 +7,9 @@ namespace Labs.Grader.Tests.Terms;
 /// <summary>An instructor's folder, in which the real commands grade a term with made-up results.</summary>
 internal sealed class TermRun : IDisposable
 {
-    private readonly Dictionary<string, List<string>> _graded = [];
+    private readonly Dictionary<string, List<(string Name, string Source)>> _graded = [];
+    private readonly HashSet<(string Part, string Name, string Source)> _everGraded = [];
+    private readonly Dictionary<string, string> _printed = [];
     private readonly Dictionary<(Week?, string), string[]> _columns = [];
 
     public TermRun(Term term)
@@ -59,22 +61,37 @@ internal sealed class TermRun : IDisposable
         if (Term.Teams.Any(team => team.Members.Length > 1)) arguments.AddRange(["--teams", "yes"]);
         if (IsUploaded(week)) arguments.AddRange(["--grade-file", $"export-{week.Part}.csv"]);
 
+        _graded[week.Part] = [];
+        _columns.Clear();
+        _printed[week.Part] = Run(Folder, arguments, _graded[week.Part]);
+        _everGraded.UnionWith(_graded[week.Part].Select(one => (week.Part, one.Name, one.Source)));
+        return Printed(week);
+    }
+
+    /// <summary>Runs a batch with made-up results, and returns what it prints.</summary>
+    public static string Run(ScratchFolder folder, List<string> arguments, List<(string Name, string Source)> graded)
+    {
         using var output = new StringWriter(CultureInfo.InvariantCulture);
         var context = CommandHost.Silent() with
         {
             Output = output,
             Error = output,
-            Folder = Folder.Path,
+            Folder = folder.Path,
             Variable = name => name == "LABS_ROOT" ? Releases.Root : null,
         };
-        _graded[week.Part] = [];
-        _columns.Clear();
-        var batch = new BatchCommand(context) { GraderFor = request => new MadeUpGrader(request, _graded[week.Part]) };
+        var batch = new BatchCommand(context) { GraderFor = request => new MadeUpGrader(request, graded) };
         var parsed = new RootCommand { batch.Make() }.Parse(arguments);
         int status = parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
         Assert.That(status, Is.AtMost(1), $"{output}");
         return $"{output}";
     }
+
+    /// <summary>Returns what the last batch of a week has printed.</summary>
+    public string Printed(Week week) => _printed[week.Part];
+
+    /// <summary>Whether any batch of a week has graded some work of a student.</summary>
+    public bool HasGraded(Student student, Week week, Work work) =>
+        _everGraded.Contains((week.Part, Cell(student, week, "student"), MadeUpGrader.SourceOf(work)));
 
     /// <summary>Adds up the term, and returns what the command prints.</summary>
     public string Course(int lateDays)
@@ -88,7 +105,7 @@ internal sealed class TermRun : IDisposable
     }
 
     /// <summary>Counts the versions of a student's submission that the last batch of a week has graded.</summary>
-    public int VersionsGraded(Student student, Week week) => _graded[week.Part].Count(Cell(student, week, "student").Equals);
+    public int VersionsGraded(Student student, Week week) => _graded[week.Part].Count(one => one.Name == Cell(student, week, "student"));
 
     /// <summary>Returns a student's cell in the gradebook of a week, or in the totals.</summary>
     public string Cell(Student student, Week? week, string column) =>

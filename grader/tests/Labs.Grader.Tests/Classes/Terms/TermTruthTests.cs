@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Compares generated terms with a plain calculation, up to the files to upload, and checks the laws of the policy.</summary>
-/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 23 shares.</remarks>
+/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 26 shares.</remarks>
 [Parallelizable(ParallelScope.Children)]
 [Platform(Exclude = "Win")]
 [Category("Thorough")]
@@ -105,7 +105,12 @@ public sealed class TermTruthTests
             from week in later.Weeks
             from column in (string[])["state", "score", "final_score", "with_late_days", "handed_in", "submission_hash", "arithmetic"]
             from student in later.Students
-            select $"{student.Login} {week.Part} {column}: {run.Cell(student, week, column)}";
+            select $"{student.Login} {week.Part} {column}: {string.Join("; ", FactsIn(run.Cell(student, week, column)))}";
+
+        // Only the resumed folder has graded the earlier work.
+        static IEnumerable<string> FactsIn(string cell) =>
+            cell.TrimEnd(')').Split("; ").Select(fact => fact.TrimEnd(')'))
+                .Where(fact => !fact.Contains(" would get ", StringComparison.Ordinal));
     }
 
     [TestCaseSource(nameof(Seeds), new object[] { 18, 2 })]
@@ -158,6 +163,74 @@ public sealed class TermTruthTests
         events.AddWorkAndCheck();
         events.ConfirmAndCheck();
         events.AddWorkAndCheck();
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 23, 1 })]
+    public void A_set_score_never_hides_later_work(int seed)
+    {
+        var term = FirstWeekOf(new TermGenerator(seed).Draw("git", "blackboard", "moodle"))
+            .WithStudents(one => one with { Weeks = [one.Weeks[0] with { Set = one.Id }] });
+        using var run = new TermRun(term);
+
+        run.Write(WithMoreWork(term));
+        run.Grade();
+
+        TermCheck.AssertTrue(run);
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 24, 1 })]
+    public void A_download_that_replaces_an_attempt_never_hides_it(int seed)
+    {
+        var term = FirstWeekOf(new TermGenerator(seed) { UploadingTeams = 12 }.Draw("canvas", "moodle"));
+        using var run = new TermRun(term with { Attempts = seed % 3 == 0 ? null : "best" });
+
+        for (int download = 1; download <= 2; download++)
+        {
+            var random = new Random(seed + download);
+            run.Write(run.Term.WithHistories((week, history) => history.WithMoreWork(week, random)));
+            run.Batch(term.Weeks[0]);
+
+            TermCheck.AssertBetterWorkIsNamed(run, term.Weeks[0]);
+            var graded = term.Students.Where(one => run.Score(one, term.Weeks[0]) is not null).ToList();
+            Assert.That(graded, Is.Not.Empty);
+            foreach (var student in graded) AssertTrueIfFinal(run, run.Term, student);
+        }
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 25, 1 })]
+    public void A_time_beside_the_name_of_a_clone_covers_no_later_commit(int seed)
+    {
+        var random = new Random(seed);
+        var drawn = FirstWeekOf(new TermGenerator(seed).Draw("git")) with { Attempts = "best" };
+        var term = WithMoreWork(drawn.WithHistories((week, _) => new([new(HistoryGenerator.DrawWork(random), week.Due.AddMinutes(20))])));
+        var meant = term.WithHistories((week, history) => new([history.Steps[0] with { CorrectedTo = week.Due }, history.Steps[1]]));
+        var first = term.Weeks[0];
+        using var run = new TermRun(term);
+        string time = $",{first.Due:yyyy-MM-dd HH:mm}";
+
+        foreach (var team in term.Teams) Instructor.Write(run, first, team.Members[0].Login, time);
+        run.Batch(first);
+
+        foreach (var student in term.Students) AssertTrueIfFinal(run, meant, student);
+        var rows = term.Students.SelectMany(one => Instructor.RowsOf(run, one, first).Take(1)).ToList();
+        foreach (string row in rows) Instructor.Write(run, first, row, time);
+        run.Batch(first);
+        foreach (var student in term.Students) AssertTrueIfFinal(run, meant, student);
+        Assert.That(term.Students.Select(one => run.Cell(one, first, "state")), Has.None.EqualTo("unresolved"));
+        TermCheck.AssertBetterWorkIsNamed(run, first, hasAnswers: true);
+    }
+
+    private static void AssertTrueIfFinal(TermRun run, Term truth, Student student)
+    {
+        var week = truth.Weeks[0];
+        decimal? right = new TrueScore(truth, student, week).With(lateDays: 0);
+        Assert.That(run.Score(student, week), Is.Null.Or.EqualTo(right), TermCheck.Describe(run, student, week));
+    }
+
+    private static Term FirstWeekOf(Term term)
+    {
+        var plain = term.WithStudents(one => one with { HasNote = false, Weeks = [one.Weeks[0] with { IsExcusedOnPlatform = false }] });
+        return plain with { Weeks = [term.Weeks[0]], Teams = [.. plain.Teams.Select(team => team with { HasCopy = false })] };
     }
 
     // Each test has its own seeds: it skips some shares of them, and takes the next ones.

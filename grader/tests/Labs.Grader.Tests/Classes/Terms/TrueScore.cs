@@ -73,6 +73,9 @@ internal sealed class TrueScore(Term term, Student student, Week week)
     /// <summary>Returns the final score if some sources count.</summary>
     public decimal Of(Work work) => Math.Max(0, ScoreOf(work, lateDays: 0) + (_grants.Added ?? 0));
 
+    /// <summary>Returns the points of some sources after the penalty.</summary>
+    public decimal AfterPenalty(Work work) => ScoreOf(work, lateDays: 0);
+
     private bool IsAfterDeadline(Step step) => (step.RebasedAt ?? step.At) > week.Due || step.CorrectedTo > week.Due;
 
     private decimal OfWork(int lateDays) => Steps.Length == 0 ? 0 : Versions(term.Attempts).Max(work => ScoreOf(work, lateDays));

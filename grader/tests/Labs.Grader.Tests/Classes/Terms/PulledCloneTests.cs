@@ -1,0 +1,79 @@
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>Tests a time beside the name of a clone, and a clone whose pull has failed.</summary>
+[Parallelizable(ParallelScope.Children)]
+[Platform(Exclude = "Win")]
+[Category("Thorough")]
+public sealed class PulledCloneTests
+{
+    private const string Punctual = "2026-11-05 23:50";
+
+    [TestCase("work 99 06T00:10; work -1 11T12:00", "", Punctual, "30")]
+    [TestCase("work 0 06T00:10; work 99 11T12:00", "", Punctual, "0")]
+    [TestCase("work 99 06T00:10; work 2 06T09:00", "", Punctual, "30")]
+    [TestCase("work 99 05T10:00; work 2 06T00:10", "", Punctual, "30")]
+    [TestCase("work 99 05T10:00; work 2 11T12:00", "", "2026-11-06 10:00", "29")]
+    [TestCase("work 99 06T00:10", "work 99 07T12:00", Punctual, "30")]
+    public void The_instructor_is_asked_which_commit_a_time_is_for(string commits, string pulled, string time, string score)
+    {
+        using var ana = new OneStudent();
+        ana.Git(commits);
+        ana.Decide($"ana,,{time}");
+        if (pulled != "") ana.Grade();
+        ana.Git(pulled);
+
+        Assert.That(ana.Grade(), Is.Empty);
+        Assert.That(ana.Cell("note"), Does.Contain("which commit the time beside ana is for: ana~"));
+        string first = ana.Rows[0];
+        foreach (string answer in (string[])[$"{first},,{time}", $"{first},counts"])
+        {
+            ana.Decide($"ana,,{time}", answer);
+            Assert.That(ana.Grade(), Is.EqualTo(score), ana.Output);
+        }
+    }
+
+    [TestCase("work 2 05T23:00; work 99 06T00:10")]
+    [TestCase("work 2 05T23:00; work 99 06T00:10; work 99 11T12:00")]
+    public void A_time_raises_no_question_if_its_commit_does_not_matter(string commits)
+    {
+        using var ana = new OneStudent();
+        ana.Git(commits);
+        ana.Decide($"ana,,{Punctual}");
+
+        Assert.That(ana.Grade(), Is.EqualTo("30"), ana.Output);
+        Assert.That(ana.Cell("arithmetic"), Does.Contain("(decisions.csv, for ana~"));
+    }
+
+    [TestCase("work 99 05T10:00 --amend", true)]
+    [TestCase("work 99 03T10:00 --amend", true)]
+    [TestCase("work 99 05T10:00", true)]
+    [TestCase("touch README; work 2 04T10:00 --amend", false)]
+    [TestCase("git checkout -qb next; work 99 05T10:00", false)]
+    public void A_clone_is_out_of_date_if_its_upstream_branch_has_other_work(string pushed, bool isOutOfDate)
+    {
+        using var ana = new OneStudent();
+        ana.Git($"work 2 04T10:00; git clone -q . ../class/ana; {pushed}; git -C ../class/ana fetch -q", "origin");
+
+        Assert.That(ana.Grade() == "", Is.EqualTo(isOutOfDate), ana.Output);
+        if (!isOutOfDate) return;
+
+        Assert.That(ana.Output, Does.Contain("its upstream branch origin/main").And.Contain("clone it again"));
+        ana.Git("rm -rf ../class/ana; git clone -q . ../class/ana", "origin");
+        Assert.That(ana.Grade(), Is.EqualTo("30"));
+    }
+
+    [TestCase("")]
+    [TestCase("--amend")]
+    public void A_graded_commit_that_no_longer_competes_is_named(string option)
+    {
+        using var ana = new OneStudent();
+        ana.Git("work 99 04T10:00");
+        ana.Grade();
+        string commit = ana.Cell("commit")[..7];
+
+        ana.Git($"work 2 05T10:00 {option}");
+
+        Assert.That(ana.Grade(), Is.Not.Empty);
+        Assert.That(ana.Output, Does.Match($@"Graded work would get more points .1.:\n.*ana~{commit} .*on time. would get 30 points"));
+    }
+}
