@@ -123,7 +123,8 @@ internal static class VersionText
     /// <summary>Says what a version would get in place of the final score.</summary>
     public static string WouldGet(WorkVersion version, int score, decimal points)
     {
-        bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null;
+        bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null
+            || (version.Git is { } head && version.Lateness.IsBesideNameOf(head));
         return $"{PlainText.Line(version.Name)}{When(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
 

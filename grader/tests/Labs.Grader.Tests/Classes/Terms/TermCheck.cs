@@ -21,12 +21,14 @@ internal static class TermCheck
         {
             var truth = new TrueScore(run.Term, student, week);
             string line = run.Cell(student, week, "arithmetic");
-            var graded = truth.Steps.Select(step => step.Work).Where(work => run.HasGraded(student, week, work));
+            // An answer may have given a rebased commit a time that the term doesn't have.
+            var retimed = truth.Steps.Where(step => hasAnswers && step.RebasedAt is not null).Select(step => step.Work);
+            var graded = truth.Steps.Select(step => step.Work).Except(retimed).Where(work => run.HasGraded(student, week, work));
             foreach (var work in graded.Where(work => truth.Of(work) > run.Score(student, week)))
             {
                 string where = $"{work} is hidden for {Describe(run, student, week)}";
                 Assert.That(line, Does.Contain($" would get {truth.AfterPenalty(work):0.##} point").Or.Contain(" would get up to "), where);
-                bool isSetAside = !truth.IsSet && (hasAnswers || run.Term.Attempts == "latest");
+                bool isSetAside = student.Weeks[week.Index].Set is null && (hasAnswers || run.Term.Attempts == "latest");
                 if (!isSetAside) Assert.That(BetterWorkIn(run.Printed(week)), Has.Some.Contain(student.Name), where);
             }
         }
