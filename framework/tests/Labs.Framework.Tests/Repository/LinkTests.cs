@@ -54,11 +54,15 @@ internal sealed class LinkTests
     }
 
     [Test]
-    public void The_only_empty_anchors_are_those_to_which_saved_files_of_students_link()
+    public void The_only_empty_anchors_are_those_to_which_saved_files_of_students_or_instructors_link()
     {
         var anchors = Pages.SelectMany(page => Regex.Matches(page.Text, "(?<=<a id=\")[^\"]+").Select(id => $"{page.Path}#{id.Value}"));
 
-        Assert.That(anchors, Is.EquivalentTo(["labs/README.md#debugging", "labs/README.md#your-own-tests", "labs/README.md#the-search"]));
+        Assert.That(anchors, Is.EquivalentTo(
+        [
+            "labs/README.md#debugging", "labs/README.md#your-own-tests", "labs/README.md#the-search",
+            "grader/recipes/course.md#say-what-is-out",
+        ]));
     }
 
     private static IEnumerable<Link> PrintedLinks()
