@@ -43,6 +43,7 @@ internal sealed class AbstractTranslator(Type type) : Translator(type)
             return;
         }
 
-        throw json.Found(RecordTranslator.DescribeKind(name), Type);
+        string advice = $"derive the encoded record from {TypeName.Of(Type)}, or decode it as its own type";
+        throw json.Found(RecordTranslator.DescribeKind(name), Type, advice);
     }
 }

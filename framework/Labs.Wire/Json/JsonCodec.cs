@@ -11,6 +11,8 @@ namespace Labs.Wire;
 /// like a member of a message.</remarks>
 internal sealed class JsonCodec : IValueCodec
 {
+    private const string GeneralAdvice = "pass exactly what was encoded from this type";
+
     public byte[] Encode<T>(T value)
     {
         var buffer = ToJson(value);
@@ -31,7 +33,7 @@ internal sealed class JsonCodec : IValueCodec
     {
         var translator = TranslatorOf<T>();
         if (bytes.IsEmpty)
-            throw Refusal<T>("this", "the input is empty");
+            throw Refusal<T>("this", "the input is empty", "check for that before you decode, because a snapshot is empty at the first start, and so is the value of a missing key (NoKey)");
         var buffer = SpareBuffer.Take();
         try
         {
@@ -46,7 +48,7 @@ internal sealed class JsonCodec : IValueCodec
         }
         catch (ContentException problem)
         {
-            throw Refusal<T>(Shown(bytes), problem.Message);
+            throw Refusal<T>(Shown(bytes), problem.Message, problem.Advice);
         }
         finally
         {
@@ -57,7 +59,7 @@ internal sealed class JsonCodec : IValueCodec
     public T Decode<T>(string? text)
     {
         if (text is null)
-            throw Refusal<T>("this", "the input is null");
+            throw Refusal<T>("this", "the input is null", "check for null before you decode");
         byte[] bytes = new byte[Encoding.UTF8.GetByteCount(text)];
         var status = Utf8.FromUtf16(text, bytes, out _, out _, replaceInvalidSequences: false);
         return status == OperationStatus.Done ? Decode<T>(bytes) : throw Refusal<T>(Shown(text), "the input is not valid Unicode");
@@ -80,8 +82,8 @@ internal sealed class JsonCodec : IValueCodec
         return buffer;
     }
 
-    private static MessageException Refusal<T>(string input, string reason) =>
-        new($"LabCodec can't decode {input} as {TypeName.WithArticle(typeof(T))}: {reason}; pass exactly what was encoded from this type.");
+    private static MessageException Refusal<T>(string input, string reason, string? advice = null) =>
+        new($"LabCodec can't decode {input} as {TypeName.WithArticle(typeof(T))}: {reason}; {advice ?? GeneralAdvice}.");
 
     private static Translator TranslatorOf<T>() => Found<T>.Translator ??= TranslatorBuilder.Build(typeof(T));
 

@@ -73,8 +73,8 @@ internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
     public readonly ContentException NotA(Type type) => Found(Describe(), type);
 
     /// <summary>Returns the problem that something else stands where a value of a type belongs.</summary>
-    public readonly ContentException Found(string what, Type type) =>
-        new($"it found {what} in place of {TypeName.WithArticle(type)}{(Member is null ? "" : $" in {Member}")}");
+    public readonly ContentException Found(string what, Type type, string? advice = null) =>
+        new($"it found {what} in place of {TypeName.WithArticle(type)}{(Member is null ? "" : $" in {Member}")}") { Advice = advice };
 
     /// <summary>Describes the current token.</summary>
     public readonly string Describe() => Token switch

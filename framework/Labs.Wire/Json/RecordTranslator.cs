@@ -50,9 +50,9 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         foreach (var member in _members)
         {
             if (json.Token == JsonTokenType.EndObject)
-                throw new ContentException($"{member.FullName} is missing");
+                throw OtherMembers($"{member.FullName} is missing");
             if (!json.Text().SequenceEqual(member.Name))
-                throw new ContentException($"it found the member {json.Describe()} in place of {member.FullName}");
+                throw OtherMembers($"it found the member {json.Describe()} in place of {member.FullName}");
             json.Member = member.FullName;
             json.Next();
             member.Value.FromJson(ref json, ref pack);
@@ -60,7 +60,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         }
 
         if (json.Token != JsonTokenType.EndObject)
-            throw new ContentException($"it found the extra member {json.Describe()} in {TypeName.WithArticle(Type)}");
+            throw OtherMembers($"it found the extra member {json.Describe()} in {TypeName.WithArticle(Type)}");
         json.Member = outer;
         pack.Content.Depth--;
     }
@@ -97,6 +97,11 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
             throw json.Found(DescribeKind(found), Type);
         ReadMembers(ref json, ref pack);
     }
+
+    private ContentException OtherMembers(string problem) => new(problem)
+    {
+        Advice = $"decode the type that was encoded, or give 'run --data' a new folder if you have changed {TypeName.Of(Type)} since it was saved",
+    };
 
     private sealed record Member(byte[] Name, string FullName, Translator Value);
 }

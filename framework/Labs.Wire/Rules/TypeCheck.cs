@@ -115,7 +115,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         }
 
         if (record.Derived.OrderBy(type => type.MetadataName, StringComparer.Ordinal).FirstOrDefault() is { } derived)
-            Report($"{derived} derives from {record}, so its extra members would be lost; derive both from an abstract record instead.");
+            Report($"{derived} derives from {record}, so its extra members would be lost; make {record} abstract, or derive both from an abstract record.");
         Members(record);
     }
 

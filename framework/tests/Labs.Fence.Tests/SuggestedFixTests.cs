@@ -61,6 +61,7 @@ internal sealed class SuggestedFixTests
         Member("LABS007", "derive a sealed record from it", $"abstract record Op; «|sealed record Get : Op;» record S(Op Next); {Saves}"),
         Member("LABS007", "derive them from an abstract record", $"«interface|abstract record» Op; record Get : Op; record S(Op Next); {Saves}"),
         Member("LABS007", "declare it as 'abstract record'", $"abstract «class|record» Op; «class|record» Get : Op; record S(Op Next); {Saves}"),
+        Member("LABS007", "make S abstract", $"«|abstract »record S; record Get : S; {Saves}"),
         Member("LABS007", "derive both from an abstract record", $"abstract record Op; record S«| : Op»; record Get : «S|Op»; {Saves}"),
         Member("LABS007", "one record for each type", $"abstract record S; record Set«<T>(T|(int» Value) : S; {Saves}"),
         Member("LABS007", "declare it as 'sealed record'", "«record struct|sealed record» Ask(int N) : IRequest<Pong>;"),

@@ -15,7 +15,7 @@ internal static class UnknownName
     [
         (["Logging", "ILogger", "ILoggerFactory", "LoggerFactory", "Serilog", "NLog", "log4net"], "write log lines with node.Log(text)"),
         (["Newtonsoft", "JsonConvert", "MessagePack", "MemoryPack", "ProtoBuf", "Protobuf"],
-            "send and save records as they are; if you need text or bytes, use System.Text.Json"),
+            "send and save records as they are; if you need text or bytes, use LabCodec"),
         (["Nito", "AsyncEx"], "use AsyncLock of Labs.Framework, or a TaskCompletionSource"),
         (["Grpc"], "use node.Handle and peer.CallAsync"),
         (["Polly"], "retry in a loop, with await node.Delay(time)"),

@@ -159,7 +159,14 @@ internal sealed class LabCodecTests
         () => LabCodec.Decode<Command>(LabCodec.Encode(new Entry("x", 3))),
         Throws.TypeOf<MessageException>().With.Message.EqualTo(
             """LabCodec can't decode {"Key":"x","Version":3} as a Command: it found a record without a kind in place of a Command; """
-            + "pass exactly what was encoded from this type."));
+            + "derive the encoded record from Command, or decode it as its own type."));
+
+    [TestCase("", "a snapshot is empty at the first start")]
+    [TestCase("""{"Key":"x"}""", "a new folder if you have changed Entry")]
+    [TestCase("""{"Key":"x","Version":1,"Id":2}""", "a new folder if you have changed Entry")]
+    [TestCase("put x", "pass exactly what was encoded")]
+    public void The_advice_fits_the_input(string json, string advice) =>
+        Assert.That(() => LabCodec.Decode<Entry>(json), Throws.TypeOf<MessageException>().With.Message.Contains(advice));
 
     [Test]
     public void A_value_that_a_message_cannot_contain_is_refused()

@@ -110,8 +110,8 @@ internal sealed class ShapeRulesTests
         Case<Has<Deep>>("Deep.At is a DateTime, which can't be serialized; send a TimeSpan or a long instead."),
 
         Case<Abstract>("Abstract is an abstract record without a kind that can be sent; derive a sealed record from it, in the same project."),
-        Case<Has<Base>>("Derived derives from Base, so its extra members would be lost; derive both from an abstract record instead."),
-        Case<OpenBase<int>>("OpenDerived derives from OpenBase<int>, so its extra members would be lost; derive both from an abstract record instead."),
+        Case<Has<Base>>("Derived derives from Base, so its extra members would be lost; make Base abstract, or derive both from an abstract record."),
+        Case<OpenBase<int>>("OpenDerived derives from OpenBase<int>, so its extra members would be lost; make OpenBase<int> abstract, or derive both from an abstract record."),
 
         Case<PrivateField>("PrivateField._secret is a private field, so it would not be sent; make it a public property, or remove it."),
         Case<InternalField>("InternalField.Secret is an internal field, so it would not be sent; make it a public property, or remove it."),
