@@ -66,7 +66,18 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
     }
 
     private static bool IsJson(string text) =>
-        text is ['{', '"', .., '}'] or "{}" or ['[', '{' or '[' or '"', .., ']'] && !text.AsSpan().ContainsAnyInRange('\0', '\x1F');
+        (text is ['{', '"', .., '}'] or "{}" or ['[', '{' or '[' or '"', .., ']'] || IsArrayFromScalar(text))
+        && !text.AsSpan().ContainsAnyInRange('\0', '\x1F');
+
+    // Clients append texts such as "[1]" and "[2,3][4,5]", which keep their quotes.
+    private static bool IsArrayFromScalar(string text)
+    {
+        if (text is not ['[', .., ']'] || text.IndexOf(',') is not (> 1 and int comma))
+            return false;
+        var first = text.AsSpan(1..comma);
+        bool isScalar = first is "true" or "false" or "null" || double.TryParse(first, CultureInfo.InvariantCulture, out _);
+        return isScalar && (text.Contains('"') || !text.Contains("][", StringComparison.Ordinal));
+    }
 
     private static string Quote(string text) => $"\"{Escape(text)}\"";
 

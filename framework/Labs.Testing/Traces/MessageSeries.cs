@@ -16,7 +16,6 @@ internal static partial class MessageSeries
         List<string> texts = [.. messages.Select(message => message.Value ?? "")];
         if (texts.TrueForAll(text => text == texts[0]))
             return ShortText.Of(texts[0]);
-        // The trace cuts a very long message, so its fields are unknown.
         return Marked(texts.ConvertAll(ShortText.Whole)) is { } marked ? ShortText.Of(marked) : $"{ShortText.Of(texts[^1])} and others";
     }
 
@@ -29,31 +28,48 @@ internal static partial class MessageSeries
         return names.Any() ? $"{string.Concat(names)} {RecordText.Flags(text)}" : text;
     }
 
-    // Returns null unless all texts are records, or JSON objects, with the same kind and fields.
+    // Returns null unless all texts are records, JSON objects or tuples, with the same kind and members.
     private static string? Marked(List<string> texts)
     {
-        if (texts.DistinctBy(RecordText.KindOf).Skip(1).Any())
+        List<ValueParts> values = [.. texts.Select(ValueParts.Of).OfType<ValueParts>()];
+        if (values.Count < texts.Count || values.DistinctBy(value => value.Opening).Count() > 1)
             return null;
-        var records = texts.ConvertAll(text => RecordText.Fields(text is ['{', .. var inner, '}'] ? $"({inner})" : text));
-        var names = records[0].Select(field => field.Name).ToList();
-        // The key of a dictionary and the beginning of its value are not the name of a field.
-        bool areNames = names.Count > 0 && string.Concat(names).All(letter => char.IsLetterOrDigit(letter) || letter is '_' or '$');
-        if (!areNames || records.Exists(record => !record.Select(field => field.Name).SequenceEqual(names)))
+        // The trace cuts long values, each at its own place. The members before the first cut are known of all.
+        int count = values.Min(value => value.Kept.Count);
+        bool isCut = values.Exists(value => value.IsCut);
+        var labels = LabelsOf(values[0]);
+        // The key of a dictionary is not the name of a member.
+        bool hasMembers = count > 0 && (labels.TrueForAll(label => label.EndsWith('=')) || values.Exists(value => value.IsTuple()));
+        if (!hasMembers || values.Exists(value => !LabelsOf(value).SequenceEqual(labels)))
             return null;
-        string fields = string.Join(", ", names.Select((name, place) => $"{name}={ValueOf(records.ConvertAll(all => all[place].Value))}"));
-        return texts[0].StartsWith('{') ? $"{{{fields}}}" : $"{texts[0].Split('(')[0]}({fields})";
+        var members = labels.Select((label, place) => label + ValueOf(values.ConvertAll(value => value.Members[place].Value)));
+        return values[0].With(isCut ? members.Append(ValueParts.Rest) : members);
+
+        List<string> LabelsOf(ValueParts value) => (isCut ? value.Members[..count] : value.Members).ConvertAll(member => member.Label);
     }
 
     private static string ValueOf(List<string> values)
     {
         if (values.TrueForAll(value => value == values[0]))
             return values[0];
+        if (CommonBeginning(values) is { } beginning)
+            return beginning;
         var numbers = values.ConvertAll(value => int.TryParse(value, CultureInfo.InvariantCulture, out int number) ? (int?)number : null);
         bool isShort = values.TrueForAll(value => value.Length <= Varies.Length && !value.Contains(',', StringComparison.Ordinal));
         if (isShort && values.Distinct().ToList() is [var one, var other])
             return $"<{one} or {other}>";
         bool isSorted = numbers.SequenceEqual(numbers.Order()) || numbers.SequenceEqual(numbers.OrderDescending());
         return isSorted && !numbers.Contains(null) ? $"<{values[0]} to {values[^1]}>" : Marked(values) ?? Varies;
+    }
+
+    // Equal values look different if they were cut at different places.
+    private static string? CommonBeginning(List<string> values)
+    {
+        string shortest = values.MinBy(KnownLength)!;
+        string known = shortest[..KnownLength(shortest)];
+        return known != shortest && values.TrueForAll(value => value.StartsWith(known, StringComparison.Ordinal)) ? shortest : null;
+
+        static int KnownLength(string value) => value is [.. var known, '.', '.', '.', '"' or ']' or '}'] ? known.Length : value.Length;
     }
 
     [GeneratedRegex("""\$type="[^"]*"|\w+=(?:null)?""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

@@ -22,9 +22,9 @@ internal static partial class ShortText
 
         text = MemberType().Replace(text, KeepQuoted);
         string name = text.Split('(')[0];
-        var parts = text[name.Length..] is ['(', .. var inner, ')'] ? PartsOf(inner) : [];
+        var parts = text[name.Length..] is ['(', .. var inner, ')'] ? ValueParts.Split(inner) : [];
         for (int length = LengthMax; text.Length > LengthMax && parts.Count > 0 && length >= ValueMin; length--)
-            text = $"{name}({CutAll(parts, length)})";
+            text = $"{name}({CutAll(parts, length, isInJson: false)})";
 
         // A record keeps the names of all its fields, unless there are very many.
         const int Limit = 2 * LengthMax;
@@ -58,21 +58,16 @@ internal static partial class ShortText
         return $"{(match.Value[0] == ',' ? ", " : "{")}{match.Groups["name"].Value}=";
     }
 
-    // Splits the inside of brackets into fields or arguments. A label is a name with its '=' or colon, and may be empty.
-    private static List<(string Label, string Value)> PartsOf(string inner) =>
-    [
-        .. from part in RecordText.Items($"[{inner}]")
-           let label = Label().Match(part).Value
-           select (label, part[label.Length..]),
-    ];
+    private static string CutAll(List<(string Label, string Value)> parts, int length, bool isInJson) =>
+        string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, length, isInJson)));
 
-    private static string CutAll(List<(string Label, string Value)> parts, int length) =>
-        string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, length)));
-
-    private static string Cut(string value, int length)
+    private static string Cut(string value, int length, bool isInJson = false)
     {
         if (value.Length <= length + SavingMin)
             return value;
+        // Inside other JSON, an array is usually a list.
+        if (!isInJson && ValueParts.Of(value) is { } tuple && tuple.IsTuple())
+            return $"[{CutAll(tuple.Members, length, isInJson: true)}]";
         if (value.StartsWith('[') && value.EndsWith(']'))
             return CutList(RecordText.Items(value), length);
         if (value.StartsWith('{') && !value.EndsWith('}') && value.Contains('}'))
@@ -84,8 +79,8 @@ internal static partial class ShortText
         if (RecordText.KindOf(value) is { Length: > 0 } kind)
             return kind + Cut(value[kind.Length..], length);
         // An inner record keeps the names of its fields, too.
-        if (value is ['(' or '{', .. var inner, ')' or '}'] && PartsOf(inner) is [{ Label.Length: > 0 }, ..] fields)
-            return $"{value[0]}{CutAll(fields, length)}{value[^1]}";
+        if (value is ['(' or '{', .. var inner, ')' or '}'] && ValueParts.Split(inner) is [{ Label.Length: > 0 }, ..] fields)
+            return $"{value[0]}{CutAll(fields, length, isInJson: value[0] == '{')}{value[^1]}";
         int tail = length / 3;
         return ContentText.Short(value, length - tail - 3, tail);
     }
@@ -119,9 +114,6 @@ internal static partial class ShortText
     // Matches the type of a record in a list, where all records usually have the same one.
     [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<=\[|\), )[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex InnerType();
-
-    [GeneratedRegex(@"\A[$\w]+(?:=|: )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Label();
 
     [GeneratedRegex(@"\A\.\.\. (?<count>[0-9]{1,8}) more", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Gap();

@@ -65,9 +65,31 @@ public sealed class ReportTextTests
     {
         string[] replies = ["All { Keys = { \"k\": State { Seen = 1 } } }", "All { Keys = { \"k\": State { Seen = 2 } } }"];
 
-        string text = MessageSeries.Text(replies.Select(reply => new Simulation.TraceEvent(default, "", "", "") { Value = reply }));
+        Assert.That(Merged(replies), Is.EqualTo("All(Keys=<varies>)"));
+    }
 
-        Assert.That(text, Is.EqualTo("All(Keys=<varies>)"));
+    [TestCase("@", "{$type=")]
+    [TestCase("[4611686018427387904,#,@]", "[4611686018427387904, <8 to 10>, {$type=")]
+    [TestCase("[@,#]", "[{$type=")]
+    [TestCase("""{"Id":#,"Op":@}""", "{Id=<8 to 10>, Op={$type=")]
+    public void A_command_of_any_length_keeps_its_kind_alone_and_in_a_merged_row(string form, string beginning)
+    {
+        for (int length = 0; length < 200; length++)
+        {
+            string inner = $$"""{"$type":"Lock","Tx":#,"Value":"{{new string('x', length)}}","Keys":["a","b"],"Version":3}""";
+            var commands = Enumerable.Range(8, 3).Select(number => form.Replace("@", inner).Replace("#", $"{number}"));
+            string[] messages = [.. commands.Select(json => Describe(new Request(Encoding.ASCII.GetBytes(json))))];
+
+            Assert.That(ShortText.Of(messages[0]), Does.Contain("{$type=\"Lock\", Tx=8, "));
+            Assert.That(Merged(messages), Does.StartWith($"Request(Command={beginning}\"Lock\", Tx=<8 to 10>, ").And.Not.Contain("varies"));
+        }
+    }
+
+    [Test]
+    public void Any_two_texts_become_one_short_row()
+    {
+        foreach (string[] pair in RandomTexts().Chunk(2))
+            Assert.That(Merged(pair.Select(text => $"Put {{ Command = [1,{text}] }}")), Does.StartWith("Put").And.Length.LessThan(345));
     }
 
     [Test]
@@ -116,6 +138,9 @@ public sealed class ReportTextTests
             Assert.That(rows, Has.None.Match("^ *::"));
         }
     }
+
+    private static string Merged(IEnumerable<string> messages) =>
+        MessageSeries.Text(messages.Select(message => new Simulation.TraceEvent(default, "", "", "") { Value = message }));
 
     private static string Describe<T>(T value)
     {
