@@ -31,7 +31,7 @@ internal sealed class FailureKey
         if (operation?.Begin is not { Event: EventKind.Invoke, Type: { } key } begin)
             return null;
         var allKeys = index.Operations.Select(other => other.Begin.Type).OfType<string>();
-        return new FailureKey(key, isOfStore: begin.Operation?.Kind is not null, fields, allKeys);
+        return new FailureKey(operation.Conflict?.Type ?? key, isOfStore: begin.Operation?.Kind is not null, fields, allKeys);
     }
 
     /// <summary>Whether a path is the key's item in a dictionary or a set.</summary>

@@ -127,7 +127,7 @@ public sealed class RunIndex
             {
                 EventKind.Return or EventKind.Returned => operation with { End = happened },
                 EventKind.Order => operation with { Place = happened.Operation?.Place ?? 0 },
-                EventKind.Conflict => operation with { IsWrong = true },
+                EventKind.Conflict => operation with { IsWrong = true, Conflict = happened },
                 _ => operation,
             };
         }

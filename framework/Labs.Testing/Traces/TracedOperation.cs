@@ -16,6 +16,10 @@ public sealed record TracedOperation(TraceEvent Begin)
     /// <summary>Whether a check has found that its result is wrong.</summary>
     public bool IsWrong { get; init; }
 
+    /// <summary>The event with which a check has marked it; null if there is none. Of an operation on several keys, this event names the
+    /// key of the conflict, and the value that was written there.</summary>
+    internal TraceEvent? Conflict { get; init; }
+
     /// <summary>The activity whose code performs it.</summary>
     internal int Activity { get; init; } = Begin.Activity;
 }

@@ -26,12 +26,49 @@ internal sealed class KeyFinder
 
     public IEnumerable<Evidence> Find()
     {
-        if (_scene.IsStall || !_scene.IsJudged || !_fields.IsWhole)
-            yield break;
-        var changes = Changes();
+        if (_scene.IsStall || !_scene.IsJudged || !_fields.IsWhole || _entries.Count == 0)
+            return [];
+        var execution = OfRefusedPut();
+        var changes = ChangesUpTo(_scene.Moment);
         if (changes.Count == 0)
-            yield break;
+            return execution;
+        List<Evidence> ofTransactions = [.. _scene.Index.Operations.SelectMany(operation => OfMissedWrite(operation, changes))];
+        return ofTransactions.Count > 0 ? ofTransactions : [.. execution, .. OfLastChanges(changes, execution.Length > 0)];
+    }
 
+    // Finds the turn that has executed the failing put, although its client was not told so.
+    private Evidence[] OfRefusedPut()
+    {
+        var put = _scene.Operation!;
+        if (put.End?.Operation is not { Kind: nameof(OperationKind.Put), Value: { } value, Result: not nameof(OperationResult.Ok) })
+            return [];
+        // A late copy of the put may be executed after the refusal.
+        var changes = ChangesUpTo(_scene.End);
+        return new WriteTrail(_fields, FirstInGroup(changes), put.Begin, value).FindStore() is { } store ? [Describe(store, changes)] : [];
+    }
+
+    // Tells what became of the value that a marked transaction has written.
+    private IEnumerable<Evidence> OfMissedWrite(TracedOperation transaction, List<EntryChange> changes)
+    {
+        if (transaction.Conflict?.Operation is not { Kind: null, Value: { } value })
+            yield break;
+        string answerer = _scene.Reply?.Node ?? changes[^1].Node;
+        if (LastLoss(changes) is { } loss && IsInSameGroup(loss.Node, answerer) && IsAfter(loss, transaction.End))
+            yield return Describe(loss, changes) with { Kind = FactKind.Loss };
+
+        var trail = new WriteTrail(_fields, FirstInGroup(changes), transaction.Begin, value);
+        // A server that drops a value may only obey a wrong decision, so this is not known to be the bug.
+        if (trail.FindDrop(TracedEvents.GroupOf(answerer)) is { } drop)
+            yield return Describe(drop, changes) with { Kind = FactKind.LastWrite };
+        // A pending value may be kept under the name of its transaction, where it can't be followed.
+        foreach (var change in trail.FindStore() is { } store ? [store] : trail.Ends())
+            yield return Describe(change, changes);
+    }
+
+    private bool IsAfter(EntryChange change, TraceEvent? happened) => _fields.Steps[change.Moment].Event > happened?.Id;
+
+    private IEnumerable<Evidence> OfLastChanges(List<EntryChange> changes, bool isExecutionShown)
+    {
         var loss = IsAboutValue() ? SecondWrite(changes) ?? LostAppend(changes) ?? LastLoss(changes) : null;
         if (loss is not null)
             yield return Describe(loss, changes) with { Kind = FactKind.Loss };
@@ -50,7 +87,7 @@ internal sealed class KeyFinder
         if (isOnlyClue)
             yield return Describe(last, changes) with { Kind = FactKind.LastWrite };
         else if (loss is null || !IsSameCommand(loss, last))
-            yield return Describe(last, changes) with { Relevance = Relevance.Background };
+            yield return Describe(last, changes) with { Relevance = isExecutionShown ? Relevance.Aside : Relevance.Background };
         if (holders is not null)
             yield return holders with { Relevance = isWrite ? Relevance.Aside : Relevance.Background };
     }
@@ -117,13 +154,13 @@ internal sealed class KeyFinder
         bool HasText(NodeState state, int entry) => state.TextOf(entry)?.Contains(text, StringComparison.Ordinal) == true;
     }
 
-    // The latest changes of the key's entries on all nodes, up to the wrong answer.
-    private List<EntryChange> Changes()
+    // The latest changes of the key's entries on all nodes.
+    private List<EntryChange> ChangesUpTo(TraceEvent last)
     {
         List<EntryChange> changes = [];
         foreach (string node in _fields.Nodes)
         {
-            int end = _scene.StateOf(node).Moment;
+            int end = _fields.At(node, last).Moment;
             foreach (int entry in _entries)
                 changes.AddRange(ChangesOf(node, entry, end));
         }
@@ -238,7 +275,7 @@ internal sealed class KeyFinder
         bool isEarlierWrite = failing.Operation?.Kind is nameof(OperationKind.Put) or nameof(OperationKind.Append) && row.At < failing.At;
         return isEarlierWrite ? row with { Sequel = ", before the failing operation begins" } : row;
     }
-
-    /// <summary>A change of one entry. It is a loss if it removes the entry, or sets it back to an earlier value.</summary>
-    private sealed record EntryChange(string Node, int Entry, int Moment, bool IsLoss);
 }
+
+/// <summary>A change of one entry. It is a loss if it removes the entry, or sets it back to an earlier value.</summary>
+internal sealed record EntryChange(string Node, int Entry, int Moment, bool IsLoss);

@@ -94,6 +94,24 @@ public sealed class KeyFactTests
     }
 
     [Test]
+    public void A_refused_put_has_the_turn_that_executed_it([Values] bool isExecutedLate)
+    {
+        string report = Report(async (servers, client) =>
+        {
+            var world = client.World;
+            var put = new OperationDetail { Kind = "Put", Value = "mine", Result = "VersionMismatch" };
+            int began = world.NoteOperation(new TraceEvent(world.Now, client.Address, "invoke", "puts") { Type = "k", Operation = put });
+            foreach (string text in new[] { "old", isExecutedLate ? "other" : "mine", "later", "latest" })
+                await SendAsync(client, text);
+            int ended = world.NoteOperation(new TraceEvent(world.Now, client.Address, "return", "fails") { Call = began, Operation = put });
+            await SendAsync(servers[1], isExecutedLate ? "mine" : "last");
+            world.NoteOperation(client, "conflict", "is wrong", "k", began, ended);
+        });
+
+        Assert.That(report, Does.Contain("\" -> \"mine\""));
+    }
+
+    [Test]
     public void A_table_that_was_read_only_in_part_gets_no_claim_about_its_entries()
     {
         string report = Report(async (servers, client) =>

@@ -11,9 +11,11 @@ internal sealed class TransactionLog
 {
     private readonly ShardCluster _cluster;
     private readonly List<Transaction> _transactions = [];
-    private readonly Dictionary<Client, (string Key, int Began, int Ended)> _lastOf = [];
-    private readonly Dictionary<Transaction, (Client Client, string Key, int Began, int Ended)> _shown =
-        new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Client, (int Began, int Ended)> _lastOf = [];
+    private readonly Dictionary<Transaction, (Client Client, int Began, int Ended)> _shown = new(ReferenceEqualityComparer.Instance);
+
+    // For each appended number, the whole list as it was put.
+    private readonly Dictionary<long, string> _texts = [];
     private long _values;
 
     public TransactionLog(ShardCluster cluster)
@@ -50,9 +52,10 @@ internal sealed class TransactionLog
         var (key, list, version) = read;
         var (called, value) = (_cluster.World.NextMoment(), ++_values);
         ListStep[] steps = [ListStep.Append(key, value)];
-        string text = string.Join(' ', [.. list, value]);
+        string text = TextWith(list, value);
         var unknown = AddUnknown(client, steps, called);
-        var result = await RunAsync(client, $"appends {value} to \"{key}\"", key, () => client.PutUnrecordedAsync(key, text, version));
+        var result = await RunAsync(
+            client, $"appends {value} to \"{key}\"", key, () => client.PutUnrecordedAsync(key, text, version), unknown);
         // The version is one that the key has had, or 0, which creates it.
         Rules.RightAnswer.Check(result != PutResult.NoKey, $"{client} puts \"{key}\" with version {version}, which was read, and is told NoKey");
         if (result == PutResult.Ok || (result != PutResult.Maybe && !_cluster.HasDuplicates))
@@ -77,13 +80,13 @@ internal sealed class TransactionLog
         {
             if (isAppended(key))
                 appends.Add(ListStep.Append(key, ++_values));
-            puts.Add(new Put(key, isAppended(key) ? string.Join(' ', [.. list, _values]) : null, version));
+            puts.Add(new Put(key, isAppended(key) ? TextWith(list, _values) : null, version));
         }
 
         var called = _cluster.World.NextMoment();
         string text = $"puts at one instant {string.Join(", ", puts)}";
         var unknown = AddUnknown(client, appends, called);
-        bool isDone = await RunAsync(client, text, reads[0].Key, () => client.PutAllAsync(puts));
+        bool isDone = await RunAsync(client, text, reads[0].Key, () => client.PutAllAsync(puts), unknown);
         _transactions.Remove(unknown);
         if (!isDone)
             return false;
@@ -96,17 +99,40 @@ internal sealed class TransactionLog
     /// <summary>Checks that all transactions are strictly serializable.</summary>
     public void Check()
     {
-        if (ListAppendChecker.Check(_transactions) is not { } anomaly)
+        if (FirstAnomaly.In(_transactions) is not { Anomaly: var anomaly } first)
             return;
-        foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction.Return))
-        {
-            if (_shown.TryGetValue(transaction, out var shown))
-                _cluster.World.NoteOperation(shown.Client.Node, "conflict", anomaly.Summary, shown.Key, shown.Began, shown.Ended);
-        }
+        var (reader, key) = first.FindConflict();
+        // A report is about the operation that is marked last.
+        foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction == reader))
+            Mark(transaction, key, anomaly.Summary);
 
         // No fault excuses this failure, so it is valid even in a shrunk run.
-        var told = anomaly.Tell(time: time => TraceText.Time(TimeSpan.FromTicks(time)));
+        var told = anomaly.Tell(time: TimeOf).Append($"Only the reads up to {TimeOf(first.Time)} count here.");
         throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', told));
+
+        static string TimeOf(long ticks) => TraceText.Time(TimeSpan.FromTicks(ticks));
+    }
+
+    private void Mark(Transaction transaction, string key, string summary)
+    {
+        if (!_shown.TryGetValue(transaction, out var shown))
+            return;
+        long? appended = transaction.Steps.LastOrDefault(step => step.Key == key)?.Appended;
+        _cluster.World.NoteOperation(new TraceEvent(_cluster.World.Now, shown.Client.Node.Address, "conflict", summary)
+        {
+            Type = key,
+            Call = shown.Began,
+            Cause = shown.Ended,
+            Operation = appended is { } value ? new OperationDetail { Value = _texts[value] } : null,
+        });
+    }
+
+    private string TextWith(IReadOnlyList<long> list, long value)
+    {
+        string text = string.Join(' ', [.. list, value]);
+        if (_cluster.World.Tester.IsLogging)
+            _texts[value] = text;
+        return text;
     }
 
     // Versions only rise.
@@ -120,10 +146,12 @@ internal sealed class TransactionLog
         Rules.RightAnswer.Check(found != version, seen);
     }
 
-    private async Task<T> RunAsync<T>(Client client, string text, string key, Func<Task<T>> call)
+    private async Task<T> RunAsync<T>(Client client, string text, string key, Func<Task<T>> call, Transaction? unknown = null)
     {
         var world = _cluster.World;
         int began = world.Tester.IsLogging ? world.NoteOperation(client.Node, "invoke", $"{client} {text}", key) : 0;
+        if (unknown is not null && world.Tester.IsLogging)
+            _shown.Add(unknown, (client, began, Ended: 0));
         var coming = call();
         if (_cluster.Patience is { } patience)
         {
@@ -133,7 +161,7 @@ internal sealed class TransactionLog
 
         var told = await coming;
         if (world.Tester.IsLogging)
-            _lastOf[client] = (key, began, world.NoteOperation(client.Node, "return", $"{client} {text}, and is told {told}", key, began));
+            _lastOf[client] = (began, world.NoteOperation(client.Node, "return", $"{client} {text}, and is told {told}", key, began));
         return told;
     }
 
@@ -154,7 +182,7 @@ internal sealed class TransactionLog
     {
         _transactions.Add(new Transaction(client.Id, steps, called.Ticks, _cluster.World.NextMoment().Ticks));
         if (_lastOf.TryGetValue(client, out var last))
-            _shown.Add(_transactions[^1], (client, last.Key, last.Began, last.Ended));
+            _shown.Add(_transactions[^1], (client, last.Began, last.Ended));
     }
 
     // A write may take effect from its call on. It stays unknown if its client crashes, or if the trial ends before it returns.

@@ -87,10 +87,33 @@ internal sealed class KeyHistory
             + $"{(isGivenUp ? ", and no other client conflicted with it" : "")}";
         var rule = isGivenUp ? Rules.AllOrNothing : _hasTransactions ? Rules.Serializable : Rules.OneCopy;
         if (_hasTransactions)
-            _world.NoteOperation(blocked.Client.Node, "conflict", reason, blocked.Puts[0].Key, blocked.Events.Began, blocked.Events.Ended);
+            MarkConflict(order, blocked, reason);
         var violation = rule.Describe(reason) with { Topic = ViolationTopic.Order };
         _world.Fail(FailureKind.Safety, violation, string.Join('\n', order.Longest.Select((operation, i) => $"{i + 1}. {operation}")));
         throw rule.Broken(reason);
+    }
+
+    // Marks the blocked operation with a key whose version doesn't fit, and before it the transaction whose write it has missed.
+    private void MarkConflict(KeyOrder order, KeyOperation blocked, string reason)
+    {
+        var odd = blocked.Puts.FirstOrDefault(put => put.Version != (order.Keys.GetValueOrDefault(put.Key)?.Version ?? 0), blocked.Puts[0]);
+        if (order.Keys.GetValueOrDefault(odd.Key) is { } held && held.Version > odd.Version)
+        {
+            var write = held with { Version = held.Version - 1 };
+            if (order.Longest.LastOrDefault(other => other.IsTransaction && other.Puts.Contains(write)) is { } writer)
+                Mark(writer, new OperationDetail { Value = write.Value });
+        }
+
+        Mark(blocked, written: null);
+
+        void Mark(KeyOperation operation, OperationDetail? written) =>
+            _world.NoteOperation(new TraceEvent(_world.Now, operation.Client.Node.Address, "conflict", reason)
+            {
+                Type = odd.Key,
+                Call = operation.Events.Began,
+                Cause = operation.Events.Ended,
+                Operation = written,
+            });
     }
 
     private static string Quote(string text) => StepWord.Text.Write(text);
