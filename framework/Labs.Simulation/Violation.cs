@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
 namespace Labs.Simulation;
@@ -19,6 +20,11 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     /// <summary>The topic of the check, which decides how the failure is shown.</summary>
     public ViolationTopic Topic { get; init; }
+
+    /// <summary>The exception's message with which the text ends; null if there is none. Reports never reword it.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Thrown { get; init; }
 
     /// <summary>Reads a failure that exists only as text: in a stored file, or from a check that writes its own link.</summary>
     /// <remarks>This is the only code that reads a reason.</remarks>
@@ -63,6 +69,9 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     /// <summary>Returns the reason: the cause, and then the text, each with its link.</summary>
     public override string ToString() => $"{(Cause is null ? "" : $"{Cause}{Continuation}")}{Text}{(See is null ? "" : $"; see {See}")}";
+
+    /// <summary>Creates a finding that ends with an exception's message.</summary>
+    internal static Violation Quoting(string introduction, string message) => new(introduction + message) { Thrown = message };
 
     // Matches code, a link, and emphasis. A star between spaces is a multiplication.
     [GeneratedRegex(@"`(?<text>[^`]+)`|\[`?(?<text>[^\]`]+)`?\]\([^) ]+\)|(?<!\w)\*\*?(?<text>[^* ](?:[^*]*[^* ])?)\*\*?",

@@ -65,9 +65,12 @@ internal sealed partial class Incarnation
         }
     }
 
-    private string MessageOf(Exception error) => ReferenceEquals(error, _thrownWithoutReply.Error)
-        ? $"{_thrownWithoutReply.Request!.Unanswered}, so the call returned null"
-        : ExceptionText.Message(error is TypeInitializationException { InnerException: { } cause } ? cause : error);
+    private Violation Describe(string introduction, Exception error) => ReferenceEquals(error, _thrownWithoutReply.Error)
+        ? new Violation($"{introduction}{_thrownWithoutReply.Request!.Unanswered}, so the call returned null")
+        : Violation.Quoting(introduction, MessageOf(error));
+
+    private static string MessageOf(Exception error) =>
+        ExceptionText.Message(error is TypeInitializationException { InnerException: { } cause } ? cause : error);
 
     /// <summary>Handles a request that has arrived, in an event of this incarnation.</summary>
     public void Receive(Envelope envelope)

@@ -58,11 +58,25 @@ internal sealed class Wording(RunIndex index)
     public string In(string text) => In(text, _onlyGroup);
 
     /// <inheritdoc cref="In(string)"/>
-    public static string In(string text, string? onlyGroup)
+    public static string In(string text, string? onlyGroup) => NodeNames.In(Records(text), onlyGroup);
+
+    /// <summary>Does the same for a finding. An exception's message stays as it was thrown.</summary>
+    public Violation In(Violation found) => In(found, _onlyGroup);
+
+    /// <inheritdoc cref="In(Violation)"/>
+    public static Violation In(Violation found, string? onlyGroup)
     {
-        bool hasRecord = text.Contains(" { ", StringComparison.Ordinal);
-        return NodeNames.In(hasRecord ? RecordText.Compact(text) : text, onlyGroup);
+        // A very long text has lost its middle, and so it may be shorter than the message.
+        int own = Math.Max(0, found.Text.Length - (found.Thrown?.Length ?? 0));
+        return found with
+        {
+            Text = In(found.Text[..own], onlyGroup) + found.Text[own..],
+            Cause = found.Cause is { } cause ? In(cause, onlyGroup) : null,
+        };
     }
+
+    /// <summary>Gives only the records in a text that notation.</summary>
+    public static string Records(string text) => text.Contains(" { ", StringComparison.Ordinal) ? RecordText.Compact(text) : text;
 
     /// <summary>Says what a wait of a node's code is for.</summary>
     public string What(TraceEvent wait) => NodeNames.In(wait.Wait?.What ?? "a task", _onlyGroup);

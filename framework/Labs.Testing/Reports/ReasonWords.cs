@@ -11,7 +11,7 @@ internal static class ReasonWords
     public static Violation Of(Violation found, TrialResult trial)
     {
         string? group = trial.ServerGroup ?? NodeNames.OnlyGroup(trial.Run.Trace.Where(TracedEvents.IsAtNode).Select(one => one.Node));
-        var worded = found.WithTexts(text => TraceText.Plain(Wording.In(text, group)));
+        var worded = Wording.In(found, group).WithTexts(TraceText.Plain);
         return worded with { Text = TextOf(worded) };
     }
 

@@ -47,13 +47,13 @@ public static class Story
     internal static IReadOnlyList<StorySentence> Sentences(RunResult run, Func<StorySentence, bool> isWanted)
     {
         ArgumentNullException.ThrowIfNull(run);
-        string end = run.Failure?.Reason ?? run.Inconclusive ?? "nothing failed";
+        var words = new Wording(RunIndex.Of(run));
+        var end = words.In(run.Failure?.Violation ?? new Violation(run.Inconclusive ?? "nothing failed"));
         int last = run.Trace.Count == 0 ? 0 : run.Trace[^1].Id;
-        string? group = NodeNames.OnlyGroup(RunIndex.Of(run));
         return
         [
-            .. SentencesBeforeEnd(run).Where(isWanted).Append(new StorySentence(run.Failure?.At ?? run.VirtualTime, end, last))
-                .Select(sentence => sentence with { Text = NodeNames.In(sentence.Text, group) }),
+            .. SentencesBeforeEnd(run).Where(isWanted).Select(sentence => sentence with { Text = words.In(sentence.Text) }),
+            new StorySentence(run.Failure?.At ?? run.VirtualTime, end.ToString(), last),
         ];
     }
 

@@ -143,7 +143,7 @@ public sealed class Scenario
     internal static Failure FailureOf(Exception error, TimeSpan at)
     {
         var topic = error is NotImplementedException ? ViolationTopic.MissingMethod : ViolationTopic.Other;
-        var violation = new Violation($"your scenario threw {error.GetType().Name}: {error.Message.Trim()}") { Topic = topic };
+        var violation = Violation.Quoting($"your scenario threw {error.GetType().Name}: ", error.Message.Trim()) with { Topic = topic };
         return Failure.Of(FailureKind.Exception, violation, at, error.ToString());
     }
 
