@@ -98,7 +98,7 @@ internal sealed class RoundFinder(FailureScene scene)
     private IEnumerable<Evidence> Reset(TraceEvent second, TraceEvent since)
     {
         var changed = FieldChange.In(scene.Turns.Of(second), _fields)
-            .Where(change => !change.IsFlag && IsSteady(change.Path)).Select(change => change.Path).ToList();
+            .Where(change => (change.IsBoolean || !change.IsFlag) && IsSteady(change.Path)).Select(change => change.Path).ToList();
         var between = scene.Turns.Before(second.Node, second).TakeWhile(turn => turn.Event.Id > since.Id).ToList();
         var reset = between.Where(turn => IsRestart(turn) || ChangesIn(turn).Count > 0)
             .MaxBy(turn => (ChangesIn(turn).Count, IsRestart(turn)));

@@ -14,7 +14,9 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     private string Container => Fields.NameOf(Fields.Paths[Path].Parent);
 
     /// <summary>Whether the value is only a Boolean, a time or a task.</summary>
-    public bool IsFlag => Fields.Paths[Path] is { IsTime: true } or { IsWait: true } || After.TextOf(Path) is "true" or "false";
+    public bool IsFlag => Fields.Paths[Path] is { IsTime: true } or { IsWait: true } || IsBoolean;
+
+    public bool IsBoolean => After.TextOf(Path) is "true" or "false";
 
     /// <summary>Whether a number has fallen, or a value or an item is gone.</summary>
     public bool GoesBack => After.IsNullOrAbsent(Path)
@@ -48,8 +50,10 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     /// <remarks>Others are named, but not counted, because a finder may have passed only some of a turn's changes.</remarks>
     public static string Describe(IReadOnlyList<FieldChange> changes)
     {
-        // Of the same member of many items, the first one is enough.
-        var shown = changes.DistinctBy(change => change.Fields.ShapeOf(change.Path)).Take(ShownMax).ToList();
+        // Of the same member of many items, the first one is enough. Booleans come last, but are short.
+        var shown = changes.DistinctBy(change => change.Fields.ShapeOf(change.Path))
+            .Where((change, place) => place < ShownMax || change.IsBoolean)
+            .ToList();
         string others = shown.Count == changes.Count ? "" : $"; also {Names([.. changes.Except(shown)])}";
         return string.Join("; ", shown) + others;
     }
