@@ -13,6 +13,7 @@ namespace Labs.Benchmarks;
 internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
 {
     private const int TrialsMax = 6;
+    private const int ShortReportRows = 40;
 
     // A mutant that loops or floods needs a worker process, which can be ended.
     private static readonly string[] Kinds = ["safety", "liveness", "budget", "exception"];
@@ -35,8 +36,8 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
 
         var marked = findings.FindAll(finding => finding.Trust >= Trust.Turn);
         var annotated = findings.FindAll(finding => finding is { Trust: Trust.Line, IsLineRight: not null });
-        int fitting = findings.Count(one => one.Rows <= RowLimit.Rows);
-        Console.WriteLine($"\n{findings.Count} reports, of which {fitting} fit {RowLimit.Rows} rows.");
+        int fitting = findings.Count(one => one.Rows <= ShortReportRows);
+        Console.WriteLine($"\n{findings.Count} reports, of which {fitting} fit {ShortReportRows} rows.");
         Console.WriteLine($"{marked.Count} have the mark, and its turn is right in {marked.Count(one => one.IsTurnRight)}.");
         int inMember = annotated.Count(one => one.IsLineRight == true);
         Console.WriteLine($"{annotated.Count} have an annotation at a line, and that is right in {inMember}.");

@@ -45,6 +45,9 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// <summary>That cause, if its kind has earned the mark; otherwise null.</summary>
     public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
+    // The rows that were chosen before some evidence was removed; null if none was.
+    private List<Evidence>? EarlierChoice { get; init; }
+
     /// <summary>Explains a run. Returns null if it has kept no events.</summary>
     public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, WaitChain.Of, Finders);
 
@@ -82,7 +85,15 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
         [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.IsOfTurn)];
 
+    /// <summary>Returns the facts that each report, file and picture shows.</summary>
+    public List<Evidence> ChooseRows() => EarlierChoice ?? RowLimit.ForTimeline(Shown);
+
     /// <summary>Returns the diagnosis without the lines and the messages of other code, such as a reference.</summary>
-    public Diagnosis OnlyAbout(Func<SourceLine, bool> isOwn) =>
-        this with { Evidence = [.. Evidence.Select(new OwnEvidence(Scene.Index, isOwn).Of).OfType<Evidence>()] };
+    public Diagnosis OnlyAbout(Func<SourceLine, bool> isOwn)
+    {
+        var own = new OwnEvidence(Scene.Index, isOwn);
+        return this with { Evidence = OwnOf(Evidence), EarlierChoice = OwnOf(ChooseRows()) };
+
+        List<Evidence> OwnOf(IEnumerable<Evidence> facts) => [.. facts.Select(own.Of).OfType<Evidence>()];
+    }
 }

@@ -11,8 +11,6 @@ internal sealed class OwnEvidence(RunIndex index, Func<SourceLine, bool> isOwn)
     public Evidence? Of(Evidence fact)
     {
         var own = fact with { Source = IfOwn(fact.Source), Caller = IfOwn(fact.Caller), Outer = IfOwn(fact.Outer) };
-        if (fact.CountedIn is { } count)
-            own = own with { CountedIn = Of(count) };
         if (fact.Origin != EvidenceOrigin.AnyLab || !QuotesOtherCode(fact))
             return own;
         bool showsOwnFields = fact.IsOfTurn && fact.Paths.Count > 0;

@@ -3,13 +3,22 @@ namespace Labs.Testing;
 /// <summary>Decides what a long report leaves out: its background, and then the middle of its lists of calls. All else stays.</summary>
 internal static class RowLimit
 {
-    /// <summary>The rows of a terminal with 80 columns beyond which a report is long.</summary>
-    public const int Rows = 40;
+    // A timeline with more rows is long. With its reason, rule and commands, a report then has about 40.
+    private const int TimelineRows = 30;
+    private const int ChainLinks = 20;
 
-    /// <summary>Returns the facts to show.</summary>
+    // About as many characters fit beside the time and the node in a terminal with 80 columns.
+    private const int RowLength = 54;
+
+    /// <summary>Returns the facts of a timeline. The choice depends on nothing else, so it is the same wherever they are shown.</summary>
     /// <param name="facts">The facts, the most relevant one first.</param>
-    /// <param name="fits">Whether there is room for some facts.</param>
-    public static List<Evidence> Choose(IReadOnlyList<Evidence> facts, Predicate<List<Evidence>> fits)
+    public static List<Evidence> ForTimeline(IEnumerable<Evidence> facts) =>
+        Choose([.. facts], chosen => chosen.Count <= TimelineRows && RowsOf(chosen) <= TimelineRows);
+
+    /// <summary>Returns the links of a chain of waits, each of which takes one line.</summary>
+    public static List<Evidence> ForChain(IEnumerable<Evidence> links) => Choose([.. links], chosen => chosen.Count <= ChainLinks);
+
+    private static List<Evidence> Choose(IReadOnlyList<Evidence> facts, Predicate<List<Evidence>> fits)
     {
         List<Evidence> all = [.. facts];
         var middles = facts.Select(fact => fact.CountedIn).OfType<Evidence>().CountBy(count => count);
@@ -25,8 +34,12 @@ internal static class RowLimit
         return all;
     }
 
-    /// <summary>Returns the facts for a list that scrolls, as in the picture.</summary>
-    public static List<Evidence> ForList(IEnumerable<Evidence> facts) => Choose([.. facts], chosen => chosen.Count <= Rows / 2);
+    private static int RowsOf(List<Evidence> facts)
+    {
+        var texts = facts.SelectMany(fact => fact.Lines.Append(fact.Text + fact.Sequel));
+        int linesOfCode = facts.Where(fact => fact.Source is not null).DistinctBy(fact => fact.Source).Count();
+        return texts.Sum(text => 1 + (text.Length / RowLength)) + linesOfCode;
+    }
 
     private static bool IsBackground(Evidence fact) => fact.Relevance == Relevance.Background;
 }

@@ -18,7 +18,7 @@ internal sealed class ReportLayout(FailureReport report)
     public List<ReportLine> Lines()
     {
         List<ReportLine> head = [new("", $"{Prefix}{report.Title} (part {report.Part})", LineStyle.Title), .. Reason(), .. Count()];
-        return [.. head, .. Body(RowLimit.Rows - RowsOf(head))];
+        return [.. head, .. Body()];
     }
 
     /// <summary>Returns the reason.</summary>
@@ -35,18 +35,18 @@ internal sealed class ReportLayout(FailureReport report)
     }
 
     /// <summary>Returns what follows the reason, for a command that has just printed the reason itself.</summary>
-    public List<ReportLine> Body(int rows = RowLimit.Rows)
+    public List<ReportLine> Body()
     {
         // A timeline explains a contradiction better than the list of operations in its details does.
         bool isReplaced = report.Violation.Topic == ViolationTopic.Order && report.Diagnosis?.Shown.Any() == true;
         var details = isReplaced ? [] : FirstDetails();
         List<ReportLine> middle = [.. Frames(), .. Notes(), .. Rule()];
-        var (timeline, isWhole) = TimelineWithin(rows - RowsOf([.. details, .. middle, .. Links(isWhole: true)]), canReplay: true);
+        var (timeline, isWhole) = TimelineAndNote(canReplay: true);
         return [.. IsVerbose ? Details() : details, .. timeline, .. middle, .. Links(isWhole), .. Tips()];
     }
 
     /// <summary>Returns the evidence. Without a command, as with a secret seed, its reader can't replay the trial.</summary>
-    public List<ReportLine> Timeline(int rows = RowLimit.Rows) => TimelineWithin(rows, canReplay: report.Commands.Count > 0).Lines;
+    public List<ReportLine> Timeline() => TimelineAndNote(canReplay: report.Commands.Count > 0).Lines;
 
     /// <summary>Returns the line that threw or looped, its text, and the lines that have led there.</summary>
     public IEnumerable<ReportLine> Frames()
@@ -83,7 +83,7 @@ internal sealed class ReportLayout(FailureReport report)
         foreach (string note in report.Notes)
             yield return Labelled("note", note);
         if (report.Diagnosis?.Scene.Fields.Log.FullAt is { } time)
-            yield return Labelled("note", $"your fields are left out after {Wording.When(time)}: reading them took too long");
+            yield return Labelled("note", $"your fields are left out after {Wording.When(time)}: reading them took too long; a shorter run or scenario may show more");
         if (report.Diagnosis?.Scene.Words.HasGaps == true)
             yield return Labelled("note", "the run has too many events, so some of its earlier calls are missing");
         if (report.Diagnosis?.Scene.Run is { Search.IsLarge: true, Failure.Kind: FailureKind.Liveness })
@@ -96,14 +96,14 @@ internal sealed class ReportLayout(FailureReport report)
     /// <summary>Returns the page to read; nothing if the report knows no page.</summary>
     public ReportLine[] Page() => Section() is [_, ..] section ? [Labelled("read", report.PagePathFor(section), LineStyle.Command)] : [];
 
-    private (List<ReportLine> Lines, bool IsWhole) TimelineWithin(int rows, bool canReplay)
+    private (List<ReportLine> Lines, bool IsWhole) TimelineAndNote(bool canReplay)
     {
         if (report.Diagnosis is not { } diagnosis)
             return ([.. GivenClues()], true);
         var timeline = new Timeline(diagnosis, new CodeQuote(report.PathFor, report.TextOf)) { IsVerbose = IsVerbose };
         if (IsVerbose)
             return (timeline.Lines([.. diagnosis.InFull]), true);
-        var chosen = RowLimit.Choose([.. diagnosis.Shown], facts => facts.Count <= rows && RowsOf(timeline.Lines(facts)) <= rows);
+        var chosen = diagnosis.ChooseRows();
         var lines = timeline.Lines(chosen);
         int left = diagnosis.Shown.Except(chosen).Count();
         string advice = canReplay ? "; replay --verbose shows all" : "";
@@ -137,7 +137,7 @@ internal sealed class ReportLayout(FailureReport report)
         foreach (string command in report.Commands)
             yield return Labelled("run", isWhole ? command : $"{command} --verbose", LineStyle.Command);
         if (report.ModelAdvice?.PurposeFor(report) is { } purpose)
-            yield return Labelled("model", $"{purpose}: {report.ModelAdvice.Command}", LineStyle.Command);
+            yield return new ReportLine($"{Labelled("model", purpose)}: ", report.ModelAdvice.Command, LineStyle.Command);
     }
 
     private IEnumerable<ReportLine> Tips()

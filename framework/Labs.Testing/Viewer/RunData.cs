@@ -182,7 +182,7 @@ internal sealed class RunData(RunPage page)
     {
         var scene = diagnosis.Scene;
         var steps = new StepEvents(scene.Index);
-        var rows = Diagnosis.InOrderOfTime(RowLimit.ForList(diagnosis.Shown));
+        var rows = Diagnosis.InOrderOfTime(diagnosis.ChooseRows());
         data["evidence"] = List(rows, evidence => new JsonObject
         {
             ["at"] = Wording.When(evidence.At),
@@ -210,13 +210,13 @@ internal sealed class RunData(RunPage page)
     private string TitleOf(TraceEvent begin, RunIndex index)
     {
         if (begin.Event == EventKind.Invoke)
-            return begin.Text;
+            return _words.In(begin.Text);
         if (begin.Event is not (EventKind.Called or EventKind.Pending))
             return _words.In($"the work of {begin.Node}");
         return _words.In(index.CauseOf(begin) is { Event: EventKind.Deviates } step ? step.Text : $"the scenario's call of {begin.Node}");
     }
 
-    private string StateText(StateValue value) => value.Role == StateRole.Cut ? _words.In(value.Text) : value.Text;
+    private string StateText(StateValue value) => value.Role == StateRole.Cut ? _words.In(value.Text) : Wording.Records(value.Text);
 
     private int NameOf(string? node)
     {
@@ -248,8 +248,15 @@ internal sealed class RunData(RunPage page)
         { Peer: not null, Value: { } message } => RecordText.Compact(message),
         { Event: EventKind.Log } => happened.Text,
         { Event: EventKind.Throw, Source: { } line } => $"{happened.Type} at {line}",
+        { Event: EventKind.Throw } => happened.Text,
+        { Event: EventKind.Failure } => RowText(happened, Run.Failure?.Violation),
+        { Event: EventKind.Explanation } => RowText(happened, Run.Explanation?.Violation),
         _ => _words.In(happened.Text),
     };
+
+    // A run can have two failures, and only the one that counts is known in parts.
+    private string RowText(TraceEvent happened, Violation? found) =>
+        found?.Text == happened.Text ? _words.In(found).Text : _words.In(happened.Text);
 
     private static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode?> convert) => new([.. items.Select(convert)]);
 

@@ -19,7 +19,7 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
         if (WaitChain.Of(run) is not { Links.Count: > 0 } chain)
             return null;
         var words = new Wording(chain.Run.Index);
-        var links = RowLimit.ForList(chain.Links.Where(link => link.Relevance != Relevance.Aside));
+        var links = RowLimit.ForChain(chain.Links.Where(link => link.Relevance != Relevance.Aside));
         return new Stall(chain.Run.Expected, [.. links.Select(link => StallClue.Of(link, words))]);
     }
 

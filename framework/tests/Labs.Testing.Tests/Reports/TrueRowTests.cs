@@ -22,6 +22,8 @@ public sealed class TrueRowTests
             private System.Threading.ITimer? _timer;
             private Action? _callback = () => { };
             private int _number;
+            public int A, B, C, D, E, F;
+            public bool IsSet;
 
             public Toy(INode node)
             {
@@ -41,6 +43,12 @@ public sealed class TrueRowTests
                     _words.Add(command);
                 if (command.StartsWith("add"))
                     _node.Persister.Save(new Stored(string.Concat(_words)), _node.Persister.Snapshot); // saves
+                if (command == "set")
+                    (IsSet, A, B, C, D, E, F) = (true, 1, 1, 1, 1, 1, 1);
+                if (command == "connect")
+                    _node.Connect("server/0");
+                if (command == "throw")
+                    throw new FormatException($"toy/1 sent {_kept}");
                 if (command == "compact")
                     _node.Persister.Save(new Stored(""), new byte[7]);
                 if (command.StartsWith("note"))
@@ -68,6 +76,20 @@ public sealed class TrueRowTests
         var call = scene.Index.Events.Last(happened => happened.Event == EventKind.Enter);
 
         Assert.That(new TurnText(scene).Of(scene.Turns.Of(call)).Lines, Has.Member(change));
+    }
+
+    [Test]
+    public void A_Boolean_is_shown_beside_other_changes() =>
+        Assert.That($"{ReportAfter("set")}", Does.Contain("A: 0 -> 1").And.Contain("IsSet: false -> true"));
+
+    [TestCase("connect", "the nodes are toy/0, toy/1.")]
+    [TestCase("throw", ": toy/1 sent Noted { Number = 0 }")]
+    public void The_message_of_an_exception_stays_as_it_was_thrown(string command, string message)
+    {
+        var report = ReportAfter(command);
+
+        string[] texts = [report.Reason, Story.Sentences(report.Diagnosis!.Scene.Run)[^1].Text];
+        Assert.That(texts, Is.All.StartsWith("server 0 threw ").And.All.Contains(message));
     }
 
     [Test]
@@ -154,7 +176,7 @@ public sealed class TrueRowTests
         var restart = new Evidence("restarts", report.Diagnosis!.Scene.End) { Source = null };
         var withLine = restart with { Text = "votes", Source = new SourceLine("Subject.cs", 7) };
         var links = restart with { Text = "can't reach server 1" };
-        var background = restart with { Text = string.Concat(Enumerable.Repeat("crashes ", 100)), Relevance = Relevance.Background };
+        var background = restart with { Text = string.Concat(Enumerable.Repeat("crashes ", 250)), Relevance = Relevance.Background };
         report = report with
         {
             Violation = new Violation("it went wrong", Rule: "votes") { Demand = "A server votes once." },
@@ -162,14 +184,16 @@ public sealed class TrueRowTests
             Diagnosis = report.Diagnosis with { Evidence = [restart, withLine, links, background] },
         };
 
-        string timeline = string.Join('\n', new ReportLayout(report).Timeline(rows: 1));
-        string body = string.Join('\n', new ReportLayout(report).Body(rows: 1));
+        string timeline = string.Join('\n', new ReportLayout(report).Timeline());
+        string body = string.Join('\n', new ReportLayout(report).Body());
 
         Assert.That(timeline, Does.Contain("Subject.cs:7").And.Contain("can't reach server 1").And.Not.Contain("crashes"));
         Assert.That(body, Does.Contain("rule     votes: A server votes once."));
         Assert.That(body, Does.Contain("1 fact is left out").And.Contain("./lab replay toy --verbose"));
-        Assert.That($"{report}", Does.Contain("crashes").And.Not.Contain("--verbose"));
-        var withSecretSeed = new ReportLayout(report with { Commands = [] }).Timeline(rows: 1);
+        var brief = report.Diagnosis with { Evidence = [restart, background with { Text = "crashes" }] };
+        var withLongRule = report with { Diagnosis = brief, Violation = report.Violation with { Demand = new string('x', 4_000) } };
+        Assert.That($"{withLongRule}", Does.Contain("crashes").And.Not.Contain("--verbose"));
+        var withSecretSeed = new ReportLayout(report with { Commands = [] }).Timeline();
         Assert.That(string.Join('\n', withSecretSeed), Does.Contain("1 fact is left out").And.Not.Contain("replay"));
     }
 

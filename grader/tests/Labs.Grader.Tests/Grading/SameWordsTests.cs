@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Checks that each route to a trial gives the same reason, rule, link, line of code and advice.</summary>
+/// <summary>Checks that each route to a trial gives the same reason, timeline, rule, link, line of code and advice.</summary>
 /// <remarks>The facts are taken from <c>grade</c>. Each case names a part of them, which shows that its situation has happened.</remarks>
 [Category("Thorough")]
 public sealed partial class SameWordsTests
@@ -25,10 +25,11 @@ public sealed partial class SameWordsTests
         using var folder = WithMutant(lab, mutant);
 
         AssertSameFailure(new Routes(folder, lab, scenario, Seed), expected);
+        Assert.That(TimelineIn(folder.Read("summary.md")), Is.Not.Empty);
     }
 
-    [TestCase("ArgumentOutOfRangeException.ThrowIfZero(version);", "",
-        @"^exception: server 0 threw .*\\nActual value", "#what-failures-mean")]
+    [TestCase("ArgumentOutOfRangeException.ThrowIfZero(version, \"server/0\");", "",
+        @"^exception: server 0 threw .*: server/0 .*\\nActual value", "#what-failures-mean")]
     [TestCase("while (version >= 0) _entries.Remove(request.Key);", "",
         "^busy-loop: server 0 is stuck", @"\.cs:30 in KeyValueServer.OnPut")]
     [TestCase("version = Newest;", "private long Newest => Above(0); private long Above(long floor) => Math.Max(floor, Newest);",
@@ -72,7 +73,10 @@ public sealed partial class SameWordsTests
         outputs["Gradescope's test"] = routes.TestOnGradescope();
         AssertAllHave(outputs, facts);
         AssertAllHave(new() { ["Classroom"] = routes.MessageOnClassroom() }, [facts[0]]);
+        foreach (var (route, output) in outputs) Assert.That(TimelineIn(output), Is.EqualTo(TimelineIn(grade)), $"{route}:\n{output}");
     }
+
+    private static string[] TimelineIn(string output) => [.. TimelineRow().Matches(output).Select(row => Spaces().Replace(row.Value, " "))];
 
     private static void AssertAllHave(Dictionary<string, string> outputs, string[] facts)
     {
@@ -118,6 +122,11 @@ public sealed partial class SameWordsTests
     [GeneratedRegex(@"^  (?:rule +(?<fact>.*)|(?:read|code) .*?(?<fact>labs/[\w-]+/(?:src/)?\w+\.(?:md|cs).*))",
         RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Row();
+
+    // Routes wrap a row at different places, so only its mark, time and first words are compared.
+    [GeneratedRegex(@"(?<=^ *)(?:> +)?\d+\.\d{3} s (?:\s+\S+){3}|\d+ facts? \w+ left out",
+        RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex TimelineRow();
 
     [GeneratedRegex(@"--seed (?<seed>0x\w+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SeedOption();
