@@ -20,6 +20,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     // The title and the reason.
     private const int LinesOfReminder = 2;
 
+    // The summary, and the shell's prompt.
+    private const int RowsAtEnd = 6;
+
     // A student's own tests give no points, and are not optional parts.
     private readonly bool _isMine = request.Scenarios is [{ IsMine: true }, ..];
 
@@ -32,6 +35,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     // The failure that was shown while the grade went on. The grade ends with the same one.
     private ShownFailure? _early;
+
+    // The title and the reason of the failure to start with, and the rows that were printed from there on.
+    private List<ReportLine> _reminder = [];
+    private int _rowsSinceReason;
 
     /// <summary>The lines that say in what the repository differs from the course's handout, or what the course lacks.</summary>
     public IReadOnlyList<string> Edits { get; init; } = [];
@@ -62,8 +69,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             Print("");
             PrintWarnings();
-            if (_early is not null && IsTerminal) Print("Start here: the first failure, above.");
+            if (_early is not null && IsTerminal) Print(ReminderOf(_early.Lines(FailureOverview.StartHere)));
             else PrintFailures(result, replay: null);
+            RepeatReason();
         }
 
         Print($"Interrupted: {result.Tests.Sum(test => test.Trials):N0} trials were run; this is not a grade.");
@@ -85,6 +93,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
             PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
             PrintEnded(result);
+            RepeatReason();
         }
 
         if (detail != GradeDetail.Normal) Print(summary.Line());
@@ -119,7 +128,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         var suite = request.Suite.Suite with { Scenarios = request.Scenarios };
         var replay = request.Submission.Replay.InTerminal(catalog);
         foreach (var block in new StoredAdvice(suite, request.SeedOf) { PathFor = _place.PathFor }.In(result.Tests))
-            console.Print(block.With((scenario, seed) => replay.For(scenario.Name, seed)));
+            Print(block.With((scenario, seed) => replay.For(scenario.Name, seed)));
     }
 
     private void PrintEnded(LabResult result)
@@ -166,7 +175,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
             Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {Report(test).Headline}");
         if (Overview(result) is not { } overview) return;
-        console.Print(LinesOfFirst(TestOf(overview.First, result), replay));
+        var first = LinesOfFirst(TestOf(overview.First, result), replay);
+        _reminder = ReminderOf(first);
+        _rowsSinceReason = 0;
+        Print(first);
         if (IsVerbose) PrintAlike(overview.Bugs()[0].Length - 1);
         Print("");
         if (IsVerbose) PrintOtherBugs(overview, result, replay);
@@ -183,7 +195,16 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         }
 
         var lines = _early.Lines(FailureOverview.StartHere, IsVerbose, Rate(test));
-        return IsTerminal ? [.. lines.Take(LinesOfReminder), new("  ", $"{Rate(test)}. Its whole report is above.")] : lines;
+        return IsTerminal ? ReminderOf(lines, $"{Rate(test)}. ") : lines;
+    }
+
+    private static List<ReportLine> ReminderOf(List<ReportLine> report, string rate = "") =>
+        [.. report.Take(LinesOfReminder), new("  ", $"{rate}Its whole report is above.")];
+
+    // The reason must be on the last screen.
+    private void RepeatReason()
+    {
+        if (IsTerminal && _rowsSinceReason + RowsAtEnd > console.Profile.Height) Print(_reminder);
     }
 
     private void PrintOtherBugs(FailureOverview overview, LabResult result, Func<TrialOrder, TrialResult>? replay)
@@ -192,7 +213,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             bool hasEvidence = index + 1 < FailureGroup.ExplainedMax;
             var shown = Show(Report(TestOf(alike.First(), result)), hasEvidence ? replay : null);
-            console.Print(shown.Lines("Then: ", IsVerbose));
+            Print(shown.Lines("Then: ", IsVerbose));
             PrintAlike(alike.Count() - 1);
             Print("");
         }
@@ -216,7 +237,18 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private FailureReport Report(TestResult test) =>
         StoredFailures.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = Rate(test) };
 
-    private void Print(string line) => console.Print(line);
+    private void Print(string line) => PrintRows(console.Fit(line).Split(Environment.NewLine));
+
+    private void Print(IEnumerable<ReportLine> lines) => PrintRows(console.Rows(lines));
+
+    private void PrintRows(IEnumerable<string> rows)
+    {
+        foreach (string row in rows)
+        {
+            console.PrintFitted(row);
+            _rowsSinceReason += 1 + ((row.Length - 1) / Math.Max(1, console.Profile.Width));
+        }
+    }
 
     private string Rate(TestResult test)
     {

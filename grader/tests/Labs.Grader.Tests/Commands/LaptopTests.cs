@@ -104,7 +104,7 @@ public sealed class LaptopTests
     private static string[] WordsOnScreen(StringWriter screen, int width) =>
         [.. screen.ToString().Split('\n', '\r').SelectMany(line => line.Chunk(width)).SelectMany(row => WordsOf(new string(row)))];
 
-    private sealed record Window(TextWriter Writer, int Width) : IAnsiConsoleOutput
+    internal sealed record Window(TextWriter Writer, int Width) : IAnsiConsoleOutput
     {
         public bool IsTerminal => true;
 

@@ -4,6 +4,7 @@ using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Simulation;
 using Labs.Testing;
+using Spectre.Console;
 
 namespace Labs.Grader.Tests;
 
@@ -43,6 +44,32 @@ public sealed class FirstFailureTests
         Assert.That(screen.ToString(), Does.Contain(Picture).And.Contain("this is not a grade").And.Not.Contain(" of 100"));
         Assert.That(File.ReadAllText(course.PathOf(Picture)), Does.Contain("A written value survives a crash"));
         Assert.That(course.PathOf(".labs/keeper/part-A.json"), Does.Not.Exist);
+    }
+
+    [Test]
+    public void The_last_screen_of_a_terminal_has_the_reason([Values] bool isShownEarly, [Values] bool isInterrupted)
+    {
+        using var folder = new ScratchFolder();
+        using var screen = new StringWriter { NewLine = "\n" };
+        var console = AnsiConsole.Create(new AnsiConsoleSettings
+        {
+            Ansi = AnsiSupport.No,
+            Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
+            Out = new LaptopTests.Window(screen, Width: 80),
+        });
+        var request = Request("echo");
+        var scenario = request.Scenarios[0];
+        string details = string.Join(' ', Enumerable.Repeat("detail", 300));
+        var failed = TrialResult.WithoutRun(0, new Failure(FailureKind.Safety, "it is wrong", TimeSpan.Zero, details));
+        var test = Scoring.Combine(scenario, [(0, failed)], request.Submission.Replay);
+        var result = Refusal.Result(request.Suite, [], "theirs", request.BaseSeed, "") with { Tests = [test] };
+        var report = new GradeReport(console, new LabCatalog(folder.Path), request, GradeDetail.Normal);
+
+        if (isShownEarly) report.PrintEarly(new FailedTrial(scenario, failed), _ => failed);
+        if (isInterrupted) report.PrintInterrupted(result);
+        else report.Print(result, _ => failed);
+
+        Assert.That(screen.ToString().Split('\n')[^24..], Has.One.Contains("safety: it is wrong"), screen.ToString());
     }
 
     [Test]
