@@ -14,6 +14,7 @@ public sealed class AdviceTests
     private const string WentBackFurther = "server 2 went back from term 9 to term 0; see labs/toy/README.md#terms";
     private const string VotedTwice = "server 0 voted twice in term 2; see labs/toy/README.md#votes";
 
+    private static readonly Rule Soon = Rule.Progress("soon", "A", "An answer comes soon.", path: "/labs/toy/tests/Rules.cs");
     private static readonly BuiltSuite Vault = new LabCatalog(LabsProcess.Root).Open("vault");
     private static readonly Scenario[] Scenarios = [.. Vault.Suite.Scenarios.Where(scenario => scenario.Plan is null)];
 
@@ -42,7 +43,7 @@ public sealed class AdviceTests
         Assert.That(LinesOf(late, late), Is.EqualTo((string[])
         [
             "Advice (no points lost): no answer",
-            "  rule     soon",
+            "  rule     soon: An answer comes soon.",
             "  read     labs/toy/FAILURES.md#slow",
             "  run      replay 7",
         ]));
@@ -87,7 +88,7 @@ public sealed class AdviceTests
 
     private static string[] LinesOf(params TestResult[] tests) =>
     [
-        .. from block in new StoredAdvice(Vault.Suite, (_, trial) => (ulong)trial).In(tests)
+        .. from block in new StoredAdvice(Vault.Suite with { Rules = [Soon] }, (_, trial) => (ulong)trial).In(tests)
            from line in block.With((_, seed) => $"replay {seed}")
            select line.ToString(),
     ];
