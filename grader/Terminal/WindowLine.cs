@@ -35,9 +35,9 @@ internal static partial class WindowLine
         if (row.Length <= width) return row;
         var text = new StringBuilder();
         int column = 0;
-        foreach (Match match in Argument().Matches(row))
+        foreach (string argument in ShellWord.WordsOf(row))
         {
-            string word = match.Value;
+            string word = argument;
             string bare = word.TrimStart();
             if (column > 0 && column + word.Length > width && bare.Length < width)
             {
@@ -72,7 +72,4 @@ internal static partial class WindowLine
         RegexOptions.IgnorePatternWhitespace,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Command();
-
-    [GeneratedRegex(""" *(?:'[^']*'|"[^"]*"|\\'|[^ ])+""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Argument();
 }

@@ -13,10 +13,11 @@ internal static class RunNotes
     /// <summary>Whether the results are only printed one below the other, and not listed by an editor or in a file.</summary>
     public static bool IsOnlyPrinted => (HasConsoleLogger || HasTerminalLogger) && !HasFileLogger;
 
+    /// <summary>Whether messages must go through <see cref="LoggerRows"/>.</summary>
+    public static bool HasTerminalLogger => Environment.GetEnvironmentVariable("_MSBUILDTLENABLED") == "1";
+
     // Suites.targets sets this variable for an option such as `--logger trx`.
     private static bool HasFileLogger => Environment.GetEnvironmentVariable("_LABS_FILE_LOGGER") == "1";
-
-    private static bool HasTerminalLogger => Environment.GetEnvironmentVariable("_MSBUILDTLENABLED") == "1";
 
     // `dotnet test` sets this variable whenever it doesn't use the terminal logger.
     private static bool HasConsoleLogger => Environment.GetEnvironmentVariable("MSBUILDENSURESTDOUTFORTASKPROCESSES") == "1";

@@ -57,6 +57,7 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
         CommandsFor = (scenario, report) => [report.IsUnwritten ? Command("watch", lab.Name) : ReplayCommand(lab, scenario, report.Seed)],
         ModelAdviceFor = scenario => ModelAdvice(lab, scenario),
         ShrinkCommand = Command("shrink", lab.Name),
+        AdviceForSlowReplay = "for the whole report, use the run command, or raise LABS_TIME_LIMIT",
         Folder = Root,
         Root = Root,
         Models = Models,
@@ -95,10 +96,12 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
     /// <summary>Returns the command that repeats a trial.</summary>
     public string ReplayCommand(Lab lab, Scenario scenario, ulong seed)
     {
-        string trial = scenario.Plan is { } plan
-            ? $"{lab.Name} --plan {ShellWord.Quote(plan.Path)}"
-            : $"{lab.Name} --scenario {scenario.Name} --seed {Seeds.Format(seed)}";
-        return Command("replay", trial);
+        if (scenario.Plan is { } plan)
+            return Command("replay", $"{lab.Name} --plan {ShellWord.Quote(plan.Path)}");
+        // The logger may still cut a command in a narrow window. Half a seed names another trial, but half a name is an error.
+        return RunNotes.HasTerminalLogger
+            ? $"{Command("replay", $"{lab.Name} --seed {Seeds.Format(seed)}")} --scenario {scenario.Name}"
+            : Command("replay", $"{lab.Name} --scenario {scenario.Name} --seed {Seeds.Format(seed)}");
     }
 
     private static string? FindMetadata(Assembly suite, string key) =>

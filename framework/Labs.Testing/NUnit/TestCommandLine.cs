@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <param name="Models">The lower labs that models replace.</param>
 internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
 {
-    // The terminal logger indents a message, and puts a real line break at the window's edge. This width fits 80 columns.
-    private const int WidthMax = 72;
+    // The summary indents a command.
+    private const int WidthMax = LoggerRows.Width - 2;
 
     /// <summary>The submission's folder; null for the default.</summary>
     public string? Submission { get; init; }
@@ -34,15 +34,30 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
     public string ForScenario(string name, IEnumerable<string> all)
     {
         string[] others = [.. all.Where(other => other != name)];
-        string start = $"{ForAll()} --filter ";
-        var unique = Excerpts(name)
-            .Where(words => !others.Any(other => other.Contains(words, StringComparison.OrdinalIgnoreCase)))
-            .ToList();
-        string filter = unique.Find(words => start.Length + words.Length <= WidthMax)
-            ?? unique.MinBy(words => words.Length)
-            ?? $"Name={name}";
-        return start + ShellWord.Quote(filter);
+        var commands = Filters(name, others).Select(With);
+        return commands.FirstOrDefault(command => command.Length <= WidthMax)
+            ?? With(UniqueExcerpts(name, others).MinBy(words => words.Length) ?? $"Name={name}");
+
+        string With(string filter) => $"{ForAll()} --filter {ShellWord.Quote(filter)}";
     }
+
+    // The plainest filters come first.
+    private static IEnumerable<string> Filters(string name, string[] others) =>
+        UniqueExcerpts(name, others).Append($"Name={name}").Concat(Exclusions(name, others));
+
+    private static IEnumerable<string> UniqueExcerpts(string name, string[] others) =>
+        Excerpts(name).Where(words => !others.Any(other => Has(other, words)));
+
+    // A name may be a part of longer ones, so these filters exclude one of their words. Windows needs the spaces to keep the quotes.
+    private static IEnumerable<string> Exclusions(string name, string[] others) =>
+        from words in Excerpts(name)
+        let rivals = Array.FindAll(others, other => Has(other, words))
+        from word in rivals.Take(1).SelectMany(rival => rival.Split('_'))
+        where !Has(name, word) && rivals.All(rival => rival.Contains(word, StringComparison.Ordinal))
+        orderby word.Length descending
+        select $"{words} & Name!~{word}";
+
+    private static bool Has(string name, string words) => name.Contains(words, StringComparison.OrdinalIgnoreCase);
 
     // Those from the beginning come first, and among them the longest. A single word might match the name of a class.
     private static IEnumerable<string> Excerpts(string name)

@@ -13,9 +13,6 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     // One bug can break many rules, and each replay makes the student wait.
     private const int ReportsMax = 4;
 
-    // The terminal logger indents a message, and breaks longer rows in the middle of a word.
-    private const int Width = ReportLine.ScreenWidth - 7;
-
     // These reports are made without a replay, so that all of them can be compared.
     private readonly List<FailureReport> _all = [];
     private readonly List<FailureReport> _reported = [];
@@ -31,8 +28,8 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clue: null));
 
     /// <summary>Returns a few lines about the failures other than the first.</summary>
-    public IReadOnlyList<string> Others() =>
-        First is null ? [] : new FailureOverview(_all) { First = _all.First(brief => brief.Scenario == First.Scenario) }.Others();
+    public List<ReportLine> Others() =>
+        First is null ? [] : new FailureOverview(_all) { First = _all.First(brief => brief.Scenario == First.Scenario) }.OtherLines();
 
     /// <summary>Fails the test of a scenario that lacks a usable class of the submission.</summary>
     public void Add(Scenario scenario, SubjectException error, TestResult test)
@@ -63,7 +60,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
 
         ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(picture: null, isLast: false);
         if (alike is null)
-            test.SetResult(ResultState.Failure, $"{brief.Headline}\nRun this test alone for its whole report.");
+            test.SetResult(ResultState.Failure, MessageOf([new("", brief.Headline), new("", "Run this test alone for its whole report.")]));
         else if (brief.IsUnwritten)
             test.SetResult(ResultState.Ignored, $"Needs {CodePlace.In(brief.Details)?.Method ?? "missing code"}.");
         else
@@ -76,9 +73,14 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     private static bool HaveSameCause(FailureReport one, FailureReport other) =>
         one.IsUnwritten ? one.Reason == other.Reason : FailureOverview.AreAlike(one, other);
 
-    // The reason stays one line, because editors show it in their lists.
-    private static string MessageOf(List<ReportLine> lines) =>
-        string.Join('\n', lines.SelectMany(line => line.Head.Length > 2 ? line.Wrap(Width) : [line.ToString()]));
+    private static string MessageOf(List<ReportLine> lines)
+    {
+        // This logger has used most of the first row for the test's name.
+        if (RunNotes.HasTerminalLogger)
+            return string.Join('\n', lines.SelectMany(LoggerRows.Of).Prepend(""));
+        // The reason stays one line, because editors show it in their lists.
+        return string.Join('\n', lines.SelectMany(line => line.Head.Length > 2 ? line.Wrap(LoggerRows.Width) : [line.ToString()]));
+    }
 
     // Editors jump to the frames of this text. Without an exception, they get the line of the lead.
     private static string? StackTraceOf(FailureReport report, SourceLine? clue)

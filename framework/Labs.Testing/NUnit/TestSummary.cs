@@ -9,8 +9,7 @@ namespace Labs.Testing;
 /// <param name="isMine">Whether the scenarios are the student's own.</param>
 internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings settings, bool isMine)
 {
-    // The terminal logger indents each row, and breaks a longer one in the middle of a word.
-    private const int RowWidth = ReportLine.ScreenWidth - 8;
+    private static readonly ReportLine Blank = new("", "");
 
     private readonly TestCommandLine _commands = place.TestCommands(suite.Lab, isMine);
 
@@ -20,59 +19,64 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
     /// <param name="advice">What the trials have shown without failing.</param>
     public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures, List<Advice> advice)
     {
-        List<string> lines = [.. AdviceLines(advice, failures)];
+        List<ReportLine> lines = [.. AdviceLines(advice, failures)];
         if (failures.Others() is [_, ..] others)
-            lines.AddRange(["For later:", .. others, ""]);
+            lines.AddRange([Sentence("For later:"), .. others, Blank]);
 
         var parts = outcomes.GroupBy(pair => pair.Key.Part, pair => pair.Value)
             .Select(part => new PartOutcome(part.Key, suite.Scenarios.Count(scenario => scenario.Part == part.Key), [.. part]))
             .OrderBy(part => part.Name, StringComparer.Ordinal)
             .ToList();
-        lines.Add(isMine ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:");
-        lines.AddRange(parts.Select(part => $"  part {part.Name}: {part.Describe()}"));
-        lines.AddRange(settings.Given.Select(setting => $"  {setting}."));
+        lines.Add(Sentence(isMine ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:"));
+        lines.AddRange(parts.Select(part => Detail($"part {part.Name}: {part.Describe()}")));
+        lines.AddRange(settings.Given.Select(setting => Detail($"{setting}.")));
         if (parts.Exists(part => part.HasFewTrials))
-            lines.Add("  These are too few trials to find rare failures; a grade runs more.");
+            lines.Add(Detail("These are too few trials to find rare failures; a grade runs more."));
 
         if (failures.First is { } first)
-            lines.AddRange(StartLines(first).Prepend(""));
+            lines.AddRange(StartLines(first).Prepend(Blank));
         else if (!isMine && !place.IsReference)
             lines.AddRange([.. NextLines(parts.FindAll(part => part.HasRun)), .. OtherLabLines()]);
-        return lines;
+        return RunNotes.HasTerminalLogger ? lines.SelectMany(LoggerRows.Of) : lines.Select(line => line.ToString());
     }
 
-    private IEnumerable<string> AdviceLines(List<Advice> advice, TestFailures failures) => new AdviceLayout(suite.Rules)
-        .Blocks(advice, failures.All)
-        .Select(block => block.With((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)))
-        .SelectMany(lines => lines.SelectMany(line => line.Wrap(RowWidth)).Append(""));
+    private static ReportLine Sentence(string text) => new("", text);
 
-    private IEnumerable<string> StartLines(FailureReport first)
+    private static ReportLine Detail(string text) => new("  ", text);
+
+    private static ReportLine Command(string command, string head = "  ") => new(head, command, LineStyle.Command);
+
+    private IEnumerable<ReportLine> AdviceLines(List<Advice> advice, TestFailures failures) => new AdviceLayout(suite.Rules)
+        .Blocks(advice, failures.All)
+        .SelectMany(block => block.With((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
+
+    private IEnumerable<ReportLine> StartLines(FailureReport first)
     {
-        yield return $"Start here: {first.Title} (part {first.Part})";
-        foreach (string row in new ReportLine("  ", first.Headline).Wrap(RowWidth))
-            yield return row;
+        yield return Sentence($"Start here: {first.Title} (part {first.Part})");
+        yield return Detail(first.Headline);
         if (CodePlace.In(first.Details) is { } code)
-            yield return $"  {place.PathFor(code.File)}:{code.Line}";
+            yield return Detail($"{place.PathFor(code.File)}:{code.Line}");
         if (first.IsUnwritten)
         {
-            yield return "Write this code, and then run:";
-            yield return $"  {_commands.ForPart(first.Part)}";
+            yield return Sentence("Write this code, and then run:");
+            yield return Command(_commands.ForPart(first.Part));
             yield break;
         }
 
-        yield return "Its whole report is above. To run only this test:";
-        yield return $"  {_commands.ForScenario(first.Scenario, suite.Scenarios.Select(scenario => scenario.Name))}";
+        yield return Sentence($"For its whole report, search above for {first.Scenario}");
+        yield return Sentence("To run only this test:");
+        yield return Command(_commands.ForScenario(first.Scenario, suite.Scenarios.Select(scenario => scenario.Name)));
         if (first.ShrinkCommand is { } shrink)
-            yield return $"To find a shorter run: {shrink}";
+            yield return Command(shrink, "To find a shorter run: ");
         if (first.Picture is not { } picture)
             yield break;
-        yield return $"To list its events: {place.Command("replay", suite.Lab.Name)}";
-        yield return "To see it as a picture, open:";
-        yield return $"  {picture}";
+        yield return Command(place.Command("replay", suite.Lab.Name), "To list its events: ");
+        yield return Sentence("To see it as a picture, open:");
+        yield return Command(picture);
     }
 
     // In the repository's root, the labs run one after the other. One that passes must not hide where to start in an earlier one.
-    private string[] OtherLabLines()
+    private ReportLine[] OtherLabLines()
     {
         if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrials(root).Last() is not { } last || last.Lab == suite.Lab.Name)
             return [];
@@ -84,7 +88,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
                 return [];
             var commands = _commands with { Lab = lab, Models = last.Models };
             string command = commands.ForScenario(last.Scenario, lab.Scenarios.Select(scenario => scenario.Name));
-            return ["", $"But {lab.Name} failed in its last run. Start with this test:", $"  {command}"];
+            return [Blank, Sentence($"But {lab.Name} failed in its last run. Start with this test:"), Command(command)];
         }
         catch (LabException)
         {
@@ -93,21 +97,21 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
         }
     }
 
-    private string[] NextLines(List<PartOutcome> run)
+    private ReportLine[] NextLines(List<PartOutcome> run)
     {
         if (run.Count == 0)
-            return settings.Part is null ? [] : ["No scenario was run. Change Part in .runsettings, or clear it."];
+            return settings.Part is null ? [] : [Sentence("No scenario was run. Change Part in .runsettings, or clear it.")];
         if (run.Find(part => !part.HasPassed && !part.HasFailed) is { } begun)
-            return [$"Next, run all of part {begun.Name}:", $"  {_commands.ForPart(begun.Name)}"];
+            return [Sentence($"Next, run all of part {begun.Name}:"), Command(_commands.ForPart(begun.Name))];
         if (run.Exists(part => part.HasFewTrials))
-            return [$"Next, run the tests without {settings.TrialsName}."];
+            return [Sentence($"Next, run the tests without {settings.TrialsName}.")];
 
         string last = run[^1].Name;
         var later = suite.Scenarios.FirstOrDefault(scenario => scenario.Points > 0 && string.CompareOrdinal(scenario.Part, last) > 0);
         if (later is null)
-            return [$"Next, get your points: {place.Command("grade", suite.Lab.Name)}"];
+            return [Command(place.Command("grade", suite.Lab.Name), "Next, get your points: ")];
         if (settings.Part is not null)
-            return [$"Next, go on with part {later.Part}: set Part to {later.Part} in .runsettings."];
-        return [$"Next, go on with part {later.Part}:", $"  {_commands.ForPart(later.Part)}"];
+            return [Sentence($"Next, go on with part {later.Part}: set Part to {later.Part} in .runsettings.")];
+        return [Sentence($"Next, go on with part {later.Part}:"), Command(_commands.ForPart(later.Part))];
     }
 }

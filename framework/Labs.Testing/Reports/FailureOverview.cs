@@ -7,7 +7,7 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 {
     internal const string StartHere = "Start here: ";
 
-    private const int WidthMax = 155;
+    private const int WidthMax = 150;
 
     /// <summary>The failure to look at first: the simplest scenario of the earliest part, which is the first in the order of the suite.
     /// Within a part, code that is written comes before code that is not, and searches come last.</summary>
@@ -24,18 +24,7 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 
     /// <summary>Returns two lines for each failure whose message differs from the first, and counts the scenarios that are not shown.
     /// Code that is not written yet is left out.</summary>
-    public IReadOnlyList<string> Others()
-    {
-        var different = OtherBugs();
-        List<string> lines = [.. different.Take(OthersMax).SelectMany(alike => Describe([.. alike]))];
-        if (different.Skip(OthersMax).Sum(alike => alike.Count()) is > 0 and int hidden)
-            lines.Add($"  {MoreFail(hidden)} in other ways");
-        if (failures.Count(failure => IsOther(failure) && AreAlike(failure, First)) is > 0 and int same)
-            lines.Add($"  {MoreFail(same)} like the first");
-        return lines;
-
-        static string MoreFail(int count) => count == 1 ? "1 more scenario fails" : $"{count} more scenarios fail";
-    }
+    public IReadOnlyList<string> Others() => OtherLines().ConvertAll(line => line.ToString());
 
     /// <summary>Returns the first failure and the others, with titles.</summary>
     /// <param name="report">A more detailed report of the first failure, if there is one.</param>
@@ -45,6 +34,20 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
         var others = Others();
         string[] after = others.Count == 0 ? [] : ["", "Then:", .. others];
         return [.. first.Select(line => line.ToString()), .. after];
+    }
+
+    /// <inheritdoc cref="Others"/>
+    internal List<ReportLine> OtherLines()
+    {
+        var different = OtherBugs();
+        List<ReportLine> lines = [.. different.Take(OthersMax).SelectMany(alike => Describe([.. alike]))];
+        if (different.Skip(OthersMax).Sum(alike => alike.Count()) is > 0 and int hidden)
+            lines.Add(new("  ", $"{MoreFail(hidden)} in other ways"));
+        if (failures.Count(failure => IsOther(failure) && AreAlike(failure, First)) is > 0 and int same)
+            lines.Add(new("  ", $"{MoreFail(same)} like the first"));
+        return lines;
+
+        static string MoreFail(int count) => count == 1 ? "1 more scenario fails" : $"{count} more scenarios fail";
     }
 
     /// <summary>Whether two failures count as the same bug.</summary>
@@ -67,17 +70,17 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 
     private bool IsOther(FailureReport failure) => failure != First && !failure.IsUnwritten;
 
-    private static string[] Describe(FailureReport[] alike)
+    private static ReportLine[] Describe(FailureReport[] alike)
     {
         var failure = alike[0];
-        string what = failure.HasLine ? $"     {failure.Kind} at {PlaceOf(failure)}: " : "     ";
+        string what = failure.HasLine ? $"{failure.Kind} at {PlaceOf(failure)}: " : "";
         string reason = failure.HasLine ? failure.ReasonText : failure.Headline;
         // Only the reason is cut, because a path must stay whole.
         int room = Math.Max(WidthMax / 3, WidthMax - what.Length);
         return
         [
-            $"  {failure.Part}  {failure.Title}{(alike.Length > 1 ? $" (and {alike.Length - 1} more)" : "")}",
-            what + Cut(reason, room),
+            new($"  {failure.Part}  ", $"{failure.Title}{(alike.Length > 1 ? $" (and {alike.Length - 1} more)" : "")}"),
+            new("     ", what + Cut(reason, room)),
         ];
     }
 

@@ -14,6 +14,9 @@ public static partial class ShellWord
     /// name.</remarks>
     public static string Launcher => AppContext.GetData("Labs.Launcher") as string ?? (IsWindowsShell ? @".\lab" : "./lab");
 
+    /// <summary>The word that continues a command on the next line. Windows gets that of PowerShell.</summary>
+    internal static char Continuation => IsWindowsShell ? '`' : '\\';
+
     /// <summary>Returns a word, in quotation marks if this machine's shell would split or change it.</summary>
     public static string Quote(string word) => IsWindowsShell ? QuoteForWindows(word) : QuoteForPosix(word);
 
@@ -37,6 +40,12 @@ public static partial class ShellWord
         bool needsSingleQuotes = word.AsSpan().ContainsAny("$`“”„") || (word.AsSpan().ContainsAny("&|<>^") && !word.Contains(' '));
         return needsSingleQuotes ? $"'{SingleQuote().Replace(quoted, "$0$0")}'" : quoted;
     }
+
+    /// <summary>Splits a command as a shell does. Each word keeps its quotation marks, and the spaces before it.</summary>
+    internal static IEnumerable<string> WordsOf(string command) => Word().Matches(command).Select(word => word.Value);
+
+    [GeneratedRegex(""" *(?:'[^']*'|"[^"]*"|\\'|[^ ])+""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Word();
 
     [GeneratedRegex(@"\A[A-Za-z0-9_./:=,@%+-]+\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex HarmlessInPosix();

@@ -24,6 +24,9 @@ internal sealed record ReportPlace(string Lab)
     /// <summary>The command that shrinks the last failure; null if reports don't offer it.</summary>
     public string? ShrinkCommand { get; init; }
 
+    /// <summary>What to do if the replay for a report has exceeded its limits.</summary>
+    public string AdviceForSlowReplay { get; init; } = "a shorter run or scenario may show more";
+
     /// <summary>The folder to which the results of <see cref="PathFor"/> are relative; null for a reader on another machine.</summary>
     public string? Folder { get; init; }
 

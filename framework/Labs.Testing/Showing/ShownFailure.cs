@@ -67,7 +67,7 @@ internal sealed class ShownFailure
         if (IsSameRun(scenario, graded, replayed))
             shown.Explain(replayed);
         else if (replayed.Run.Trace.Count == 0)
-            shown.Note("there is no timeline: the run could not be repeated with its events");
+            shown.Note($"there is no timeline: the run could not be repeated with its events; {place.AdviceForSlowReplay}");
         else
             shown.Note("there is no timeline: the run with events took another course; does reading or logging your state change it?");
         return shown;
@@ -181,7 +181,7 @@ internal sealed class ShownFailure
         Report = explained;
         bool expectsFields = !_scenario.IsHidden && replayed.Run.Failure?.Kind != FailureKind.Nondeterministic;
         if (expectsFields && replayed.Run.Fields is null)
-            Note("your fields are left out: reading them failed or took too long");
+            Note($"your fields are left out: reading them failed or took too long; {_place.AdviceForSlowReplay}");
     }
 
     private T LayOut<T>(Func<FailureReport, T> layOut)

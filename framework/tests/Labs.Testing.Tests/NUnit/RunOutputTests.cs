@@ -66,6 +66,37 @@ public sealed class RunOutputTests
     }
 
     [Test]
+    public void The_terminal_logger_gets_no_row_that_it_would_cut()
+    {
+        const string Name = "A_server_that_was_cut_off_for_a_long_time_comes_back_again";
+        UseFailing(Name, $"{Name}_and_again");
+
+        string report = _run.Run(Submissions.Toy(), "_MSBUILDTLENABLED=1", "LABS_SEED=0x2a")[Name].Message;
+
+        string summary = Output[Output.IndexOf("For later", StringComparison.Ordinal)..];
+        Assert.That($"{report}\n{summary}".Split('\n', '\r'), Has.All.Length.AtMost(74));
+        Assert.That(report, Does.Match($@"lab replay toy --seed 0x0{{14}}2a --scenario [\\`]\n +{Name}"));
+        Assert.That(summary, Does.Match($@"search above for\s+{Name}\n"));
+    }
+
+    [Test]
+    public void A_continued_command_keeps_its_words()
+    {
+        string[] choices = ["--seed", "0x0123456789abcdef", "'my own --labs'", "-p:Submission=\"a b\"", new('n', 72), "x"];
+        var random = new Random(1);
+        for (int round = 0; round < 500; round++)
+        {
+            string[] words = ["lab", .. random.GetItems(choices, random.Next(1, 9))];
+
+            var rows = LoggerRows.Of(new ReportLine("  ", string.Join(' ', words), LineStyle.Command));
+
+            string pasted = string.Join('\n', rows).Replace($" {ShellWord.Continuation}\n", " ", StringComparison.Ordinal);
+            Assert.That(ShellWord.WordsOf(pasted).Select(word => word.TrimStart(' ')), Is.EqualTo(words));
+            Assert.That(rows, Has.All.Length.AtMost(74));
+        }
+    }
+
+    [Test]
     public void A_run_ends_with_each_part_and_the_next_step()
     {
         _run.Run(Submissions.Toy());
@@ -168,7 +199,7 @@ public sealed class RunOutputTests
 
         var results = _run.Run(Submissions.Compile(BlocksInItsLog, Submissions.ToyServer), "LABS_TRIALS=1", "LABS_TIME_LIMIT=16");
 
-        Assert.That(results["A_server_answers"].Message, Does.Contain("no answer").And.Not.Contain(".html"));
+        Assert.That(results["A_server_answers"].Message, Does.Contain("no answer").And.Contain("LABS_TIME_LIMIT").And.Not.Contain(".html"));
     }
 
     private void UseFailing(params string[] names)

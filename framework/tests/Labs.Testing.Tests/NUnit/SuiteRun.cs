@@ -88,7 +88,8 @@ internal sealed class SuiteRun : IDisposable
             File.WriteAllBytes(Path.ChangeExtension(Subject, ".pdb"), subject.Symbols!);
         }
 
-        string[][] variables = [.. environment.Select(variable => variable.Split('='))];
+        // These tests may themselves run under the terminal logger.
+        string[][] variables = [.. environment.Prepend("_MSBUILDTLENABLED=0").Select(variable => variable.Split('='))];
         foreach (string[] variable in variables)
             Environment.SetEnvironmentVariable(variable[0], variable[1]);
         try

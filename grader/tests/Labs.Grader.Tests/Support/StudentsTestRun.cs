@@ -45,6 +45,7 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
         start.Environment["LABS_TRIALS"] = $"{trials}";
         // The SDK sets this variable if it tests a project, and its output is redirected.
         start.Environment["MSBUILDENSURESTDOUTFORTASKPROCESSES"] = "1";
+        start.Environment.Remove("_MSBUILDTLENABLED");
         using var process = Process.Start(start)!;
         var errors = process.StandardError.ReadToEndAsync();
         string output = process.StandardOutput.ReadToEnd();
