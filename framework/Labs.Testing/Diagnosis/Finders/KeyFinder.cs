@@ -57,8 +57,9 @@ internal sealed class KeyFinder
             yield return Describe(loss, changes) with { Kind = FactKind.Loss };
 
         var trail = new WriteTrail(_fields, FirstInGroup(changes), transaction.Begin, value);
+        var withRestarts = new WriteTrail(_fields, changes.FindAll(change => change.Node == answerer), transaction.Begin, value);
         // A server that drops a value may only obey a wrong decision, so this is not known to be the bug.
-        if (trail.FindDrop(TracedEvents.GroupOf(answerer)) is { } drop)
+        if ((trail.FindDrop() ?? withRestarts.FindDrop()) is { } drop)
             yield return Describe(drop, changes) with { Kind = FactKind.LastWrite };
         // A pending value may be kept under the name of its transaction, where it can't be followed.
         foreach (var change in trail.FindStore() is { } store ? [store] : trail.Ends())

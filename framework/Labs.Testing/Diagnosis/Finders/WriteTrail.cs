@@ -12,6 +12,7 @@ internal sealed class WriteTrail
     private readonly List<EntryChange> _changes;
     private readonly string _text;
 
+    /// <summary>Creates the trail of a write.</summary>
     /// <param name="fields">The run's fields.</param>
     /// <param name="changes">The changes of the key's entries, in the order of the run.</param>
     /// <param name="call">The event with which the write began.</param>
@@ -25,20 +26,24 @@ internal sealed class WriteTrail
     }
 
     /// <summary>Returns the first change after which a server holds the value; null if there is none.</summary>
-    public EntryChange? FindStore() => _changes.Find(change => Holds(_fields.After(change.Moment)));
+    public EntryChange? FindStore() => _changes.Find(HoldsAfter);
 
-    /// <summary>Returns the last change that has taken the value from a server; null if there is none.</summary>
-    /// <param name="group">The group that should have the value. Others also drop it when they have handed it over.</param>
-    public EntryChange? FindDrop(string group)
+    /// <summary>Returns the change that has taken the value from the group that got it last; null if there is none.</summary>
+    /// <remarks>Earlier groups drop it, too, when they have handed it over.</remarks>
+    public EntryChange? FindDrop()
     {
-        var own = _changes.FindAll(change => TracedEvents.GroupOf(change.Node) == group);
-        bool hasArrived = own.Exists(change => Holds(_fields.After(change.Moment)));
-        return (hasArrived ? own : _changes)
-            .FindLast(change => Holds(_fields.Before(change.Moment)) && !Holds(_fields.After(change.Moment)));
+        if (_changes.FindLast(change => !HoldsBefore(change) && HoldsAfter(change)) is not { } arrival)
+            return null;
+        var later = _changes.FindAll(change => change.Moment > arrival.Moment && HoldsBefore(change) && !HoldsAfter(change));
+        return later.Find(change => TracedEvents.GroupOf(change.Node) == TracedEvents.GroupOf(arrival.Node));
     }
 
     /// <summary>Lists the first and the last changes since the write began.</summary>
     public IEnumerable<EntryChange> Ends() => _changes.Take(ChangesAtEachEnd).Union(_changes.TakeLast(ChangesAtEachEnd));
+
+    private bool HoldsBefore(EntryChange change) => Holds(_fields.Before(change.Moment));
+
+    private bool HoldsAfter(EntryChange change) => Holds(_fields.After(change.Moment));
 
     private bool Holds(NodeState state) => _paths.Exists(path => state.TextOf(path)?.Contains(_text, StringComparison.Ordinal) == true);
 }
