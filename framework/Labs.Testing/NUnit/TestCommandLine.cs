@@ -33,7 +33,8 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
     /// <param name="all">The names of all scenarios. The filter matches no other.</param>
     public string ForScenario(string name, IEnumerable<string> all)
     {
-        string[] others = [.. all.Where(other => other != name)];
+        // A filter sees the full name, in which a dot marks the beginning of the scenario's.
+        string[] others = [.. all.Where(other => other != name).Select(other => $".{other}")];
         var commands = Filters(name, others).Select(With);
         return commands.FirstOrDefault(command => command.Length <= WidthMax)
             ?? With(UniqueExcerpts(name, others).MinBy(words => words.Length) ?? $"Name={name}");
@@ -43,19 +44,23 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
 
     // The plainest filters come first.
     private static IEnumerable<string> Filters(string name, string[] others) =>
-        UniqueExcerpts(name, others).Append($"Name={name}").Concat(Exclusions(name, others));
+        UniqueExcerpts(name, others).Append($"Name={name}").Concat(Pairs(name, others));
 
     private static IEnumerable<string> UniqueExcerpts(string name, string[] others) =>
         Excerpts(name).Where(words => !others.Any(other => Has(other, words)));
 
-    // A name may be a part of longer ones, so these filters exclude one of their words. Windows needs the spaces to keep the quotes.
-    private static IEnumerable<string> Exclusions(string name, string[] others) =>
-        from words in Excerpts(name)
+    // Windows needs the spaces to keep the quotation marks.
+    private static IEnumerable<string> Pairs(string name, string[] others) =>
+        from words in Excerpts(name).Append($".{name.Split('_')[0]}_")
         let rivals = Array.FindAll(others, other => Has(other, words))
-        from word in rivals.Take(1).SelectMany(rival => rival.Split('_'))
+        from second in UniqueExcerpts(name, rivals).Concat(Exclusions(name, rivals))
+        select $"{words} & {second}";
+
+    // A name may be a part of longer ones, so these conditions exclude one of their words.
+    private static IEnumerable<string> Exclusions(string name, string[] rivals) =>
+        from word in rivals.Take(1).SelectMany(rival => rival.Split('_').Skip(1))
         where !Has(name, word) && rivals.All(rival => rival.Contains(word, StringComparison.Ordinal))
-        orderby word.Length descending
-        select $"{words} & Name!~{word}";
+        select $"Name!~{word}";
 
     private static bool Has(string name, string words) => name.Contains(words, StringComparison.OrdinalIgnoreCase);
 

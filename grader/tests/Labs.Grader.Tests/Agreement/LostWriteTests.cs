@@ -10,8 +10,8 @@ public sealed class LostWriteTests
 {
     private const int TrialsMax = 20;
 
-    [TestCase("any-lock-is-released", "\"release\".*IsDone=false")]
-    [TestCase("locks-not-in-the-snapshot", "restarts", Category = "Long")]
+    [TestCase("any-lock-is-released", "\"release\".*IsDone=false", Category = "Long")]
+    [TestCase("locks-not-in-the-snapshot", "restarts")]
     public void The_timeline_has_the_step_that_removed_the_lock_of_the_conflicts_key(string name, string step)
     {
         var catalog = new LabCatalog(BuiltLab.RootFolder);

@@ -24,6 +24,6 @@ public sealed class TestFilterTests
     {
         ["Name", var whole] => name == whole,
         ["Name!", var word] => !name.Contains(word, StringComparison.OrdinalIgnoreCase),
-        _ => name.Contains(condition, StringComparison.OrdinalIgnoreCase),
+        _ => $".{name}".Contains(condition, StringComparison.OrdinalIgnoreCase),
     };
 }
