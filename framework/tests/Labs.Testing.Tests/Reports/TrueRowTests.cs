@@ -93,6 +93,15 @@ public sealed class TrueRowTests
     }
 
     [Test]
+    public void A_story_writes_a_record_as_a_timeline_does()
+    {
+        var run = ReportAfter("wait").Diagnosis!.Scene.Run;
+        var told = TraceEvent.Of(TimeSpan.Zero, "tester", EventKind.Story, "Note { Number = 1 } is lost") with { Id = 1 };
+
+        Assert.That(Story.Of(run with { Trace = [told] }), Has.One.EndsWith("Note(Number=1) is lost"));
+    }
+
+    [Test]
     public void A_long_collection_names_its_new_item() =>
         Assert.That($"{ReportAfter("add the first word", "add the second word", "add third")}", Does.Contain("(new: [2]=\"add third\")"));
 
