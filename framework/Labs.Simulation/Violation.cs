@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
 namespace Labs.Simulation;
@@ -21,10 +20,9 @@ public sealed partial record Violation(string Text, string? See = null, string? 
     /// <summary>The topic of the check, which decides how the failure is shown.</summary>
     public ViolationTopic Topic { get; init; }
 
-    /// <summary>The exception's message with which the text ends; null if there is none. Reports never reword it.</summary>
-    [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Thrown { get; init; }
+    /// <summary>The exception's message with which the text ends; <see langword="null"/> if there is none.</summary>
+    /// <remarks>Reports never reword it.</remarks>
+    public string? Thrown { get; init; }
 
     /// <summary>Reads a failure that exists only as text: in a stored file, or from a check that writes its own link.</summary>
     /// <remarks>This is the only code that reads a reason.</remarks>

@@ -83,8 +83,8 @@ internal sealed class Checks(Kernel kernel, bool explains)
             }
             catch (Exception found)
             {
-                var violation = (found as FailureException)?.Violation
-                    ?? Violation.Quoting($"the probe of {node.Address} can't be read: {found.GetType().Name}: ", ExceptionText.Message(found));
+                var violation = (found as FailureException)?.Violation ?? Violation.Quoting(
+                    $"the probe of {node.Address} can't be read: {found.GetType().Name}: ", ExceptionText.Message(found));
                 Explanation = new Explanation("", node.World.Now) { Violation = violation.WithTexts(ExceptionText.Shorten) };
                 kernel.Trace.Note(kernel.Now, "world", EventKind.Explanation, violation.ToString());
                 _explanations.Clear();

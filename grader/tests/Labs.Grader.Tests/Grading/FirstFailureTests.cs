@@ -4,7 +4,6 @@ using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Simulation;
 using Labs.Testing;
-using Spectre.Console;
 
 namespace Labs.Grader.Tests;
 
@@ -51,12 +50,7 @@ public sealed class FirstFailureTests
     {
         using var folder = new ScratchFolder();
         using var screen = new StringWriter { NewLine = "\n" };
-        var console = AnsiConsole.Create(new AnsiConsoleSettings
-        {
-            Ansi = AnsiSupport.No,
-            Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
-            Out = new LaptopTests.Window(screen, Width: 80),
-        });
+        var console = TestConsole.On(new LaptopTests.Window(screen, Width: 80));
         var request = Request("echo");
         var scenario = request.Scenarios[0];
         string details = string.Join(' ', Enumerable.Repeat("detail", 300));
