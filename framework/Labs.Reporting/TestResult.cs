@@ -58,6 +58,9 @@ public sealed record TestResult
     /// <summary>The number of events in these trials.</summary>
     public required long Events { get; init; }
 
+    /// <summary>Whether a large trial has repaired its bad links early. This is not in the result file.</summary>
+    internal bool HasRepairedLinksEarly { get; init; }
+
     /// <summary>Whether the scenario is optional, because it gives no points, and its code is not written yet. Reports leave it
     /// out.</summary>
     public bool IsLeftOut => Points == 0 && Failures is [{ IsUnwritten: true }, ..];

@@ -25,6 +25,9 @@ public static class Release
     /// <summary>The oldest release in which the staged scenarios of a declaration end with the same final reads.</summary>
     internal static string SameFinalReadsSince => "1.5.0";
 
+    /// <summary>The oldest release in which a large trial repairs bad links at the same point as in this one.</summary>
+    internal static string SameLinkRepairsSince => "1.13.0";
+
     /// <summary>Whether a text is a version of three numbers, such as <c>1.2.0</c>.</summary>
     public static bool IsVersion(string text) => Parse(text) is not null;
 

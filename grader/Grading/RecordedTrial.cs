@@ -42,6 +42,9 @@ internal sealed partial class RecordedTrial(Scenario scenario, string name, stri
     /// <summary>Says why a run may not be the recorded one; returns null if the release is not the cause of a difference.</summary>
     public string? Doubt(TrialResult result, string? courseRelease)
     {
+        bool hadLongerBadLinks = _named is not null && Release.IsBefore(_named, Release.SameLinkRepairsSince);
+        if (hadLongerBadLinks && result.Run.Search is { HasRepairedLinksEarly: true })
+            return Doubt() ?? $"Release {_named} recorded this trial, and repaired its bad links later. To see the recorded run, use that release.";
         if (schedule is null) return Doubt();
         if (result.Run.TraceHash == schedule.TraceHash) return null;
         if (Doubt() is { } certain) return certain;

@@ -80,10 +80,11 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
 
-        if (_file.Tests.Any(HasOtherTrials))
+        int withOtherTrials = _file.Tests.Zip(now.Tests).Count(pair => HasOtherTrials(pair.First, pair.Second));
+        if (withOtherTrials > 0)
         {
             output.WriteLine(
-                $"Since release {_file.Framework}, the trials of {_file.Tests.Count(HasOtherTrials)} of these scenarios may have changed. "
+                $"Since release {_file.Framework}, the trials of {withOtherTrials} of these scenarios may have changed. "
                 + "Of these, only the verdicts were compared; only that release can repeat their trials.");
         }
 
@@ -97,7 +98,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         var otherVerdicts = _file.Tests.Zip(now.Tests)
             .Where(pair => IsOfEarlierRelease && pair.First.Verdict != pair.Second.Verdict)
             .ToList();
-        var changed = otherVerdicts.FindAll(pair => HasOtherTrials(pair.First));
+        var changed = otherVerdicts.FindAll(pair => HasOtherTrials(pair.First, pair.Second));
         // The other figures of a changed scenario say nothing.
         Print(differences, shown: [.. differences.Where(one => !changed.Exists(pair => pair.First.Name == one.Scenario))]);
         PrintVerdicts($"These scenarios have changed since release {_file.Framework}, and now give other verdicts:", changed);
@@ -138,13 +139,14 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         SubmissionHash = request.Submission.FormerHashes.Contains(_file.SubmissionHash) ? _file.SubmissionHash : now.SubmissionHash,
         Notes = _file.Notes,
         Tests = [.. now.Tests.Zip(_file.Tests, (test, stored) =>
-            HasOtherTrials(stored) && test.Verdict == stored.Verdict
+            HasOtherTrials(stored, test) && test.Verdict == stored.Verdict
                 ? stored with { Score = AsInFile(test, stored).Score }
                 : WithMembersOf(stored, AsInFile(test, stored)))],
     };
 
-    private bool HasOtherTrials(TestResult stored) =>
+    private bool HasOtherTrials(TestResult stored, TestResult now) =>
         Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince)
+        || (now.HasRepairedLinksEarly && Release.IsBefore(_file.Framework, Release.SameLinkRepairsSince))
         || HasLongerLoop(stored, _file.Framework)
         || MayBreakLoosenedRule(stored, _file.Framework, suite.Suite.Rules);
 

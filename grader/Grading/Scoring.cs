@@ -43,6 +43,7 @@ internal static class Scoring
             VirtualTime = TimeSpan.FromTicks(counted.Sum(result => result.Run.VirtualTime.Ticks)),
             Rpcs = counted.Sum(result => result.Run.Calls),
             Events = counted.Sum(result => result.Run.Events),
+            HasRepairedLinksEarly = trials.Any(trial => trial.Result.Run.Search?.HasRepairedLinksEarly == true),
         };
     }
 

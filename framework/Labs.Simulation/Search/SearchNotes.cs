@@ -33,6 +33,9 @@ public sealed record SearchNotes
     /// <see langword="null"/> if it never had.</summary>
     public long? SlowSince { get; init; }
 
+    /// <summary>Whether the large trial has repaired the bad links of its ending early, because they caused too much work.</summary>
+    public bool HasRepairedLinksEarly { get; init; }
+
     /// <summary>Whether a step has done less than it says, because of a limit on the trial's work, time or history.</summary>
     internal bool IsCutShort { get; init; }
 

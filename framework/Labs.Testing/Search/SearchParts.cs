@@ -24,4 +24,12 @@ internal sealed record SearchParts(
     Func<int> Pending)
 {
     public World World => Cluster.World;
+
+    /// <summary>Repairs the links that an ending keeps cut, slow or lossy.</summary>
+    public void RepairLinks()
+    {
+        World.Kernel.Gate = null;
+        World.Network.Heal();
+        Run.HasBadLinks = false;
+    }
 }

@@ -164,10 +164,8 @@ public sealed class SearchEndings
 
         void RepairAll()
         {
-            kernel.Gate = null;
             kernel.WaitingFor = null;
-            _search.World.Network.Heal();
-            _search.Run.HasBadLinks = false;
+            _search.RepairLinks();
             repair();
         }
     }

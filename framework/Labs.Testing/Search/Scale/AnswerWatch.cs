@@ -9,6 +9,10 @@ internal sealed class AnswerWatch(SearchParts search)
     private const long WorkMax = 2_000_000;
     private const long StepsMax = 2_000_000_000;
 
+    // Those limits are for links that work. Over bad links, a right solution with a short timeout may resend forever.
+    private const long BadLinksWorkMax = WorkMax / 8;
+    private const long BadLinksStepsMax = StepsMax / 8;
+
     // Counting the pending operations costs more than an event.
     private const long WorkBetweenChecks = 100;
 
@@ -37,7 +41,7 @@ internal sealed class AnswerWatch(SearchParts search)
 
     private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.WaitingFor ?? "an operation to return";
 
-    /// <summary>Ends the run if too much work was done since the last answer.</summary>
+    /// <summary>Ends the run if too much work was done since the last answer. If links are still bad, it repairs them instead.</summary>
     /// <param name="work">The trial's work so far.</param>
     public void Check(long work)
     {
@@ -48,12 +52,24 @@ internal sealed class AnswerWatch(SearchParts search)
         if (_unansweredSince is null)
             return;
 
+        long steps = _kernel.Limits.SampledSteps - _stepsBeforeWait;
+        if (search.Run.HasBadLinks)
+        {
+            if (work - WorkBeforeWait > BadLinksWorkMax || steps > BadLinksStepsMax)
+            {
+                search.World.RunAsTester(RepairLinksEarly);
+                RestartCount(work);
+            }
+
+            return;
+        }
+
         bool doBytesCount = search.World.Now - _startOfWait > TimeBeforeBytesCount;
         long unanswered = doBytesCount ? work - WorkBeforeWait : _kernel.Events - _eventsBeforeWait;
         search.World.NoteMargin("work without an answer in a large trial", unanswered, WorkMax);
         if (unanswered > WorkMax)
             Fail($"the nodes did the work of {WorkMax:N0} events");
-        else if (_kernel.Limits.SampledSteps - _stepsBeforeWait > StepsMax)
+        else if (steps > StepsMax)
             Fail($"your code made {StepsMax:N0} calls and loop iterations");
     }
 
@@ -93,6 +109,11 @@ internal sealed class AnswerWatch(SearchParts search)
             return;
         }
 
+        RestartCount(work);
+    }
+
+    private void RestartCount(long work)
+    {
         _unansweredSince = null;
         WorkBeforeWait = work;
         _eventsBeforeWait = _kernel.Events;
@@ -100,16 +121,17 @@ internal sealed class AnswerWatch(SearchParts search)
         _stepsBeforeWait = _kernel.Limits.Steps;
     }
 
+    private void RepairLinksEarly()
+    {
+        var world = search.World;
+        world.Tell("the bad links are repaired, because this large trial has done much work over them without an answer");
+        world.Search = (world.Search ?? new()) with { HasRepairedLinksEarly = true };
+        search.RepairLinks();
+    }
+
     private void Fail(string work)
     {
         string text = $"{work} while the scenario was waiting for {Awaited}; look for a loop that polls or resends forever";
-        // The limit is for a network that works.
-        if (search.Run.HasBadLinks)
-        {
-            _kernel.Judge.Stop(new RunEnd.Undecided($"over bad links, {text}", IsAtLimit: true));
-            return;
-        }
-
         var timeout = search.Cluster.OpenWait?.TimedOut?.Invoke() as FailureException;
         var violation = timeout?.Violation ?? new Violation("");
         search.World.NoteTimeout(Awaited);

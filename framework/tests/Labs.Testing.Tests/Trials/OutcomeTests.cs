@@ -42,6 +42,8 @@ public sealed class OutcomeTests
                 Steps.Define("each tick saves {} times", StepWord.Number(1, 1000), times => Tick(node => Save(node, times)));
                 Steps.Define("each tick takes many steps", () => Tick(_ => Charge(100_000_000)));
                 Steps.Define("the answer comes after {}", StepWord.Time, time => _answer = time);
+                var peer = World.AddGroup("peer", 1, (node, _) => node)[0];
+                Steps.Define("the answer needs a fast link", () => { _answer = 9000.Seconds(); Tick(_ => Ask(World.Now)); });
                 Steps.Define("a client waits for it", () => _isOperation = true);
                 Steps.Define("its limit is advice", () => _rule = Rules.Quick);
                 Steps.Define("end with {}", StepWord.Text, end => _end = end);
@@ -49,6 +51,11 @@ public sealed class OutcomeTests
                 Endings.OverBadLinks(0, [server], 1.Seconds(), _ => AnswerAsync());
                 Scale.RepetitionsMax = 10;
                 Scale.Allow(Dimensions.All, 0);
+
+                void Ask(TimeSpan sent) => World.Network.Carry(server, peer, isReply: false, () =>
+                {
+                    if (World.Now - sent < 500.Milliseconds()) _answer = World.Now;
+                });
 
                 void Tick(Action<INode> work) => server.InvokeAsync((INode node) => node.Every(100.Milliseconds(), () => work(node)));
             }
@@ -92,6 +99,7 @@ public sealed class OutcomeTests
         """;
 
     private const string Never = "the answer comes after 9000 s";
+    private const string NeedsFastLink = "the answer needs a fast link";
     private const string ClientWaits = "a client waits for it";
     private const string BadLinks = "at the end, messages from and to server/0 keep taking 1 s";
     private const string BugOfSize = "end with \"a bug of size\"";
@@ -109,9 +117,19 @@ public sealed class OutcomeTests
     [TestCase("Scenario, at Undecided", "grow", "end with \"advice\"")]
     [TestCase("Limit, at SimulationLimit", "grow", "each tick takes many steps", "wait 30 s")]
     [TestCase("Liveness", "grow", "each tick takes many steps", "the answer comes after 10 s")]
-    [TestCase("Limit, at Undecided", "grow", "each tick takes many steps", Never, BadLinks)]
     public void An_unchecked_trial_says_whether_a_limit_has_stopped_it(string expected, params string[] steps) =>
         Assert.That(Outcome(Run(steps)), Is.EqualTo(expected));
+
+    [TestCase("Passed", "each tick takes many steps", NeedsFastLink)]
+    [TestCase("Passed", "each tick saves 100 times", NeedsFastLink)]
+    [TestCase("Liveness", "each tick takes many steps", Never)]
+    public void Much_work_ends_bad_links_and_fails_a_trial_only_over_good_ones(string expected, string work, string answer)
+    {
+        var result = Run(["grow", work, answer, BadLinks]);
+
+        Assert.That(Outcome(result), Is.EqualTo(expected));
+        Assert.That(result.Run.Search!.HasRepairedLinksEarly);
+    }
 
     [TestCase(5, "Limit, at HostLimit", Never)]
     [TestCase(100, "Hang", Never)]
