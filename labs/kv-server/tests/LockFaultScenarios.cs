@@ -7,9 +7,9 @@ public sealed class LockFaultScenarios
 {
     /// <summary>A client that is cut off in one direction while it acquires or releases the lock finds out whether it succeeded.</summary>
     /// <remarks>Usual bugs: a client treats Maybe as success, so the lock has two holders; it treats Maybe as a refusal, and waits for
-    /// itself; it repeats a release, and frees another client's lock; a release returns although no request can reach the
-    /// server.</remarks>
-    [Scenario(Part = "C")]
+    /// itself; it repeats a release, and frees another client's lock, or its own next one; a release returns although no request can
+    /// reach the server.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task A_client_finds_out_what_a_maybe_means(KvCluster cluster)
     {
         var clients = await cluster.StartWithLocksAsync(4);
@@ -39,6 +39,9 @@ public sealed class LockFaultScenarios
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 5);
         await users.FinishAsync();
         await ReleaseWhileCutOffAsync(cluster, clients[0], clients[1]);
+        // A release may read the key before its put.
+        await AcquireAfterLostReplyAsync(cluster, clients[2], clients[3], repliesBeforeLoss: 0);
+        await AcquireAfterLostReplyAsync(cluster, clients[2], clients[3], repliesBeforeLoss: 1);
 
         cluster.CheckHistory();
     }
@@ -171,5 +174,30 @@ public sealed class LockFaultScenarios
         {
             // This crash was planned.
         }
+    }
+
+    // A release loses a reply, and its client acquires the lock again. What remains of the release must not free the lock.
+    private static async Task AcquireAfterLostReplyAsync(KvCluster cluster, KvClient holder, KvClient rival, int repliesBeforeLoss)
+    {
+        const string name = "again";
+        await cluster.GetsLockAsync(holder, name);
+        holder.SlowDown(5.Milliseconds(), 5.Milliseconds());
+        long answered = holder.Node.CallsAnswered + repliesBeforeLoss;
+        var release = cluster.RunAsync(() => holder.ReleaseAsync(name));
+        await cluster.PassUntilAsync(Limits.FreeLock, () => release.IsCompleted || holder.Node.CallsAnswered >= answered);
+        holder.CutReplies();
+        await cluster.PassAsync(1.Milliseconds());
+        long calls = holder.Node.Calls;
+        await cluster.PassUntilAsync(Limits.Operation, () => release.IsCompleted || holder.Node.Calls > calls);
+        cluster.EndFaults();
+        await cluster.FinishAsync([release]);
+
+        await cluster.GetsLockAsync(holder, name);
+        await cluster.PassAsync(Limits.FreeLock);
+        var waiting = cluster.RunAsync(() => rival.AcquireAsync(name));
+        await cluster.PassAsync(Limits.Operation);
+        await cluster.ReleasesLockAsync(holder, name);
+        await cluster.FinishAsync([waiting]);
+        await cluster.ReleasesLockAsync(rival, name);
     }
 }
