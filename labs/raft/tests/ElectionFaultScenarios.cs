@@ -134,7 +134,7 @@ public sealed class ElectionFaultScenarios
     /// server, in the same term. In the others, two servers that can't reach each other ask the third one, and a server crashes around a
     /// send, save or reply. Usual bugs: a server doesn't save its vote or term, or saves it only after the reply; a candidate doesn't save
     /// its vote for itself; a voter replies to the copy of a request before it has saved its vote.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.8.0")]
+    [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task A_server_that_crashes_around_its_vote_votes_once(RaftCluster cluster)
     {
         for (var round = 0; round < 12; round++)
@@ -152,6 +152,8 @@ public sealed class ElectionFaultScenarios
         }
 
         await VoteInKnownTermAsync(cluster);
+        await RivalCandidates.CrashVoterAsync(cluster, withPreVote: false);
+        await RivalCandidates.CrashVoterAsync(cluster, withPreVote: true);
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
     }

@@ -10,6 +10,9 @@ internal static class Waits
     /// <summary>The time in which a new leader sends its first heartbeats, even if it waits for its next round.</summary>
     public static readonly TimeSpan FirstHeartbeat = 300.Milliseconds();
 
+    /// <summary>The longest election timeout that the README allows.</summary>
+    public static readonly TimeSpan ElectionTimeoutMax = 2.Seconds();
+
     /// <summary>The time after the end of all faults in which messages sent before can still arrive.</summary>
     public static readonly TimeSpan LateMessages = 3.Seconds();
 
