@@ -266,7 +266,7 @@ public sealed class DecreeFaultScenarios
     /// have crashed since.</summary>
     /// <remarks>Usual bugs: a reply to an old ballot counts for the current one; an acceptor executes an old request again; a server that
     /// reports its vote twice counts as two; a late promise changes the value of a ballot.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.13.0")]
     public async Task Duplicated_and_late_messages_change_nothing(PaxosCluster cluster)
     {
         for (var round = 0; round < 4; round++)
@@ -300,6 +300,13 @@ public sealed class DecreeFaultScenarios
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
+
+        await LatePromises.DeliverAsync(cluster, cluster.RandomFor(11), LatePromises.BeforeAnyTimeout);
+        await cluster.ConvergeAsync();
+        cluster.Renew();
+        await LatePromises.DeliverAsync(cluster, cluster.RandomFor(12), LatePromises.AfterAnyPause);
+        await cluster.ConvergeAsync();
+        cluster.Renew();
     }
 
     // Two of five servers accept a value. The proposer hears of the second vote late and twice, or asks for it again meanwhile. The other

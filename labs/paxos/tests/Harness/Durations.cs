@@ -23,4 +23,10 @@ internal static class Durations
 
     /// <summary>The time of a message on a slow link, so that a reply takes nearly 100 ms.</summary>
     public static readonly TimeSpan SlowLink = 40.Milliseconds();
+
+    /// <summary>The shortest timeout of a call that the README allows.</summary>
+    public static readonly TimeSpan CallTimeoutMin = 200.Milliseconds();
+
+    /// <summary>The longest pause after a failed ballot that the README allows.</summary>
+    public static readonly TimeSpan PauseMax = 1.Seconds();
 }
