@@ -23,6 +23,9 @@ internal static class Limits
     /// reference has needed 9.65 s.</summary>
     public static readonly TimeSpan Faults = 60.Seconds();
 
+    /// <summary>The longest time for which the README lets a clerk wait for a reply, and then pause.</summary>
+    public static readonly TimeSpan SlowestResend = 2.Seconds() + 1.Seconds();
+
     public static TimeSpan Election => Rules.Election.Limit;
 
     public static TimeSpan Agreement => Rules.Agreement.Limit;

@@ -9,22 +9,26 @@ public sealed class ServiceFaultScenarios
     private static readonly TimeSpan LateReplies = 2500.Milliseconds();
     private static readonly TimeSpan LateRequest = 1500.Milliseconds();
 
+    // By then, even the slowest clerk has asked the other servers, and has sent its request again.
+    private static readonly TimeSpan LatestRequest = Limits.SlowestResend + 300.Milliseconds();
+
     /// <summary>A leader that is cut off from the other servers, but not from its client, never returns an old value (the paper's section
     /// 8, 'read-only operations').</summary>
     /// <remarks>Usual bugs: a leader, or any server, answers gets from its own copy; a get waits only for followers' replies to something
-    /// that began before the get.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    /// that began before the get; a lease begins when those replies arrive.</remarks>
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.13.0")]
     public async Task A_deposed_leader_answers_no_get(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(4);
         var (asker, writer) = (clients[0], clients[1]);
         var found = await asker.GetAsync("k");
-        for (var round = 0; round < 4; round++)
+        for (var round = 0; round < 5; round++)
         {
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
             await asker.GetAsync("k");
-            var withLateReplies = round % 2 == 1;
+            var asksAfterReplies = round == 4;
+            var withLateReplies = round % 2 == 1 || asksAfterReplies;
             var earlier = withLateReplies ? await BeginAsync(cluster, leader, $"earlier {round}") : Task.CompletedTask;
             var cutAt = cluster.World.Now;
             cluster.ConnectOnly(others);
@@ -38,9 +42,10 @@ public sealed class ServiceFaultScenarios
             await writer.PutAsync("k", $"newer {round}", found.Version);
 
             cluster.Patience = null;
-            // Then the clerk's first request, to this leader, is still under way when the late replies arrive.
+            // The clerk's first request reaches this leader just before the late replies, or just after them.
+            var askAfter = LateReplies + (asksAfterReplies ? 20.Milliseconds() : -100.Milliseconds());
             if (withLateReplies)
-                await cluster.PassUntilAsync(LateReplies, () => cluster.World.Now - cutAt > LateReplies - 100.Milliseconds());
+                await cluster.PassUntilAsync(askAfter, () => cluster.World.Now - cutAt > askAfter);
             var get = asker.GetAsync("k");
             await cluster.PassAsync(Limits.NoAnswer);
             Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}");
@@ -74,7 +79,7 @@ public sealed class ServiceFaultScenarios
     /// it has sent another request, but still believes a refusal of the first one; the service executes the repeated request again; it
     /// takes a late copy of an older request for a new one; the clerk waits for a server that has crashed; it returns Maybe for the next
     /// put, too; it numbers its requests by the time of day.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task A_put_whose_answer_was_lost_is_not_refused(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];
@@ -85,7 +90,8 @@ public sealed class ServiceFaultScenarios
             var found = await client.GetAsync("k");
             // The next request is newer than the last one, whatever time the client's clock shows.
             client.Node.JumpClock(-10.Seconds());
-            var arrival = round % 3 == 1 ? await PutWithALateCopyAsync(cluster, leader, client, $"early {round}") : TimeSpan.Zero;
+            var delay = round < 7 ? LateRequest : LatestRequest;
+            var arrival = round % 3 == 1 ? await PutWithALateCopyAsync(cluster, leader, client, $"early {round}", delay) : TimeSpan.Zero;
             if (round % 3 == 0)
                 leader.CrashAt(EffectKind.Reply, 1, Boundary.Before);
             else
@@ -107,7 +113,9 @@ public sealed class ServiceFaultScenarios
             await client.PutsAsync("k", "outdated", found.Version, PutResult.VersionMismatch);
         }
 
-        await OvertakeTheFirstRequestAsync(cluster, client);
+        // A fast clerk may no longer listen for its first reply when a slow one sends its second request.
+        await OvertakeTheFirstRequestAsync(cluster, client, "overtaken", 1310.Milliseconds());
+        await OvertakeTheFirstRequestAsync(cluster, client, "overtaken late", LatestRequest);
 
         await cluster.ConcludeAsync();
     }
@@ -397,10 +405,10 @@ public sealed class ServiceFaultScenarios
 
     // The first request of this put is so late that most clerks send another one, and get its answer. Returns the time at which the first
     // one arrives.
-    private static async Task<TimeSpan> PutWithALateCopyAsync(KvCluster cluster, Server leader, KvClient client, string key)
+    private static async Task<TimeSpan> PutWithALateCopyAsync(KvCluster cluster, Server leader, KvClient client, string key, TimeSpan delay)
     {
-        var arrival = cluster.World.Now + LateRequest;
-        cluster.Network.SetLatency(client.Node, leader.Node, LateRequest, LateRequest);
+        var arrival = cluster.World.Now + delay;
+        cluster.Network.SetLatency(client.Node, leader.Node, delay, delay);
         var put = client.PutAsync(key, "early", 0);
         await cluster.PassAsync(1.Milliseconds());
         cluster.Network.Heal();
@@ -409,20 +417,20 @@ public sealed class ServiceFaultScenarios
     }
 
     // The first request of this put arrives after others that were executed, but its reply is the first one that isn't lost.
-    private static async Task OvertakeTheFirstRequestAsync(KvCluster cluster, KvClient client)
+    private static async Task OvertakeTheFirstRequestAsync(KvCluster cluster, KvClient client, string key, TimeSpan delayMin)
     {
         var leader = await cluster.LeaderAsync();
-        var late = cluster.RandomFor(8).Between(1310.Milliseconds(), 1390.Milliseconds());
+        var late = cluster.RandomFor(8).Between(delayMin, delayMin + 80.Milliseconds());
         cluster.Network.SetLatency(client.Node, leader.Node, late, late);
         cluster.Patience = null;
-        var put = client.PutAsync("overtaken", "once", 0);
+        var put = client.PutAsync(key, "once", 0);
         await cluster.PassAsync(1.Milliseconds());
         cluster.Network.Heal();
         cluster.Network.Cut(leader.Node, client.Node);
         await cluster.PassAsync(late - 6.Milliseconds());
         cluster.Network.Heal();
         await IsNotRefusedAsync(cluster, client, put, "a put whose retry overtook its first request");
-        await client.GetsAsync("overtaken", "once", 1);
+        await client.GetsAsync(key, "once", 1);
     }
 
     internal static async Task IsNotRefusedAsync(KvCluster cluster, KvClient client, Task<PutResult> put, string what)

@@ -130,7 +130,8 @@ public sealed class SnapshotScenarios
     }
 
     /// <summary>A server that crashes while it creates or installs a snapshot restarts with either the old or the new state (7).</summary>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    /// <remarks>Usual bug: a snapshot already contains commands that come after its index.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task A_server_that_crashes_around_a_snapshot_has_the_old_or_the_new_one(MachineCluster cluster)
     {
         cluster.LogLimit = LogLimit;
@@ -151,7 +152,31 @@ public sealed class SnapshotScenarios
             await cluster.AgreeAsync(cluster.Servers);
         }
 
+        await CrashAfterOneCommitOfManyEntriesAsync(cluster);
         await cluster.CheckLogsSoonAsync(Rules.LogSize);
+    }
+
+    // The leader applies several entries in one step, and crashes after it has saved the first snapshot of them.
+    private static async Task CrashAfterOneCommitOfManyEntriesAsync(MachineCluster cluster)
+    {
+        // Commands that arrive together may share an entry. But no server can collect them for longer than a put may take.
+        var gap = TimeSpan.FromMilliseconds(Limits.Puts200 / 200);
+        var leader = await cluster.LeaderAsync();
+        foreach (var follower in cluster.Except(leader))
+            cluster.CutOneWay(follower, leader);
+        List<Command> commands = [];
+        for (var batch = 0; batch < 3; batch++)
+        {
+            commands.AddRange(cluster.Submit(leader, 15));
+            await cluster.PassAsync(gap);
+        }
+
+        leader.CrashAt(EffectKind.Save, 1, Boundary.After);
+        cluster.Network.Heal();
+        await cluster.OverAsync(commands, Rules.Agreement, "the leader");
+        await cluster.PassAsync(Limits.InFlight);
+        cluster.EndFaults();
+        await cluster.AgreeAsync(cluster.Servers);
     }
 
     // At least one command is always under way, and it alone reaches logLimit. But all that are under way are far shorter than the limit

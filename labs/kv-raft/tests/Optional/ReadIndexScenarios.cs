@@ -56,7 +56,7 @@ public sealed class ReadIndexScenarios
 
     /// <summary>A leader that is cut off from the other servers, but not from its client, never returns an old value.</summary>
     /// <remarks>Usual bugs: the server reads its copy although Raft has returned null; a get shares the call of an earlier one.</remarks>
-    [Scenario(Part = "D", Needs = typeof(IReadIndexServer), Servers = 5, ChangedIn = "1.8.0")]
+    [Scenario(Part = "D", Needs = typeof(IReadIndexServer), Servers = 5, ChangedIn = "1.13.0")]
     public async Task A_deposed_leader_answers_no_get_by_read_index(KvCluster cluster)
     {
         cluster.OffersReads = true;
