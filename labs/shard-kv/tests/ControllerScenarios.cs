@@ -203,8 +203,8 @@ public sealed class ControllerScenarios
 
     /// <summary>Four controllers that let different groups join and leave at the same time all succeed.</summary>
     /// <remarks>6.5840: TestConcurrentReliable5C, TestAcquireLockConcurrentUnreliable5C. Usual bugs: the second plan overwrites the first;
-    /// a controller returns although another controller's plan was chosen.</remarks>
-    [Scenario(Part = "C")]
+    /// a controller returns although another controller's plan was chosen; it carries out its plan after Maybe.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task Controllers_with_different_plans_all_succeed(ShardCluster cluster)
     {
         // Two groups join at the same time, before there is any configuration.
@@ -213,6 +213,7 @@ public sealed class ControllerScenarios
         await cluster.WithinAsync(Rules.SlowChange, "the first two joins", "at the same time", Task.WhenAll(joins));
         await cluster.StartAsync(0, 3);
         cluster.Patience = null;
+        await ControllerStops.OvertakeAtEachCallAsync(cluster);
         if (cluster.RandomFor(0).Next(2) == 0)
             cluster.Profile = cluster.Unreliable;
         var load = new KvWorkload(cluster);

@@ -20,6 +20,12 @@ internal static class Limits
     /// <summary>The time for which an operation that can't be answered must not return.</summary>
     public static readonly TimeSpan NoAnswer = 2.Seconds();
 
+    /// <summary>The longest time for which the README lets a clerk wait for a server.</summary>
+    public static readonly TimeSpan CallTimeoutMax = 1.Seconds();
+
+    /// <summary>The longest time for which the README lets a clerk wait before it releases another client's lock.</summary>
+    public static readonly TimeSpan LockWaitMax = 3.Seconds();
+
     public static TimeSpan Election => Rules.Election.Limit;
 
     public static TimeSpan Settled => Rules.FirstOperation.Limit;

@@ -90,7 +90,7 @@ public sealed class MoveScenarios
     /// values.</summary>
     /// <remarks>Usual bugs: a group still reads a frozen or deleted shard; it refuses only puts; it reports a missing key; a server
     /// that gets a snapshot keeps the shards that the snapshot lacks.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.12.0")]
+    [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task The_old_owner_refuses_moved_shards(ShardCluster cluster)
     {
         // A snapshot every few commands.
@@ -150,7 +150,7 @@ public sealed class MoveScenarios
                 : client.GetAsync(key);
         }
 
-        await FrozenCopy.AskAsync(cluster, controller, old, next);
+        await FrozenCopy.AskAsync(cluster, controller, old, next, sleeper: cluster.Clients[2]);
         await cluster.ConcludeAsync();
     }
 

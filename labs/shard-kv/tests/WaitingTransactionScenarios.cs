@@ -6,8 +6,9 @@ public sealed class WaitingTransactionScenarios
     /// <summary>A transaction on three groups finds one key locked, and loses contact with the group of another key. Its client pauses, and
     /// another client uses that other key. The transaction is still done as a whole, or not at all.</summary>
     /// <remarks>Before that, puts with old versions meet locks. Usual bugs: the transaction begins again with the same name but another
-    /// home, and one of its old locks remains; a clerk that finds a lock forgets who leads, or treats its next put as a resend.</remarks>
-    [Scenario(Part = "D", AddedIn = "1.4.0", ChangedIn = "1.8.0")]
+    /// home, and one of its old locks remains; it begins again with the same name, and a late release frees its new lock; a clerk that
+    /// finds a lock forgets who leads, or treats its next put as a resend.</remarks>
+    [Scenario(Part = "D", AddedIn = "1.4.0", ChangedIn = "1.13.0")]
     public async Task A_transaction_that_waits_for_a_lock_stays_whole(ShardCluster cluster)
     {
         cluster.Asked = [];
@@ -21,6 +22,7 @@ public sealed class WaitingTransactionScenarios
             await WaitAndLoseContactAsync(cluster, log, locked, unreachable: (locked + 2) % 3);
         }
 
+        await LateRelease.CheckAsync(cluster, log);
         await SlowTransaction.CheckAsync(cluster, log);
         await cluster.ConcludeAsync();
     }

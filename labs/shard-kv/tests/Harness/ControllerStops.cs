@@ -41,6 +41,15 @@ internal sealed class ControllerStops
         await stops.AtEachCallAsync(stops.PauseAsync);
     }
 
+    /// <summary>Lets another controller begin a move at each place of a change, and then loses the next request to the store. The first two
+    /// groups must have joined, and no change may be under way.</summary>
+    public static async Task OvertakeAtEachCallAsync(ShardCluster cluster)
+    {
+        var stops = await CreateAsync(cluster);
+        await stops.SweepAsync(
+            () => Task.CompletedTask, () => stops._changes.MakeAsync(stops._stopped, stops.MoveOf(shard: 0)), stops.OvertakeAsync);
+    }
+
     private static async Task<ControllerStops> CreateAsync(ShardCluster cluster)
     {
         var successor = cluster.AddController();
@@ -110,14 +119,37 @@ internal sealed class ControllerStops
         await _cluster.FinishAsync($"{_stopped}", work);
     }
 
+    // If the lost request is a put, it returns Maybe, although the store has the other controller's plan.
+    private async Task OvertakeAsync(Task work)
+    {
+        _stopped.Node.Pause();
+        _breakpoint.Clear();
+        await AbandonMoveAsync(shard: 1, UntilFirstCommandAsync);
+        _cluster.Network.Cut(_stopped.Node, _cluster.Store);
+        long calls = _stopped.Node.Calls;
+        _stopped.Node.Resume();
+        await _cluster.PassUntilAsync(Limits.Change, () => work.IsCompleted || _stopped.Node.Calls > calls);
+        _cluster.Network.Heal();
+        await _cluster.WithinAsync(Rules.SlowChange, "a change of the configuration", $"{_stopped}", work);
+    }
+
+    // A new controller must first find the group's leader, as a clerk does in an operation.
+    private Task UntilFirstCommandAsync()
+    {
+        int applied = _cluster.Groups.Sum(group => group.AppliedIndex);
+        return _cluster.PassUntilAsync(Limits.UndisturbedOperation, () => _cluster.Groups.Sum(group => group.AppliedIndex) > applied);
+    }
+
+    private Task AbandonMoveAsync(int shard) => AbandonMoveAsync(shard, () => _cluster.PassAsync(Beginning));
+
     // A controller begins a move, can't reach the new owner, and crashes.
-    private async Task AbandonMoveAsync(int shard)
+    private async Task AbandonMoveAsync(int shard, Func<Task> waitBeforeCrash)
     {
         var move = MoveOf(shard);
         foreach (var server in move.Group.Servers)
             _cluster.Network.Cut(_successor.Node, server.Node);
         var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(_changes.MakeAsync(_successor, move)));
-        await _cluster.PassAsync(Beginning);
+        await waitBeforeCrash();
         _successor.Crash();
         await work;
         _cluster.Network.Heal();

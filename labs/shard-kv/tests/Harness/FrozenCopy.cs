@@ -9,13 +9,27 @@ internal static class FrozenCopy
     /// <param name="controller">An idle controller.</param>
     /// <param name="home">The group that serves all shards.</param>
     /// <param name="away">A group that has not joined.</param>
-    public static async Task AskAsync(ShardCluster cluster, Controller controller, Group home, Group away)
+    public static Task AskAsync(ShardCluster cluster, Controller controller, Group home, Group away) =>
+        AskAsync(cluster, controller, home, away, sleeper: null);
+
+    /// <summary>Does the same for clerks that keep reading the configuration. They miss the moves only if they are paused.</summary>
+    /// <param name="cluster">The service, with two idle clients, and without faults.</param>
+    /// <param name="controller">An idle controller.</param>
+    /// <param name="home">The group that serves all shards.</param>
+    /// <param name="away">A group that has not joined.</param>
+    /// <param name="sleeper">A third idle client, which is paused in the middle of a put; null to pause no client.</param>
+    public static async Task AskAsync(ShardCluster cluster, Controller controller, Group home, Group away, Client? sleeper)
     {
         var (writer, reader) = (cluster.Clients[0], cluster.Clients[1]);
         var joined = (await controller.QueryAsync()).With(away.Contract);
         string key = ShardCluster.Keys.First(key => joined.Owners[Shards.Of(key)] == away.Id);
+        List<Task> puts = [];
+        if (sleeper is not null)
+            puts.Add(await PauseInPutAsync(cluster, sleeper, key));
         cluster.PatienceRule = Rules.FirstOperation;
         var found = await writer.GetAsync(key);
+        if (sleeper is not null)
+            writer.Node.Pause();
         await cluster.JoinAsync(controller, away);
         await reader.GetAsync(key);
 
@@ -27,12 +41,18 @@ internal static class FrozenCopy
         CutOff(away);
         await cluster.PassAsync(Limits.NoAnswer);
 
-        var put = writer.PutAsync(key, "after the return", found.Version);
-        await cluster.PassUntilAsync(Limits.NoAnswer, () => put.IsCompleted);
+        if (sleeper is not null)
+        {
+            sleeper.Node.Resume();
+            writer.Node.Resume();
+        }
+
+        puts.Add(writer.PutAsync(key, "after the return", found.Version));
+        await cluster.PassUntilAsync(Limits.NoAnswer, () => puts.TrueForAll(put => put.IsCompleted));
         var get = reader.GetAsync(key);
         await cluster.PassAsync(1.Seconds());
         cluster.EndFaults();
-        await cluster.FinishAsync("a controller and two clients", change, put, get);
+        await cluster.FinishAsync($"a controller and {(sleeper is null ? "two" : "three")} clients", [change, .. puts, get]);
 
         void CutOff(Group group)
         {
@@ -40,5 +60,18 @@ internal static class FrozenCopy
             foreach (var server in group.Servers)
                 cluster.Network.Cut(controller.Node, server.Node);
         }
+    }
+
+    // If the clerk begins its put with a read of the configuration, the reply is on its way when the pause begins.
+    private static async Task<Task> PauseInPutAsync(ShardCluster cluster, Client client, string key)
+    {
+        cluster.PatienceRule = Rules.FirstOperation;
+        var found = await client.GetAsync(key);
+        cluster.Patience = null;
+        cluster.Network.SetLatency(cluster.Store, client.Node, 20.Milliseconds(), 20.Milliseconds());
+        var put = client.PutAsync(key, "around a pause", found.Version);
+        await cluster.PassAsync(10.Milliseconds());
+        client.Node.Pause();
+        return put;
     }
 }
