@@ -4,6 +4,9 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
 public sealed class OldPrimaryScenarios
 {
+    // In this time, even the slowest server that the README allows asks 25 times.
+    private static readonly TimeSpan LongSilence = 15.Seconds();
+
     /// <summary>A primary that is cut off from the view service answers no client, not even a get, once its backup has become the
     /// primary.</summary>
     /// <remarks>The former backup must refuse its operations. Usual bugs: the primary answers gets from its own copy; the backup accepts
@@ -227,8 +230,8 @@ public sealed class OldPrimaryScenarios
     /// <summary>A primary that can't reach its backup answers no client until the link is repaired, although the view doesn't
     /// change.</summary>
     /// <remarks>Both servers can reach the view service. Usual bugs: the primary takes a missing reply for a confirmation; it decides by
-    /// itself to continue without a backup.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    /// itself to continue without a backup; it gives up on an operation that the backup may have executed.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task A_primary_that_cannot_reach_its_backup_answers_no_client(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -255,7 +258,7 @@ public sealed class OldPrimaryScenarios
             Task[] asked = [clients[0].GetAsync("k"), clients[1].PutAsync("k", $"{round}"), clients[2].AppendAsync("k", $"[{round}]")];
             // However long the backup is silent, only the view service decides that it is dead.
             if (round == 0)
-                await cluster.PassAsync(15.Seconds());
+                await cluster.PassAsync(LongSilence);
             await service.StaysOpenAsync(Task.WhenAny(asked), "the primary can't know whether its backup has it", clients);
             if (random.Next(2) == 0)
                 primary.Crash();
@@ -264,6 +267,7 @@ public sealed class OldPrimaryScenarios
             cluster.PatienceRule = Rules.Operation;
         }
 
+        await OvertakeUnconfirmedAppendAsync(cluster, service, clients[1], clients[2]);
         await service.ConcludeAsync();
     }
 
@@ -315,5 +319,27 @@ public sealed class OldPrimaryScenarios
         await service.StaysOpenAsync(get, "its client could reach only a primary that was paused and replaced", asker);
         cluster.EndFaults();
         await service.FinishAsync(get);
+    }
+
+    // The backup executes an append, but can't confirm it. Another append arrives before the first client asks again.
+    private static async Task OvertakeUnconfirmedAppendAsync(PbCluster cluster, Service service, KvClient early, KvClient late)
+    {
+        cluster.Patience = null;
+        var view = await service.SettleAsync();
+        // Both clerks learn who the primary is.
+        await service.FinishAsync(early.GetAsync("k"), late.GetAsync("k"));
+        cluster.Network.Cut(service.Node(view.Backup), service.Node(view.Primary));
+        var first = early.AppendAsync("k", "[first]");
+        await cluster.PassAsync(Limits.Operation);
+        early.Node.Pause();
+        await cluster.PassAsync(LongSilence);
+
+        cluster.Network.Heal();
+        var second = late.AppendAsync("k", "[second]");
+        await cluster.PassUntilAsync(Limits.Failover, () => second.IsCompleted);
+        cluster.EndFaults();
+        await service.FinishAsync(first, second);
+        // This get shows the primary's order. Those after the next failover show the backup's.
+        await service.FinishAsync(late.GetAsync("k"));
     }
 }
