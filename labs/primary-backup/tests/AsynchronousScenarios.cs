@@ -276,7 +276,7 @@ public sealed class AsynchronousScenarios
     /// primary again.</summary>
     /// <remarks>Usual bugs: a server that becomes the primary again sends messages that were left from its earlier time as primary; a
     /// former primary keeps its own data, or the numbers of its clients' operations, when it becomes the backup.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.9.0")]
+    [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task Lost_appends_do_not_come_back(PbCluster cluster)
     {
         var service = cluster.NewService(ReplicationMode.Asynchronous);
@@ -333,6 +333,8 @@ public sealed class AsynchronousScenarios
             await reader.GetsAsync(key, kept, "hole");
             cluster.EndFaults();
         }
+
+        await ReturningPrimary.RunAsync(cluster);
     }
 
     /// <summary>As long as the primary stays in office, operations are linearizable in asynchronous mode, too, and the backup soon has all

@@ -330,13 +330,13 @@ public sealed class OldPrimaryScenarios
         await service.FinishAsync(early.GetAsync("k"), late.GetAsync("k"));
         cluster.Network.Cut(service.Node(view.Backup), service.Node(view.Primary));
         var first = early.AppendAsync("k", "[first]");
-        await cluster.PassAsync(Limits.Operation);
+        await cluster.PassAsync(Rules.Operation.Limit);
         early.Node.Pause();
         await cluster.PassAsync(LongSilence);
 
         cluster.Network.Heal();
         var second = late.AppendAsync("k", "[second]");
-        await cluster.PassUntilAsync(Limits.Failover, () => second.IsCompleted);
+        await cluster.PassUntilAsync(Rules.Failover.Limit, () => second.IsCompleted);
         cluster.EndFaults();
         await service.FinishAsync(first, second);
         // This get shows the primary's order. Those after the next failover show the backup's.

@@ -258,8 +258,9 @@ public sealed class TransferScenarios
     /// <summary>Operations that clients do during a slow or large transfer, or while another server replaces the backup, are not lost when
     /// the primary crashes.</summary>
     /// <remarks>Usual bugs: an operation during the transfer is neither part of the data nor sent after them; the primary counts the
-    /// confirmation of a former backup, although the new one got the data without the operation.</remarks>
-    [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.9.0")]
+    /// confirmation of a former backup, although the new one got the data without the operation; a lost chunk of the data is not
+    /// sent again, or a repeated one counts twice.</remarks>
+    [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.13.0")]
     public async Task Operations_during_the_transfer_are_not_lost(PbCluster cluster)
     {
         await TakeInUnderLoadAsync(
@@ -267,6 +268,7 @@ public sealed class TransferScenarios
             (view, primary, backup) => cluster.Network.SetLatency(primary, backup, 10.Milliseconds(), 90.Milliseconds()));
         await ChangeUnderLoadAsync(cluster, servers: 3, ReplaceAsync);
         await LargeTransfer.RunAsync(cluster, ReplicationMode.Synchronous);
+        await LargeTransfer.LoseMessagesAsync(cluster);
     }
 
     /// <summary>A primary that learns of its new backup doesn't return to an older view when a late reply to an earlier ping
