@@ -154,6 +154,7 @@ public sealed class ElectionFaultScenarios
         await VoteInKnownTermAsync(cluster);
         await RivalCandidates.CrashVoterAsync(cluster, withPreVote: false);
         await RivalCandidates.CrashVoterAsync(cluster, withPreVote: true);
+        await RivalCandidates.CrashWinnerAsync(cluster);
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
     }
@@ -162,7 +163,7 @@ public sealed class ElectionFaultScenarios
     /// figure 2 'reply false if term is less than currentTerm').</summary>
     /// <remarks>The old term already had a leader, so another vote would elect a second one. Usual bug: a server checks whether it has
     /// voted, but not the request's term.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.10.0")]
+    [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task A_request_of_an_old_term_gets_no_vote(RaftCluster cluster)
     {
         for (var round = 0; round < 6; round++)
@@ -176,6 +177,7 @@ public sealed class ElectionFaultScenarios
             cluster.EndFaults();
         }
 
+        await OvertakenCandidate.AskLateAsync(cluster);
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
     }

@@ -1,6 +1,7 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Two servers that start elections at the same instant, whatever their timeouts are, and can reach only one voter.</summary>
+/// <summary>Two of three servers that start elections at the same instant, whatever their timeouts are. One of them has slower
+/// links.</summary>
 internal static class RivalCandidates
 {
     // Two round trips end long before the shortest election timeout. The winner's heartbeats arrive after its rival's request.
@@ -13,28 +14,51 @@ internal static class RivalCandidates
     /// <param name="withPreVote">Whether to let one round trip pass first, in which the candidates may ask for pre-votes.</param>
     public static async Task CrashVoterAsync(RaftCluster cluster, bool withPreVote)
     {
-        var voter = await cluster.LeaderAsync(Rules.Election);
-        var candidates = cluster.Except(voter);
-        voter.Crash();
-        await cluster.PassAsync(2.Milliseconds());
-        foreach (var candidate in candidates)
-            candidate.Node.Pause();
-        await cluster.PassAsync(Waits.ElectionTimeoutMax);
-
-        cluster.Profile = Networks.TwiceAtOnce;
-        cluster.Separate(candidates[0], candidates[1]);
-        cluster.Network.SetLatency(candidates[0].Node, voter.Node, Near, Near);
-        cluster.Network.SetLatency(candidates[1].Node, voter.Node, Far, Far);
-        voter.Restart();
-        foreach (var candidate in candidates)
-            candidate.Node.Resume();
+        var (voter, _, _) = await BeginAsync(cluster);
         var arrival = withPreVote ? Near + Near : Near;
         await cluster.PassAsync(arrival - 1.Milliseconds());
-
         voter.CrashAt(EffectKind.Reply, 1, Boundary.After);
         await cluster.PassAsync(Far - Near);
         voter.Node.CancelPlannedCrash();
         voter.Restart();
+        await EndAsync(cluster);
+    }
+
+    /// <summary>Restarts the nearer candidate as soon as it has won. Then the other candidate's request reaches it.</summary>
+    /// <param name="cluster">Three servers without faults.</param>
+    public static async Task CrashWinnerAsync(RaftCluster cluster)
+    {
+        var (_, near, far) = await BeginAsync(cluster);
+        await cluster.PassUntilAsync(Far + Far, () => near.Leads);
+        near.Crash();
+        near.Restart();
+        cluster.Network.Join(near.Node, far.Node);
+        await EndAsync(cluster);
+    }
+
+    // The candidates are paused until their timeouts have passed. The farther one hears nothing from the nearer one.
+    private static async Task<(RaftServer Voter, RaftServer Near, RaftServer Far)> BeginAsync(RaftCluster cluster)
+    {
+        var voter = await cluster.LeaderAsync(Rules.Election);
+        var (near, far) = (cluster.Except(voter)[0], cluster.Except(voter)[1]);
+        voter.Crash();
+        await cluster.PassAsync(2.Milliseconds());
+        near.Node.Pause();
+        far.Node.Pause();
+        await cluster.PassAsync(Waits.ElectionTimeoutMax);
+
+        cluster.Profile = Networks.TwiceAtOnce;
+        cluster.CutOneWay(near, far);
+        cluster.Network.SetLatency(near.Node, voter.Node, Near, Near);
+        cluster.SlowDown(far, Far, Far);
+        voter.Restart();
+        near.Node.Resume();
+        far.Node.Resume();
+        return (voter, near, far);
+    }
+
+    private static async Task EndAsync(RaftCluster cluster)
+    {
         await cluster.PassAsync(Far);
         cluster.EndFaults();
         await cluster.PassAsync(Waits.InFlight);

@@ -10,6 +10,9 @@ internal static class Waits
     /// <summary>The time in which a new leader sends its first heartbeats, even if it waits for its next round.</summary>
     public static readonly TimeSpan FirstHeartbeat = 300.Milliseconds();
 
+    /// <summary>The shortest election timeout that the README allows.</summary>
+    public static readonly TimeSpan ElectionTimeoutMin = 150.Milliseconds();
+
     /// <summary>The longest election timeout that the README allows.</summary>
     public static readonly TimeSpan ElectionTimeoutMax = 2.Seconds();
 
