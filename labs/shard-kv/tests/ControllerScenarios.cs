@@ -203,8 +203,8 @@ public sealed class ControllerScenarios
 
     /// <summary>Four controllers that let different groups join and leave at the same time all succeed.</summary>
     /// <remarks>6.5840: TestConcurrentReliable5C, TestAcquireLockConcurrentUnreliable5C. Usual bugs: the second plan overwrites the first;
-    /// a controller returns although another controller's plan was chosen; it carries out its plan after Maybe.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.13.0")]
+    /// a controller returns although another controller's plan was chosen.</remarks>
+    [Scenario(Part = "C")]
     public async Task Controllers_with_different_plans_all_succeed(ShardCluster cluster)
     {
         // Two groups join at the same time, before there is any configuration.
@@ -213,7 +213,6 @@ public sealed class ControllerScenarios
         await cluster.WithinAsync(Rules.SlowChange, "the first two joins", "at the same time", Task.WhenAll(joins));
         await cluster.StartAsync(0, 3);
         cluster.Patience = null;
-        await ControllerStops.OvertakeAtEachCallAsync(cluster);
         if (cluster.RandomFor(0).Next(2) == 0)
             cluster.Profile = cluster.Unreliable;
         var load = new KvWorkload(cluster);
@@ -227,12 +226,13 @@ public sealed class ControllerScenarios
     /// <summary>A controller that was paused or cut off during a change does no harm when it continues after another one has completed the
     /// change and made new ones.</summary>
     /// <remarks>6.5840: TestPartitionControllerJoin5C, TestPartitionRecovery...5C (four tests). Usual bugs: the old controller overwrites
-    /// newer configurations; a group follows its old orders.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.10.0")]
+    /// newer configurations; a group follows its old orders; a controller carries out its plan after Maybe.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task An_old_controller_that_resumes_does_no_harm(ShardCluster cluster)
     {
         await cluster.StartAsync(2, 4);
         cluster.Patience = null;
+        await ControllerStops.OvertakeAtEachCallAsync(cluster);
         var load = new KvWorkload(cluster) { PauseMax = 50.Milliseconds() };
         load.Start(cluster.Clients.Take(3));
         for (var round = 0; round < 5; round++)
