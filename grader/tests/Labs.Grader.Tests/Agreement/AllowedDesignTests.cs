@@ -1,5 +1,6 @@
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
+using Labs.Reporting;
 using Labs.Testing;
 
 namespace Labs.Grader.Tests;
@@ -44,5 +45,30 @@ public sealed class AllowedDesignTests
         var result = TrialRunner.Run(lab.Suite.Find(plan.Scenario)!, subject, plan.Attempt.Seed, options);
 
         Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
+    }
+
+    // This seed draws a large trial that ends over links on which an answer takes longer than the clerk waits.
+    [Test]
+    public void A_fast_clerk_keeps_its_points_over_slow_links_and_an_older_result_with_more_events_verifies()
+    {
+        using var folder = new ScratchFolder();
+        string variant = Path.Combine(Catalog.SolutionsFolder, "kv-raft", "variants", "early-and-often.variant");
+        string file = Path.Combine(folder.Path, "result.json");
+        Run("mutants", "kv-raft", "--mutant", variant, "--write", folder.Path);
+        string[] grade = ["grade", "kv-raft", "--submission", "early-and-often", "--with-reference", "raft", "--jobs", "1", "--quiet"];
+
+        var graded = Run([.. grade, "--scenario", "Search_in_the_service", "--seed", "0x1f6d5", "--trials", "1", "--json", file]);
+
+        Assert.That(graded.Status, Is.Zero, graded.Output + graded.Error);
+        var result = ResultReader.Read(File.ReadAllBytes(file));
+        var older = result with { Framework = "1.12.0", Tests = [result.Tests[0] with { Events = result.Tests[0].Events + 1 }] };
+        using (var stream = File.Create(file)) ResultFile.Write(stream, older);
+
+        var verified = Run([.. grade, "--verify", file]);
+
+        Assert.That(verified.Status, Is.Zero, verified.Output + verified.Error);
+        Assert.That(verified.Output, Does.Contain("the trials of 1 of these scenarios"));
+
+        LabsProcess.Outcome Run(params string[] arguments) => LabsProcess.RunWith([("LABS_ROOT", Catalog.Root)], folder.Path, arguments);
     }
 }
