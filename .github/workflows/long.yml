@@ -49,7 +49,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        only: [generated, tests, lower, declared, classes, packages, release, stryker, upgrade, wine, arm64]
+        only: [generated, cross, tests, lower, declared, classes, packages, release, stryker, upgrade, wine, arm64]
     # The part "arm64" takes its emulator and its libraries from Debian.
     container: ${{ matrix.only == 'arm64' && 'debian:12' || '' }}
     steps:
