@@ -55,7 +55,7 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> attempts)
         return "\uFEFF" + CsvFile.Write(lines.Prepend(Header).Select(line => line.Select(CsvFile.Plain)));
     }
 
-    // A damaged gradebook is no error, because the batch replaces it.
+    // A damaged gradebook is not an error, because the batch replaces it.
     private static NamedColumns? ColumnsOf(UserPath path)
     {
         try

@@ -51,7 +51,7 @@ internal sealed class CommitVersions(
     public IEnumerable<WorkVersion> BeforeHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
 
     /// <summary>Grades the commits that a time beside the clone's name may be meant for, or may hide.</summary>
-    /// <returns>They and the checked-out commit; none if there is no such time, or if its meaning changes no score.</returns>
+    /// <returns>These commits and the checked-out one; none without such a time, or if the choice changes no score.</returns>
     public List<WorkVersion> GradeOtherMeanings(AttemptPolicy policy)
     {
         var time = checkedOut.Lateness;
