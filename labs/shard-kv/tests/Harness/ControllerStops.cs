@@ -130,7 +130,10 @@ internal sealed class ControllerStops
         _stopped.Node.Resume();
         await _cluster.PassUntilAsync(Limits.Change, () => work.IsCompleted || _stopped.Node.Calls > calls);
         _cluster.Network.Heal();
-        await _cluster.WithinAsync(Rules.SlowChange, "a change of the configuration", $"{_stopped}", work);
+
+        // The controller must complete the abandoned move. It has lost a message, so it gets the time of a slow change.
+        var takesOver = Rules.TakesOver.Plus(Rules.SlowChange.Limit - Rules.TakesOver.Limit);
+        await _cluster.WithinAsync(takesOver, "a change of the configuration", $"{_stopped}", work);
     }
 
     // A new controller must first find the group's leader, as a clerk does in an operation.
