@@ -32,7 +32,7 @@ public sealed class FeedbackTests
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void Feedback_never_replaces_submissions_or_results_and_changes_are_still_listed_afterwards()
     {
         using var course = new EchoClass();
@@ -52,7 +52,8 @@ public sealed class FeedbackTests
 
         var outcome = course.Grade("out", "--resume", "--feedback", "back");
 
-        Assert.That(outcome.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
+        // The refused runs have seen the new version, so the list doesn't call it a resubmission.
+        Assert.That(outcome.Output, Does.Contain("\nalice had 0 points with another version. Now: 5.\n"));
     }
 
     [Test]
