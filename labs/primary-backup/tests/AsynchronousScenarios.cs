@@ -342,7 +342,7 @@ public sealed class AsynchronousScenarios
     /// <remarks>Usual bugs: the backup executes a repeated message again; it is not brought up to date; operations during the transfer
     /// never reach a new backup; the primary keeps waiting for a dead backup; it drops operations if too many of them wait for its backup;
     /// a server doesn't wait long enough for the answer to a ping.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.9.0")]
+    [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task Nothing_is_lost_while_the_primary_stays_the_same(PbCluster cluster)
     {
         var isShown = false;
@@ -360,12 +360,18 @@ public sealed class AsynchronousScenarios
             appends.Start(clients.Take(1));
             await cluster.PassAsync(random.Between(300.Milliseconds(), 1.Seconds()));
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
+            backup.Crash();
             // Either messages are lost, or the next backup gets the data slowly, while clients continue.
             if (random.Next(2) == 0)
+            {
+                await service.RemovedAsync(view.Backup);
                 cluster.Profile = cluster.Unreliable;
+            }
             else
+            {
                 cluster.Network.SetLatency(primary, service.Except(primary, backup)[0], Way, Way + 1.Milliseconds());
-            backup.Crash();
+            }
+
             await cluster.PassAsync(random.Between(1.Seconds(), 2.Seconds()));
             cluster.EndFaults();
             await load.FinishAsync();

@@ -121,7 +121,7 @@ public sealed class FailoverScenarios
 
     /// <summary>The service recovers from repeated crashes of the primary or the backup, while messages are lost.</summary>
     /// <remarks>Usual bugs: all those of this part.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public Task The_service_survives_crashes_on_an_unreliable_network(PbCluster cluster) =>
         CrashRepeatedlyAsync(cluster, isUnreliable: true);
 
@@ -193,13 +193,22 @@ public sealed class FailoverScenarios
             var random = cluster.RandomFor(round);
             cluster.EndFaults();
             var view = await service.SettleAsync();
-            var victim = service.Node(random.Next(2) == 0 ? view.Primary : view.Backup);
-            if (isUnreliable)
-                cluster.Profile = cluster.Unreliable;
+            var member = random.Next(2) == 0 ? view.Primary : view.Backup;
+            var victim = service.Node(member);
+            var crash = Task.CompletedTask;
             if (random.Next(2) == 0)
                 victim.Crash();
             else
-                _ = victim.CrashAtEffect(null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+                crash = victim.CrashAtEffect(null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            if (isUnreliable)
+            {
+                await Task.WhenAny(crash, cluster.PassAsync(1.Seconds()));
+                victim.CancelPlannedCrash();
+                if (!victim.IsUp)
+                    await service.RemovedAsync(member);
+                cluster.Profile = cluster.Unreliable;
+            }
+
             await cluster.PassAsync(random.Between(100.Milliseconds(), 3.Seconds()));
         }
 

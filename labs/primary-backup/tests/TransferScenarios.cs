@@ -179,7 +179,7 @@ public sealed class TransferScenarios
 
     /// <summary>Data that arrive at the backup twice or late, even in a later view, don't overwrite newer operations.</summary>
     /// <remarks>Usual bug: a second copy of the data overwrites operations that the backup has executed since.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task Late_data_overwrite_nothing(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -192,11 +192,13 @@ public sealed class TransferScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
-            cluster.Profile = Networks.TwiceAndLate;
             if (random.Next(2) == 0)
                 service.Cut(backup, service.ViewService);
             else
                 backup.Crash();
+            if (!backup.IsUp)
+                await service.RemovedAsync(view.Backup);
+            cluster.Profile = Networks.TwiceAndLate;
             await service.ViewAsync("a primary without a backup", now => now.Backup is null, Durations.LateView);
             await cluster.PassAsync(random.Between(200.Milliseconds(), 500.Milliseconds()));
             if (!backup.IsUp)

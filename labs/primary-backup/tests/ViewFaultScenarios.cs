@@ -79,7 +79,7 @@ public sealed class ViewFaultScenarios
     /// view ping.</summary>
     /// <remarks>Usual bugs: an old acknowledgement counts for a newer view; a view contains a server's earlier life, and the service waits
     /// until the primary has sent it the data; each ping ends the server's other life, even if that is the newer one.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.9.0")]
+    [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task Pings_from_before_a_restart_do_no_harm(ViewCluster cluster)
     {
         var order = cluster.Servers.ToArray();
@@ -95,9 +95,10 @@ public sealed class ViewFaultScenarios
             cluster.Profile = cluster.Reliable;
             // All late pings have arrived, and the service knows which servers are dead.
             await cluster.PassAsync(Durations.LateMessages);
-            var view = await cluster.UntilAsync(
-                ThreeViews, "a view of servers that are alive", cluster.ViewAsync, view => IsAlive(cluster, view));
+            var view = await FinalViewAsync(cluster);
             await cluster.StaysAsync(1.Seconds(), "all servers ping", Rules.Reason);
+            if (IsStuck(cluster, view))
+                return;
             var primary = cluster.Servers.Single(server => server.Id == view.Primary);
             var backup = cluster.Servers.Single(server => server.Id == view.Backup);
             order = [primary, backup, cluster.Servers.Single(server => server != primary && server != backup)];
@@ -155,11 +156,7 @@ public sealed class ViewFaultScenarios
 
         Calm(cluster);
         await cluster.PassAsync(Durations.LateMessages);
-        var last = await cluster.UntilAsync(
-            ThreeViews,
-            "a view of servers that are alive",
-            cluster.ViewAsync,
-            view => IsAlive(cluster, view) || IsStuck(cluster, view));
+        var last = await FinalViewAsync(cluster);
         await cluster.StaysAsync(2.Seconds(), "all servers ping", Rules.Reason);
         if (IsStuck(cluster, last))
             return;
@@ -195,6 +192,10 @@ public sealed class ViewFaultScenarios
         cluster.Network.Heal();
         return arrival;
     }
+
+    // Waits until the service has made each change that the rules allow.
+    private static Task<View> FinalViewAsync(ViewCluster cluster) => cluster.UntilAsync(
+        ThreeViews, "a view of servers that are alive", cluster.ViewAsync, view => IsAlive(cluster, view) || IsStuck(cluster, view));
 
     private static bool IsAlive(ViewCluster cluster, View view) => view is { Primary: not null, Backup: not null }
         && IsPresent(cluster, view.Primary) && IsPresent(cluster, view.Backup);

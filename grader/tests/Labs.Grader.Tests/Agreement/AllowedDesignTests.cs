@@ -47,6 +47,20 @@ public sealed class AllowedDesignTests
         Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
     }
 
+    // With these seeds, a bad network withholds the pings of one server just as the other crashes. That stops even a correct service.
+    [TestCase("Pings_from_before_a_restart_do_no_harm", 0x143cc0bcc5276bbcUL)]
+    [TestCase("The_service_survives_crashes_on_an_unreliable_network", 0x7171440a122f124dUL)]
+    public void Missing_pings_around_a_crash_cost_no_points(string scenario, ulong seed)
+    {
+        var lab = Catalog.Open("primary-backup");
+        var sources = MutantBank.Open(Catalog, Catalog.LabOf("primary-backup")).Reference;
+        var subject = LowerLabTests.LoadOn("primary-backup", "primary-backup", sources);
+
+        var result = TrialRunner.Run(lab.Suite.Find(scenario)!, subject, seed);
+
+        Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
+    }
+
     // This seed draws a large trial that ends over links on which an answer takes longer than the clerk waits.
     [Test]
     public void A_fast_clerk_keeps_its_points_over_slow_links_and_an_older_result_with_more_events_verifies()

@@ -75,9 +75,13 @@ public sealed partial class Service
         victim.CancelPlannedCrash();
         if (victim.IsUp)
             return;
-        // Late pings keep a dead server in the view for a while. If the other server were cut off meanwhile, the view service would remove
-        // that one, which has the only copy of the data.
         var dead = view.Primary is { } primary && Node(primary) == victim ? view.Primary : view.Backup;
-        await ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, Durations.LateView);
+        await RemovedAsync(dead);
     }
+
+    /// <summary>Waits until a crashed server has left the view. Only then may the network lose or delay pings.</summary>
+    /// <remarks>If the other server's pings were missing before that, the view service could remove that server first. It has the only
+    /// copy of the data, so even a correct service would stop forever.</remarks>
+    internal Task<View> RemovedAsync(ServerId? dead) =>
+        ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, Durations.LateView);
 }
