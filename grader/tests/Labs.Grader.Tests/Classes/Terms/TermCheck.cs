@@ -15,11 +15,12 @@ internal static class TermCheck
     }
 
     /// <summary>Checks that each line names the graded work that would get more than the final score.</summary>
-    public static void AssertBetterWorkIsNamed(TermRun run, Week week, bool hasAnswers = false)
+    /// <remarks>If answers have corrected some times, <paramref name="meant"/> is the term with those times.</remarks>
+    public static void AssertBetterWorkIsNamed(TermRun run, Week week, bool hasAnswers = false, Term? meant = null)
     {
         foreach (var student in run.Term.Students)
         {
-            var truth = new TrueScore(run.Term, student, week);
+            var truth = new TrueScore(meant ?? run.Term, student, week);
             string line = run.Cell(student, week, "arithmetic");
             // An answer may have given a rebased commit a time that the term doesn't have.
             var retimed = truth.Steps.Where(step => hasAnswers && step.RebasedAt is not null).Select(step => step.Work);

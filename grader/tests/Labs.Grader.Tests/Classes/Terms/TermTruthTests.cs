@@ -198,6 +198,8 @@ public sealed class TermTruthTests
     }
 
     [TestCaseSource(nameof(Seeds), new object[] { 25, 1 })]
+    [TestCase(875885326, Description = "A set score is below that of the commit whose time is corrected.")]
+    [TestCase(875885348, Description = "A student with a set score gets no question.")]
     public void A_time_beside_the_name_of_a_clone_covers_no_later_commit(int seed)
     {
         var random = new Random(seed);
@@ -213,11 +215,14 @@ public sealed class TermTruthTests
 
         foreach (var student in term.Students) AssertTrueIfFinal(run, meant, student);
         var rows = term.Students.SelectMany(one => Instructor.RowsOf(run, one, first).Take(1)).ToList();
+        // Only an answer corrects the commit's time, and a student with a set score may get no question.
+        var isAsked = term.Teams.Select(team => team.Members.SelectMany(one => Instructor.RowsOf(run, one, first)).Any()).ToList();
+        var answered = term with { Teams = [.. term.Teams.Select((team, index) => isAsked[index] ? meant.Teams[index] : team)] };
         foreach (string row in rows) Instructor.Write(run, first, row, time);
         run.Batch(first);
         foreach (var student in term.Students) AssertTrueIfFinal(run, meant, student);
         Assert.That(term.Students.Select(one => run.Cell(one, first, "state")), Has.None.EqualTo("unresolved"));
-        TermCheck.AssertBetterWorkIsNamed(run, first, hasAnswers: true);
+        TermCheck.AssertBetterWorkIsNamed(run, first, hasAnswers: true, answered);
     }
 
     private static void AssertTrueIfFinal(TermRun run, Term truth, Student student)
