@@ -152,7 +152,7 @@ public sealed class AsynchronousScenarios
     /// one; the backup executes a repeated message again; a new backup gets all data, and then again operations that they
     /// contain; the backup gets operations without their clients' numbers, or only the last one for each key, or nothing until no client
     /// asks.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.9.0")]
+    [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task Only_the_last_appends_can_be_lost(PbCluster cluster)
     {
         var service = cluster.NewService(ReplicationMode.Asynchronous);
@@ -166,32 +166,38 @@ public sealed class AsynchronousScenarios
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             cluster.Network.SetLatency(primary, backup, 1.Milliseconds(), 60.Milliseconds());
-            if (random.Next(2) == 0)
+            var isUnreliable = random.Next(2) == 0;
+            if (isUnreliable)
                 cluster.Profile = cluster.Unreliable;
             cluster.PatienceRule = Rules.UnreliableOperation;
             var first = number + 1;
             var count = random.Next(5, 25);
             for (var append = 0; append < count; append++)
                 await client.AppendAsync(key, Appends.Text(client.Id, ++number));
+            if (isUnreliable)
+            {
+                var afterLosses = await EndLossesAsync(service, view);
+                // The view service may have missed so many pings that it has replaced a server.
+                if (afterLosses != view)
+                    continue;
+            }
+
             // Sometimes the last appends have not arrived, and sometimes another server has become the backup.
             if (random.Next(3) == 0)
             {
                 backup.Crash();
                 await cluster.PassAsync(random.Between(700.Milliseconds(), 1.Seconds()));
                 // The primary must have acknowledged the view with the next backup, or no server could succeed it.
-                cluster.Profile = cluster.Reliable;
                 await WaitForAnotherBackupAsync(service, view.Backup);
                 await cluster.PassAsync(5 * Pace.Ping);
             }
 
-            // If the view service missed five pings in a row, it has replaced the primary once more than planned.
             var last = await service.ViewAsync();
             if (last.Primary != view.Primary || last.Backup is null || !service.Node(last.Backup).IsUp)
                 continue;
             isShown = true;
             await service.AcknowledgedAsync(last);
             primary.Crash();
-            cluster.Profile = cluster.Reliable;
             await service.ViewAsync("the backup to become the primary", now => now.Primary == last.Backup);
             cluster.PatienceRule = Rules.Failover;
             var told = await client.GetAsync(key);
@@ -206,6 +212,16 @@ public sealed class AsynchronousScenarios
         await RepeatAtTheNextPrimaryAsync(cluster);
         await CrashBeforeTransferAsync(cluster);
         await CrashUnderLoadAsync(cluster);
+    }
+
+    // Before one server crashes, the view service must hear from the other. Otherwise it could remove the only server with the data.
+    // The cut keeps the backup from catching up meanwhile.
+    private static async Task<View> EndLossesAsync(Service service, View view)
+    {
+        service.Cut(service.Node(view.Primary), service.Node(view.Backup));
+        service.Cluster.Profile = service.Cluster.Reliable;
+        await service.Cluster.PassAsync(3 * Pace.Ping);
+        return await service.ViewAsync();
     }
 
     // The client never pauses for long, but the backup has each append after a second. And what it has is the beginning of all operations,

@@ -50,6 +50,8 @@ public sealed class AllowedDesignTests
     // With these seeds, a bad network withholds the pings of one server just as the other crashes. That stops even a correct service.
     [TestCase("Pings_from_before_a_restart_do_no_harm", 0x143cc0bcc5276bbcUL)]
     [TestCase("The_service_survives_crashes_on_an_unreliable_network", 0x7171440a122f124dUL)]
+    [TestCase("Only_the_last_appends_can_be_lost", 0x45b86369e6ab9325UL)]
+    [TestCase("Only_the_last_appends_can_be_lost", 0x6a8eb0438a152eeaUL)]
     public void Missing_pings_around_a_crash_cost_no_points(string scenario, ulong seed)
     {
         var lab = Catalog.Open("primary-backup");
