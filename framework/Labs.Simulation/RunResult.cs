@@ -48,4 +48,7 @@ public sealed record RunResult(
 
     /// <summary>Whether the suite has recorded a history, but has given <see cref="World.AtAnyEnd"/> no check.</summary>
     public bool HasUncheckedHistory { get; init; }
+
+    /// <summary>The changes of the scenario's story, oldest first; empty if no events were kept.</summary>
+    internal IReadOnlyList<Announcement> Announcements { get; init; } = [];
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Labs.Framework;
 
 namespace Labs.Simulation;
@@ -291,6 +292,19 @@ public sealed partial class World
     /// <remarks>Explanations of failures include it.</remarks>
     public void Tell(string text) => Kernel.Trace.Note(Kernel.Now, "tester", EventKind.Story, text);
 
+    /// <summary>Says what the scenario does from now on. The report of a failure has the sentence, and leads to this line.</summary>
+    /// <remarks>The sentence holds until the next one. With <c>using</c>, it ends with its block, as do all that the block announces, and
+    /// the earlier one holds again. An announcement changes no trial. Don't make one in code that runs beside the scenario.</remarks>
+    /// <param name="text">What the test does to the servers, such as 'the leader is cut off'; empty to end the story.</param>
+    /// <param name="path">The caller's file, which the compiler fills in.</param>
+    /// <param name="line">The caller's line, which the compiler fills in. With 0, the report leads to the scenario instead.</param>
+    public IDisposable Announce(string text, [CallerFilePath] string path = "", [CallerLineNumber] int line = 0)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        ArgumentNullException.ThrowIfNull(path);
+        return Kernel.Announcer?.Begin(text, line > 0 ? new SourceLine(path, line) : null) ?? Announcer.Unrecorded;
+    }
+
     /// <summary>Adds to the story that a search ends all faults, after the last step of its plan.</summary>
     internal void TellRepair() =>
         Kernel.Trace.Note(TraceEvent.Of(Now, "tester", EventKind.Story, "all faults end") with { Variant = EventVariant.EndsFault });
@@ -347,6 +361,7 @@ public sealed partial class World
             events)
         {
             Fields = Kernel.Fields?.ToLog(events),
+            Announcements = Kernel.Announcer?.ToList() ?? [],
             Deviations = Kernel.Deviations?.Used ?? [],
             UnusedKeys = Kernel.Deviations?.Unused ?? [],
             Traffic = Network.Meter?.Explain(failure),
@@ -398,6 +413,7 @@ public sealed partial class World
     /// <param name="isScenario">Whether the scenario's body threw it, not a check of the submission.</param>
     internal void EndBy(Exception error, bool isScenario = false)
     {
+        Kernel.Announcer?.EndBy(error);
         switch (error)
         {
             case FailureException failure when isScenario:

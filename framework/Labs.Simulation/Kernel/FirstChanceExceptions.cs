@@ -25,6 +25,8 @@ internal static class FirstChanceExceptions
     {
         if (_kernel is not null && !_isNoting)
             StepBudget.Charge(Steps);
+        if (_kernel is { Announcer: { } announcer, Current.IsTester: true })
+            announcer.NoteThrown(args.Exception);
         if (_isNoting || _kernel is not { Current: { IsAlive: true, IsTester: false } node, IsExplaining: false } kernel)
             return;
         node.Threw(args.Exception);

@@ -50,6 +50,7 @@ internal sealed partial class Kernel
         Fields = options is { KeepTrace: true, FieldsOf: [_, ..] } ? new FieldRecorder(this, options.FieldsOf) : null;
         Trail = options.KeepTrace ? new SourceTrail() : null;
         Waits = options.KeepTrace ? new OpenWaits(this) : null;
+        Announcer = options.KeepTrace ? new Announcer(Trace) : null;
         Printed = options.KeepTrace ? new PrintedLines(this, options.LogLineLimit) : null;
         Deviations = options.Schedule is null ? null : new Deviations(options.Schedule, this);
     }
@@ -86,6 +87,9 @@ internal sealed partial class Kernel
 
     /// <summary>The waits that have not ended; null if no events are kept.</summary>
     public OpenWaits? Waits { get; }
+
+    /// <summary>The stories that the scenario has announced; null if no events are kept.</summary>
+    public Announcer? Announcer { get; }
 
     /// <summary>Adds the submission's console output to the trace; null if no events are kept.</summary>
     public PrintedLines? Printed { get; }

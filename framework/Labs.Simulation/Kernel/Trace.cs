@@ -213,6 +213,9 @@ internal sealed class Trace(bool isKept, int limit)
         return numbers;
     }
 
+    /// <summary>Returns the number that <see cref="ToList"/> gives to the last event up to one of the run's numbers.</summary>
+    public int FinalNumberUpTo(int number) => _dropped + _events.FindLastIndex(happened => happened.Id <= number) + 1;
+
     /// <summary>Returns the events, oldest first.</summary>
     /// <remarks>If some were dropped, the first event says how many.</remarks>
     public IReadOnlyList<TraceEvent> ToList()

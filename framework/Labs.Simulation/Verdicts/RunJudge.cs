@@ -137,6 +137,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     /// <summary>Checks the histories of a run that has ended, so that no stop can hide a wrong answer.</summary>
     public void RunFinalChecks()
     {
+        // These checks are about the whole run, and not about its last story.
+        kernel.Announcer?.EndAll();
         // A check may add further checks.
         for (int i = 0; i < _finalChecks.Count; i++)
         {
