@@ -22,7 +22,7 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
     public string Heading => $"{Label}: {StudentReport.TitleOf(bug.Test)} (part {PlainText.Line(bug.Test.Part)})";
 
     /// <summary>The timeline; empty if the failure has none.</summary>
-    public string[] Timeline => bug.Failure.Evidence is { } evidence ? PlainText.Lines(evidence.Timeline).Split('\n') : [];
+    public string[] Timeline => bug.Failure.Evidence is { Timeline: [_, ..] rows } ? PlainText.Lines(rows).Split('\n') : [];
 
     /// <summary>The command that repeats the trial; null if its seed is secret.</summary>
     public string? Command => report.ShowsSeeds ? report.Replay(bug.Test, bug.Failure) : null;
@@ -38,9 +38,11 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
 
     private string Reason => StudentReport.SafeLine(_words.Reason);
 
+    private IEnumerable<string> During => _words.During.Select(StudentReport.SafeLine);
+
     // A timeline ends with the rule, and with the limit that its check has applied.
     private IEnumerable<string> Links =>
-        (Timeline.Length > 0 ? _words.Page : _words.Rule.Concat(_words.Page)).Select(StudentReport.SafeLine);
+        (Timeline.Length > 0 ? _words.ToRead : _words.Rule.Concat(_words.ToRead)).Select(StudentReport.SafeLine);
 
     private string Trial =>
         report.ShowsSeeds ? $"  trial {bug.Failure.Trial}, seed {Hex.Format(bug.Failure.Seed)}" : $"  trial {bug.Failure.Trial}";
@@ -55,10 +57,10 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
     }
 
     /// <summary>Returns what is wrong and where, without the timeline.</summary>
-    public IEnumerable<string> Brief() => [Reason, .. Code(), .. Links, .. Others()];
+    public IEnumerable<string> Brief() => [Reason, .. During, .. Code(), .. Links, .. Others()];
 
     /// <summary>Returns all lines except the commands.</summary>
-    public IEnumerable<string> Whole() => [Reason, .. Timeline, .. Code(), .. Links, Trial, .. Others()];
+    public IEnumerable<string> Whole() => [Reason, .. During, .. Timeline, .. Code(), .. Links, Trial, .. Others()];
 
     /// <summary>Returns the commands as lines. There is none with a secret seed.</summary>
     public IEnumerable<string> CommandLines()

@@ -21,7 +21,7 @@ internal static class ExactLines
         var (run, again) = (first.Run, unoptimized.Run);
         if (again.TraceHash != run.TraceHash || again.Failure?.Kind != run.Failure?.Kind) return first;
         var failure = run.Failure is null ? null : run.Failure with { Details = again.Failure!.Details };
-        if (again.Trace.Count > 0) run = run with { Trace = again.Trace, Fields = again.Fields };
+        if (again.Trace.Count > 0) run = run.WithEventsOf(again);
         return first with { Run = run with { Failure = failure } };
     }
 

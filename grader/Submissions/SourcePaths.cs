@@ -75,6 +75,10 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SourcePath();
 
-    [GeneratedRegex(@"(?<![\w./\\-])labs/(?:[\w-]+/)?[\w-]+\.md\b", RegexOptions.CultureInvariant, matchTimeoutMilliseconds: 60_000)]
+    // A page, or a file of a suite.
+    [GeneratedRegex(
+        @"(?<![\w./\\-])labs/(?:[\w-]+/)?(?:[\w-]+\.md|tests/[^:,;\n\0]{1,200}?\.cs)\b",
+        RegexOptions.CultureInvariant,
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex PagePath();
 }

@@ -11,4 +11,10 @@ internal sealed record StoredEvidence
 
     [Description("The number of the line in that file, from 1.")]
     public int? Line { get; init; }
+
+    [Description("What the scenario was doing when the run went wrong. Results before release 1.14.0 lack this member and the next.")]
+    public string? During { get; init; }
+
+    [Description("The test's file and line, from the repository's root, such as labs/NAME/tests/Scenarios.cs:12.")]
+    public string? Test { get; init; }
 }

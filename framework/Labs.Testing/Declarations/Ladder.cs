@@ -53,7 +53,7 @@ internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Run
     private void Add(string name, string part, Rung rung, int trials)
     {
         var longestWait = system.ProgressLimit + (system.Recovery ?? default);
-        var attribute = new ScenarioAttribute
+        var attribute = new ScenarioAttribute(system.Path, line: 0)
         {
             Part = part,
             Trials = trials,

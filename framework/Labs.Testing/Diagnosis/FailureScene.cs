@@ -73,6 +73,17 @@ internal sealed class FailureScene
     /// <summary>The wrong state that a probe showed before the failure, or the wrong result of a client, or else the failure.</summary>
     public TraceEvent Violation { get; }
 
+    /// <summary>What the scenario was doing when the run went wrong; null if it hasn't said so, or if that moment is unknown.</summary>
+    public Announcement? During
+    {
+        get
+        {
+            var wrong = FirstWrongEvent();
+            var story = Run.Announcements.LastOrDefault(one => one.AfterEvent < wrong?.Id);
+            return story is { Text.Length: > 0 } ? story : null;
+        }
+    }
+
     /// <summary>The event of a node that caused the violation; null if there is none, as after a timeout or a budget.</summary>
     public TraceEvent? Breach { get; }
 
@@ -190,6 +201,19 @@ internal sealed class FailureScene
         // The suite may check a client's result much later.
         bool isWrongResult = End.Event == EventKind.Failure && Operation is { IsWrong: true, End.Event: EventKind.Return };
         return isWrongResult ? Operation!.End! : End;
+    }
+
+    private TraceEvent? FirstWrongEvent()
+    {
+        if (Run.Failure is null or { Kind: FailureKind.Nondeterministic })
+            return null;
+        if (Violation != End)
+            return Violation;
+        if (Operation is { IsWrong: true })
+            return Operation.End;
+        // The check of a history doesn't always show its wrong answer, and a full trace may have dropped it.
+        bool isOfHistory = Run.Failure.Violation.Topic == ViolationTopic.Order || Index.Last(EventKind.Conflict) is not null;
+        return isOfHistory ? null : End;
     }
 
     private TraceEvent? FindBreach()

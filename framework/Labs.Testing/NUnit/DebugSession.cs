@@ -40,6 +40,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
         return result.Verdict == Verdict.Passed ? null : FailureReport.Of(scenario, result) with
         {
             Handout = ReportPlace.HandoutOf(lab),
+            Source = TestSource.Of(lab, scenario),
             PathFor = place.PathFor,
             Picture = isSame ? trial.Picture : null,
         };

@@ -25,6 +25,9 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     /// <summary>Whether the limits count from requests that came late in the cut, and not from its beginning.</summary>
     public bool FollowsLateRequests { get; init; }
 
+    /// <summary>The announcement that ends when the goals have held; null if there is none.</summary>
+    public IDisposable? Story { get; init; }
+
     /// <summary>Waits until all goals have held for a while.</summary>
     public Task SettleAsync() => SettleAsync(_start);
 
@@ -72,6 +75,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
 
     private async Task SettleAsync(TimeSpan earliest)
     {
+        using var story = Story;
         _world.Kernel.ExtraTime += 2 * (_properties.RecoveryTime + protocol.ProgressLimit + (HealthyTimeouts * protocol.Timeout)).Ticks;
         string awaited = cut is null ? "what must hold eventually" : "what must hold while the cut lasts";
         var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;

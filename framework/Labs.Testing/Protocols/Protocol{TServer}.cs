@@ -65,8 +65,9 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <summary>Ends a staged scenario: ends all faults except stops, and demands what must hold eventually.</summary>
     public Task FinishAsync()
     {
+        var story = World.Announce("all faults end, except for stopped servers; what must hold eventually is checked", line: 0);
         EndFaults();
-        return new ProtocolEnd(_declared).SettleAsync();
+        return new ProtocolEnd(_declared) { Story = story }.SettleAsync();
     }
 
     OwnScenarios IDeclaresScenarios.Describe() => _declared.Describe();

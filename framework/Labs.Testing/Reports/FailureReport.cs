@@ -84,6 +84,15 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>Converts the path of a handout's page into one that the reader can open.</summary>
     internal Func<string, string> PagePathFor { get; init; } = static path => path;
 
+    /// <summary>The scenario's code; null if reports don't name it.</summary>
+    internal TestSource? Source { get; init; }
+
+    /// <summary>What the scenario was doing when the run went wrong; null if that is unknown.</summary>
+    internal string? During { get => field ?? Diagnosis?.Scene.During?.Text; init; }
+
+    /// <summary>The file and line of that story, or else of the scenario, from the repository's root; null if there is none.</summary>
+    internal string? TestPlace { get => field ?? Source?.PlaceOf(Diagnosis?.Scene.During); init; }
+
     /// <summary>Whether the submission has written to the console, which a report doesn't show.</summary>
     internal bool HasPrinted { get; init; }
 

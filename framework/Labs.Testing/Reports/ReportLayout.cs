@@ -40,9 +40,9 @@ internal sealed class ReportLayout(FailureReport report)
         // A timeline explains a contradiction better than the list of operations in its details does.
         bool isReplaced = report.Violation.Topic == ViolationTopic.Order && report.Diagnosis?.Shown.Any() == true;
         var details = isReplaced ? [] : FirstDetails();
-        List<ReportLine> middle = [.. Frames(), .. Notes(), .. Rule()];
+        List<ReportLine> middle = [.. Frames(), .. Notes(), .. Rule(), .. Test()];
         var (timeline, isWhole) = TimelineAndNote(canReplay: true);
-        return [.. IsVerbose ? Details() : details, .. timeline, .. middle, .. Links(isWhole), .. Tips()];
+        return [.. During(), .. IsVerbose ? Details() : details, .. timeline, .. middle, .. Links(isWhole), .. Tips()];
     }
 
     /// <summary>Returns the evidence. Without a command, as with a secret seed, its reader can't replay the trial.</summary>
@@ -89,6 +89,14 @@ internal sealed class ReportLayout(FailureReport report)
         if (report.Diagnosis?.Scene.Run is { Search.IsLarge: true, Failure.Kind: FailureKind.Liveness })
             yield return Labelled("note", "this trial is large, so its waits may get more time than the rule states");
     }
+
+    /// <summary>Returns what the scenario was doing; nothing if that is unknown, or if code is missing.</summary>
+    public ReportLine[] During() => report is { IsUnwritten: false, During: { } text } ? [Labelled("during", TraceText.Plain(text))] : [];
+
+    /// <summary>Returns the line of the test to read; nothing if there is none, or if code is missing.</summary>
+    public ReportLine[] Test() => report is { IsUnwritten: false, TestPlace: { } place }
+        ? [Labelled("test", TraceText.Plain(report.PagePathFor(place)), LineStyle.Command)]
+        : [];
 
     /// <summary>Returns the broken rule; nothing if the check names none.</summary>
     public ReportLine[] Rule() => report.Violation.RuleText() is [_, ..] text ? [Labelled("rule", text)] : [];

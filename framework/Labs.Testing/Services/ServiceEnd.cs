@@ -12,6 +12,9 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
     private readonly ServiceHistory _history = service.History;
     private ServiceCall? _undecided;
 
+    /// <summary>The announcement that ends with <see cref="ServeAsync"/>; null if there is none.</summary>
+    public IDisposable? Story { get; init; }
+
     /// <summary>A client that can begin an operation; null if all of them rightly wait.</summary>
     public NodeHandle? Client =>
         service.ClientHandles.FirstOrDefault(client => isReady(client) && !_history.Waiting.Any(call => call.Client == client));
@@ -19,6 +22,7 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
     /// <summary>Demands the pending answers, reads all that is stored, and then demands that a change can be made and seen.</summary>
     public async Task ServeAsync(TimeRule rule)
     {
+        using var story = Story;
         await AnswerAsync(rule);
         await ReadAsync(rule, [.. _history.Calls]);
         if (await ChangeAsync(rule) is { } change)

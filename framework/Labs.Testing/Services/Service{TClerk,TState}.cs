@@ -89,8 +89,9 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <summary>Ends a staged scenario: ends all faults, demands the pending answers, and reads what the service has stored.</summary>
     public Task FinishAsync()
     {
+        var story = World.Announce("all faults end; the pending operations must return, and what is stored is read", line: 0);
         EndFaults();
-        return new ServiceEnd(_declared, mayBlock: true, _ => true).ServeAsync(AfterFaults);
+        return new ServiceEnd(_declared, mayBlock: true, _ => true) { Story = story }.ServeAsync(AfterFaults);
     }
 
     /// <inheritdoc/>

@@ -55,6 +55,7 @@ internal sealed record ReportPlace(string Lab)
     public FailureReport Adapt(Scenario scenario, FailureReport report) => report with
     {
         Handout = HandoutOf(Lab),
+        Source = TestSource.Of(Lab, scenario),
         Violation = report.Violation.WithTexts(PathFor),
         PathFor = PathFor,
         PagePathFor = PathFor,

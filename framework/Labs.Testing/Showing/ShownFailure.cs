@@ -198,6 +198,7 @@ internal sealed class ShownFailure
         var page = new RunPage(_scenario.Title, run)
         {
             Diagnosis = Report.Diagnosis,
+            Source = Report.Source,
             Replays = Report.Commands,
             Passing = _origin?.Passing,
             PathFor = _place.Folder is { } here ? source => Path.GetFullPath(_place.PathFor(source), here) : _place.PathFor,

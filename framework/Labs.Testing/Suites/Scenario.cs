@@ -86,6 +86,12 @@ public sealed class Scenario
     /// <summary>Whether a declared service brings the scenario.</summary>
     internal bool IsDeclared => _attribute.Declared is not null && Plan is null;
 
+    /// <summary>The line of the scenario's attribute, or the file of the declaration that brings it.</summary>
+    internal SourceLine Source => new(_attribute.SourcePath, _attribute.Line);
+
+    /// <summary>Whether reports say what the scenario has announced. A plan may call the harness in any situation.</summary>
+    internal bool ShowsStories => !IsHidden && !_drawsPlans;
+
     /// <summary>The number of servers in an exhaustive search: the first one that the scenario lists.</summary>
     public int UsualServers => _sizes[0];
 
@@ -166,6 +172,7 @@ public sealed class Scenario
         catch (Exception error) when (error is not (FailureException or InconclusiveException or SetupException))
         {
             var failure = FailureOf(error, trial.World.Now);
+            trial.World.Kernel.Announcer?.EndBy(error);
             trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
     }

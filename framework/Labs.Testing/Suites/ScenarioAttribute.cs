@@ -12,17 +12,32 @@ public sealed partial class ScenarioAttribute : NUnitAttribute
 {
     /// <summary>Marks a scenario in a suite that was compiled for release 1.3.0 or earlier.</summary>
     public ScenarioAttribute()
-        : this("")
+        : this("", 0)
+    {
+    }
+
+    /// <summary>Marks a scenario in a suite that was compiled for release 1.13.0 or earlier.</summary>
+    /// <param name="path">The scenario's source file, which the compiler fills in.</param>
+    public ScenarioAttribute([CallerFilePath] string path = "")
+        : this(path, 0)
     {
     }
 
     /// <summary>Marks a scenario.</summary>
     /// <param name="path">The scenario's source file, which the compiler fills in.</param>
+    /// <param name="line">The attribute's line, which the compiler fills in.</param>
     [OverloadResolutionPriority(1)]
-    public ScenarioAttribute([CallerFilePath] string path = "") => SourcePath = $"/{path}".Replace('\\', '/');
+    public ScenarioAttribute([CallerFilePath] string path = "", [CallerLineNumber] int line = 0)
+    {
+        SourcePath = $"/{path}".Replace('\\', '/');
+        Line = line;
+    }
 
     /// <summary>The scenario's source file, with slashes.</summary>
     internal string SourcePath { get; }
+
+    /// <summary>The attribute's line in that file; 0 if it is unknown.</summary>
+    internal int Line { get; }
 
     /// <summary>The part of the lab: a capital letter.</summary>
     public required string Part { get; init; }

@@ -101,7 +101,7 @@ public static class TrialRunner
         var traced = brief.Result.Run;
         if (plain.TraceHash != traced.TraceHash || plain.Failure?.Kind != traced.Failure?.Kind)
             return RunSpied(scenario, subject, seed, options, isProbed).Result;
-        return brief.Result with { Run = plain with { Trace = traced.Trace, Fields = traced.Fields, Traffic = traced.Traffic } };
+        return brief.Result with { Run = plain.WithEventsOf(traced) with { Traffic = traced.Traffic } };
     }
 
     private static EndedRun RunSpied(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
@@ -166,6 +166,8 @@ public static class TrialRunner
                 trial.Subject.StandIns?.Begin(world);
                 return scenario.RunAsync(trial);
             });
+            if (!scenario.ShowsStories)
+                run = run with { Announcements = [] };
             var judge = world.Kernel.Judge;
             return Outcome.Of(seed, judge.End!, judge.Rules, run) with
             {

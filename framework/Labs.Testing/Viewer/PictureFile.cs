@@ -27,7 +27,12 @@ public static class PictureFile
     {
         ArgumentNullException.ThrowIfNull(scenario);
         ArgumentNullException.ThrowIfNull(result);
-        var page = new RunPage(scenario.Title, result) { Replays = commands, PathFor = source => Path.GetFullPath(pathFor(source)) };
+        var page = new RunPage(scenario.Title, result)
+        {
+            Source = TestSource.Of(lab, scenario),
+            Replays = commands,
+            PathFor = source => Path.GetFullPath(pathFor(source)),
+        };
         return result.Run.Trace.Count == 0 ? null : Write(root, PathOf(lab, scenario, isShrunk: false), page);
     }
 

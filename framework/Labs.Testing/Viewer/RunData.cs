@@ -37,8 +37,9 @@ internal sealed class RunData(RunPage page)
     /// <summary>Writes the data.</summary>
     public void Write(Utf8JsonWriter json)
     {
-        var data = Head();
-        if ((page.Diagnosis ?? Diagnosis.Of(Run)) is { } diagnosis)
+        var diagnosis = page.Diagnosis ?? Diagnosis.Of(Run);
+        var data = Head(diagnosis?.Scene.During);
+        if (diagnosis is not null)
         {
             var scene = diagnosis.Scene;
             var focus = new RunFocus(scene);
@@ -71,7 +72,7 @@ internal sealed class RunData(RunPage page)
         json.WriteEndObject();
     }
 
-    private JsonObject Head()
+    private JsonObject Head(Announcement? during)
     {
         var advice = Run is { Failure: null, Inconclusive: null } ? Advice.RuleIn(page.Result) : null;
         var violation = (advice ?? ReasonWords.Of(page.Result)).WithTexts(_code.WithPaths);
@@ -80,6 +81,8 @@ internal sealed class RunData(RunPage page)
         return new JsonObject
         {
             ["title"] = page.Title,
+            ["during"] = during?.Text ?? "",
+            ["test"] = page.Source?.PlaceOf(during) ?? "",
             ["verdict"] = verdict,
             ["reason"] = (advice is null ? "" : AdviceLayout.Title) + (violation.Cause ?? violation).Text,
             ["rule"] = violation.RuleText(),

@@ -41,6 +41,9 @@ public sealed record RunPage(string Title, TrialResult Result)
     /// <summary>The explanation of the run, if a report has made it already.</summary>
     internal Diagnosis? Diagnosis { get; init; }
 
+    /// <inheritdoc cref="FailureReport.Source"/>
+    internal TestSource? Source { get; init; }
+
     /// <summary>Writes the page.</summary>
     public void Write(Stream stream)
     {

@@ -7,8 +7,8 @@ namespace Labs.Grader.Grading;
 /// <summary>Adds the timelines of the first bugs to a result, from which all report files take it.</summary>
 internal static class FailureEvidence
 {
-    // Web pages don't wrap a block of code.
-    private const int Width = 100;
+    /// <summary>The columns of a report in a file, because web pages don't wrap a block of code.</summary>
+    public const int Width = 100;
 
     /// <summary>Returns the result with its evidence.</summary>
     public static LabResult Add(LabResult result, StoredFailures failures) =>
@@ -34,12 +34,14 @@ internal static class FailureEvidence
     private static StoredEvidence? EvidenceOf(ShownFailure shown)
     {
         var (lines, place) = shown.OwnTimeline();
-        if (lines.Count == 0) return null;
+        if (lines.Count == 0 && shown.Report.During is null) return null;
         return new StoredEvidence
         {
             Timeline = string.Join('\n', lines.SelectMany(line => line.Wrap(Width))),
             File = place is null ? null : SourcePaths.InRepository(place.File),
             Line = place?.Line,
+            During = shown.Report.During,
+            Test = shown.Report.TestPlace,
         };
     }
 }

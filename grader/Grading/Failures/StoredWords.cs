@@ -19,11 +19,20 @@ internal sealed class StoredWords(GradeSettings settings, LabResult result, IRea
         {
             Handout = ReportPlace.HandoutOf(_suite.Lab.Name),
             Places = FailureCause.PlacesOf(failure),
+            Source = test.IsHidden ? null : TestSource.Of(_suite.Lab.Name, _suite.Find(test.Name)),
+            During = failure.Evidence?.During,
+            TestPlace = failure.Evidence?.Test,
         };
         // A file stores that code is missing, and the words for it, but not what kind of code.
         if (failure.IsUnwritten) report = report with { Violation = report.Violation with { Topic = ViolationTopic.MissingClass } };
         var layout = new ReportLayout(report);
-        return new FailureWords(report.Headline) { Rule = Texts(layout.Rule()), Page = Texts(layout.Page()), Model = ModelFor(report) };
+        return new FailureWords(report.Headline)
+        {
+            During = [.. layout.During().SelectMany(line => line.Wrap(FailureEvidence.Width))],
+            Rule = Texts(layout.Rule()),
+            ToRead = Texts([.. layout.Test(), .. layout.Page()]),
+            Model = ModelFor(report),
+        };
     }
 
     public IEnumerable<AdviceWords> AdviceIn(IReadOnlyList<TestResult> tests) => new StoredAdvice(_suite, settings.SeedOf).In(tests)
