@@ -219,7 +219,8 @@ public static class TrialRunner
         var failure = new Failure(
             FailureKind.Nondeterministic,
             "two runs with the same seed differed, one with the log and one without: a Log statement has side effects or throws an exception, "
-                + "or the code uses something that differs from run to run, such as a static field, a hash code or the machine's clock",
+                + "or the code uses something that differs from run to run, such as a static field, a hash code or the machine's clock. "
+                + "A tool for code coverage causes this even in correct code, so turn it off if you use one",
             traced.Run.VirtualTime,
             $"{logged}Without the log it {unlogged}");
         return traced with { Verdict = Verdict.Failed, Run = traced.Run with { Failure = failure, Inconclusive = null } };
