@@ -47,6 +47,7 @@ internal static class CopyPages
             Lines = SubmissionCompiler.TextOf(file).Lines.Select(line => new
             {
                 Code = line.ToString(),
+                IsBlank = string.IsNullOrWhiteSpace(line.ToString()),
                 Anchor = $"{side}{index}-{line.LineNumber}",
                 Twin = twins.TryGetValue((index, line.LineNumber), out var twin) ? $"{otherSide}{twin.File}-{twin.First}" : "",
             }),
