@@ -18,7 +18,7 @@ public sealed record RunPage(string Title, TrialResult Result)
     private static readonly string[] Scripts =
     [
         "elements.js", "run.js", "lanes.js", "fields.js", "code.js", "hint.js", "head.js", "details.js", "states.js", "list.js",
-        "history.js", "tree.js", "changes.js", "evidence.js", "compare.js", "input.js", "page.js",
+        "history.js", "tree.js", "changes.js", "evidence.js", "compare.js", "search.js", "input.js", "page.js",
     ];
 
     /// <summary>Commands that repeat this trial. Without them, the page doesn't reveal the seed.</summary>
@@ -58,6 +58,14 @@ public sealed record RunPage(string Title, TrialResult Result)
         string policy = $"default-src 'none'; style-src '{Hash(style)}'; script-src '{Hash(script)}'; base-uri 'none'; form-action 'none'";
         string page = $"""
             <!DOCTYPE html>
+            <!-- This is the picture of a run. To see it, open this file in a browser:
+                   macOS        open PATH
+                   Linux        xdg-open PATH
+                   PowerShell   ii PATH
+                   WSL          explorer.exe "$(wslpath -w PATH)"
+                 In Codespaces, in a container or over SSH, right-click the file in the Explorer
+                 of Visual Studio Code, choose Download, and open the copy.
+                 labs/DEBUGGING.md explains the picture. -->
             <html lang="en">
             <head>
             <meta charset="utf-8">

@@ -60,5 +60,5 @@ function stepElement(page, tree, path, changes) {
     tree.show(node[step]);
   };
   const code = run.code[source[step] - 1];
-  return element('li', {}, element('button', { click: go }, ...lines, occasion), code && placeElement(code));
+  return element('li', {}, element('button', { id: `step${step}`, click: go }, ...lines, occasion), code && placeElement(code));
 }

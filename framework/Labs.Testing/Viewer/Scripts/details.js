@@ -30,7 +30,7 @@ function detailElements(page) {
 }
 
 /** @type {(title: string, text: string) => HTMLElement[]} */
-const textPart = (title, text) => text ? [element('h2', {}, title), element('p', { class: 'text mono' }, text)] : [];
+const textPart = (title, text) => text ? [element('h2', {}, title), element('p', { class: 'text mono', tabindex: 0 }, text)] : [];
 
 /** @type {(title: string, heads: string[], rows: HTMLElement[], kind?: string) => HTMLElement[]} */
 const tablePart = (title, heads, rows, kind) => rows.length ? [element('h2', {}, title), element('table', { class: kind },
@@ -59,9 +59,10 @@ function eventPart({ run, selected }) {
   // The header already has the text of a failure, unless it is too long.
   const title = document.querySelector('h1');
   if (selected !== run.violation || run.stretches.has(run.node[selected]) || !title || title.scrollHeight > title.clientHeight + 2)
-    parts.push(element('p', { class: 'text' }, ...describe(run, selected)));
+    parts.push(element('p', { class: 'text', tabindex: 0 }, ...describe(run, selected)));
   if (run.isResponse(selected))
-    parts.push(element('p', { class: 'text' }, element('span', { class: 'kind' }, 'request '), run.textOf(run.callOf[selected])));
+    parts.push(element('p', { class: 'text', tabindex: 0 },
+      element('span', { class: 'kind' }, 'request '), run.textOf(run.callOf[selected])));
   return parts;
 }
 

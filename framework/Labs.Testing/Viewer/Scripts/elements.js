@@ -1,5 +1,5 @@
 // The parts of the page that all others are made of, and the types that the scripts share.
-/* exported Role, element, describe, changeText, timeText */
+/* exported Role, element, refill, describe, descriptionOf, changeText, timeText */
 'use strict';
 
 /**
@@ -40,6 +40,8 @@
  * @property {number[]} source For each event, its line's number in the list of code, from 1; 0 for none.
  * @property {number[]} caller The same for the line that called that line's method.
  * @property {number[]} node
+ * @property {number[]} kind
+ * @property {number[]} type
  * @property {number[]} delayed
  * @property {number[]} hidden
  * @property {Float64Array} seconds
@@ -69,7 +71,8 @@
  * @property {() => { event: number, points: number[] }[]} chain
  * @property {() => void} compareWithPassing
  * @property {FieldTree | null} tree Null if the run has no fields.
- * @property {() => void} draw
+ * @property {HTMLElement} side The pane of the details.
+ * @property {() => void} fitList
  * @property {() => void} showDetails
  */
 
@@ -93,22 +96,40 @@ function element(name, attributes = {}, ...children) {
 }
 
 /**
+ * Replaces the content of a pane, and keeps the focus in it: on the control with the same id, or else on the pane itself.
+ * @param {HTMLElement} pane
+ * @param {(Node | string)[]} children
+ */
+function refill(pane, children) {
+  const focused = pane.querySelector(':focus');
+  pane.replaceChildren(...children);
+  if (focused) (document.getElementById(focused.id) ?? pane).focus({ preventScroll: true });
+}
+
+/**
  * Describes an event: its kind, the other node, the text, and the changes of state.
  * @param {ShownRun} run
  * @param {number} i
  */
-function describe(run, i) {
+function descriptionOf(run, i) {
   const { arrow, hasLabel } = run.lookOf(i);
-  /** @type {(Node | string)[]} */
-  const parts = [element('span', { class: 'kind' }, hasLabel ? `${run.kindOf(i)} ` : '')];
-  if (arrow && run.peerOf(i)) parts.push(element('span', { class: 'peer' }, `${arrow} ${run.peerOf(i)}`), ' ');
-  if (run.fateOf(i)) parts.push(element('span', { class: 'fate' }, `✕ ${run.fateOf(i)} `));
+  const parts = [{ style: 'kind', text: hasLabel ? run.kindOf(i) : '' }];
+  if (arrow && run.peerOf(i)) parts.push({ style: 'peer', text: `${arrow} ${run.peerOf(i)}` });
+  if (run.fateOf(i)) parts.push({ style: 'fate', text: `✕ ${run.fateOf(i)}` });
   if (run.delayed[i] && run.callOf[i] >= 0)
-    parts.push(element('small', {}, `request sent at ${run.seconds[run.callOf[i]].toFixed(3)} s: `));
-  parts.push(element('span', { class: 'text' }, run.textOf(i)));
+    parts.push({ style: 'sent', text: `request sent at ${run.seconds[run.callOf[i]].toFixed(3)} s:` });
+  parts.push({ style: 'text', text: run.textOf(i) });
   // Changes come last, so that they never cut a message. The columns and the details show them, too.
-  for (const value of run.changes.get(i) ?? []) parts.push(' ', element('span', { class: 'change' }, changeText(value)));
+  for (const value of run.changes.get(i) ?? []) parts.push({ style: 'change', text: changeText(value) });
   return parts;
+}
+
+/** @type {(run: ShownRun, i: number) => (Node | string)[]} */
+function describe(run, i) {
+  const [kind, ...others] = descriptionOf(run, i).map(({ style, text }) => element('span', { class: style }, text));
+  // The kind has a fixed width, which includes its space.
+  if (kind.textContent) kind.append(' ');
+  return [kind, ...others.flatMap(part => [' ', part]).slice(1)];
 }
 
 /** @param {StateValue} value */

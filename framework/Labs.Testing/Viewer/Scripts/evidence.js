@@ -23,7 +23,8 @@ function evidenceElement(page, row) {
   const code = run.code[row.source - 1];
   const outer = run.code[row.outer - 1];
   return element('li', { 'aria-current': String(row.event === page.selected), class: `depth${row.depth}${row.isLead ? ' lead' : ''}` },
-    element('button', { click: show },
+    element('button', { id: `fact${run.evidence.indexOf(row)}`, click: show },
+      row.isLead ? element('b', { class: 'start', role: 'img', 'aria-label': 'Start here:', title: 'Start here' }, '> ') : null,
       element('small', {}, `${row.at} `), element('b', {}, run.texts[row.node]), ` ${row.text}`, ...details),
     code && placeElement(code),
     outer && element('small', {}, ', called from ', placeElement(outer)));

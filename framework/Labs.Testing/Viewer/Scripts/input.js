@@ -1,5 +1,5 @@
 // The keys and the mouse.
-/* exported helpElement, listenToKeys, listenToOverview */
+/* exported closeWhenLeft, helpElement, listenToKeys, listenToOverview */
 /* global element */
 
 /**
@@ -10,10 +10,14 @@
  *
  * @typedef {object} ZoomableOverview
  * @property {HTMLCanvasElement} canvas
+ * @property {boolean} isZoomed
  * @property {(x: number) => number} secondsAt
  * @property {(seconds: number) => void} pan
  * @property {(factor: number, around: number) => void} zoom
  */
+
+// The pixels in each unit of WheelEvent.deltaMode. One notch of a mouse is about 100 pixels, three lines or one page.
+const WheelPixels = [1, 33, 100];
 
 /** @param {Key[]} keys */
 function helpElement(keys) {
@@ -22,8 +26,8 @@ function helpElement(keys) {
   help.append(
     element('table', {}, element('tbody', {}, ...keys.map(({ label, text }) =>
       element('tr', {}, element('td', {}, element('kbd', {}, label)), element('td', {}, text))))),
-    element('p', {}, "Each row begins with the event's number. In the columns, the color and the number show the term or view. A wide line is a leader, a narrow line a follower. A server without a line is down, and one with a tinted column is cut off from most others."),
-    element('p', {}, 'Among your fields, a yellow value has changed in the selected event. A bold value differs from that of the chosen node.'),
+    element('p', {}, "Each row begins with the event's number. In the columns, the color and the number show the term or view. A wide line is a leader, a narrow line a follower. A server without a line is down, and one between dotted lines is cut off from most others. A row with a bar at its left edge has led to the selected event."),
+    element('p', {}, 'Among your fields, a framed, yellow value has changed in the selected event. A bold value differs from that of the chosen node.'),
     element('button', { click: () => help.close() }, 'Close'));
   return help;
 }
@@ -32,8 +36,7 @@ function helpElement(keys) {
 function listenToKeys(keys) {
   window.addEventListener('keydown', pressed => {
     if (pressed.ctrlKey || pressed.metaKey || pressed.altKey || document.querySelector('dialog[open]')) return;
-    const owner = pressed.key === 'Enter' ? 'input, select, button, summary' : 'input, select';
-    if (pressed.key !== 'Escape' && pressed.target instanceof Element && pressed.target.closest(owner)) return;
+    if (pressed.target instanceof Element && needsKey(pressed.target, pressed.key)) return;
     const action = keys.find(({ actions }) => Object.hasOwn(actions, pressed.key))?.actions[pressed.key];
     if (!action) return;
     pressed.preventDefault();
@@ -42,7 +45,30 @@ function listenToKeys(keys) {
 }
 
 /**
- * A click goes to a time, dragging moves the overview, and the wheel zooms it.
+ * Whether the element with the focus has its own use for a key.
+ * @type {(focused: Element, key: string) => boolean}
+ */
+function needsKey(focused, key) {
+  if (focused.closest('select')) return true;
+  if (focused.matches('input')) return key !== 'Escape';
+  if (focused.matches('p')) return key.startsWith('Arrow') && focused.scrollHeight > focused.clientHeight;
+  return key === 'Enter' && focused.matches('a, button, summary');
+}
+
+/**
+ * Closes a menu when a click or the focus goes elsewhere.
+ * @param {HTMLDetailsElement} menu
+ */
+function closeWhenLeft(menu) {
+  for (const name of ['click', 'focusin']) {
+    window.addEventListener(name, happened => {
+      if (!happened.composedPath().includes(menu)) menu.open = false;
+    });
+  }
+}
+
+/**
+ * A click goes to a time, dragging or a sideways swipe moves the overview, and the wheel zooms it.
  * @param {ZoomableOverview} overview
  * @param {(seconds: number) => void} goTo
  * @param {() => void} draw
@@ -66,8 +92,13 @@ function listenToOverview(overview, goTo, draw) {
     dragged = null;
   });
   canvas.addEventListener('wheel', wheel => {
+    const unit = WheelPixels[wheel.deltaMode];
+    const isSideways = Math.abs(wheel.deltaX) > Math.abs(wheel.deltaY);
+    // If there is nothing left to zoom out of, the wheel scrolls the page. A pinch comes with ctrlKey, and would shrink the page.
+    if (!isSideways && wheel.deltaY > 0 && !overview.isZoomed && !wheel.ctrlKey) return;
     wheel.preventDefault();
-    overview.zoom(wheel.deltaY > 0 ? 1.25 : 0.8, overview.secondsAt(wheel.offsetX));
+    if (isSideways) overview.pan(overview.secondsAt(wheel.deltaX * unit) - overview.secondsAt(0));
+    else overview.zoom(1.25 ** (wheel.deltaY * unit / 100), overview.secondsAt(wheel.offsetX));
     draw();
   }, { passive: false });
 }

@@ -1,8 +1,5 @@
 // The drawings: the overview of the whole run, and the columns beside the list of events.
 
-// The distance of the columns from the left edge, after an event's number, time and gap.
-const LanesLeft = 196;
-
 function theme() {
   const style = getComputedStyle(document.documentElement);
   const color = name => style.getPropertyValue(name).trim();
@@ -16,6 +13,20 @@ function theme() {
 function epochColor(colors, epoch) {
   const number = parseInt(String(epoch).replace(/\D/g, '') || '0', 10);
   return number === 0 ? colors.soft : colors.epochs[(number - 1) % colors.epochs.length];
+}
+
+function epochNumber(epoch) {
+  return (/\d+/.exec(epoch) || [epoch])[0].slice(0, 4);
+}
+
+// Writes a number on a patch of paper, so that it can be read on any line.
+function drawLabel(pen, colors, text, left, middle) {
+  pen.fillStyle = colors.paper;
+  pen.fillRect(left - 1, middle - 5, pen.measureText(text).width + 2, 9);
+  pen.fillStyle = colors.ink;
+  pen.textAlign = 'left';
+  pen.textBaseline = 'middle';
+  pen.fillText(text, left, middle);
 }
 
 function fit(canvas, width, height) {
@@ -44,9 +55,12 @@ class Overview {
 
   get left() { return 76; }
 
-  // The header and the overview together take at most a fifth of the window.
+  get isZoomed() { return this.from > 0 || this.to < this.run.end; }
+
+  // The header and the overview together take at most a fifth of the window, unless the style gives the overview more.
   get height() {
-    const room = window.innerHeight / 5 - this.canvas.parentElement.offsetTop - 24;
+    const pane = this.canvas.parentElement;
+    const room = Math.max(window.innerHeight / 5 - pane.offsetTop, parseFloat(getComputedStyle(pane).minHeight) || 0) - 24;
     return Math.max(2, Math.min(12, Math.floor(room / Math.max(1, this.nodes.length))));
   }
 
@@ -123,7 +137,19 @@ class Overview {
       pen.fillStyle = colors.paper;
       for (let x = Math.max(from, this.left); x < Math.min(to, this.width); x += 5) pen.fillRect(x, top, 2, height);
     });
+    if (height >= 9) this.drawEpochs(pen, colors, stretches, top + height / 2 + 1);
     pen.restore();
+  }
+
+  // Numbers each term that has room for it.
+  drawEpochs(pen, colors, stretches, middle) {
+    const { run } = this;
+    const terms = stretches.filter(({ up, epoch }) => up && epoch).filter(({ epoch }, i, all) => epoch !== all[i - 1]?.epoch);
+    terms.forEach(({ from, epoch }, i) => {
+      const left = Math.max(this.left, this.x(run.seconds[from]));
+      const right = Math.min(this.width, this.x(run.seconds[terms[i + 1]?.from] ?? run.end));
+      if (right - left > 50) drawLabel(pen, colors, epochNumber(epoch), left + 20, middle);
+    });
   }
 
   drawAxis(pen, colors, top) {
@@ -161,15 +187,38 @@ class Lanes {
     for (let row = first; row <= last; row++) {
       const event = list.eventAt(row);
       if (event < 0) continue;
-      for (const node of this.nodes) this.drawStretch(node, event, y(row), list.rowHeight, row === first);
+      for (const node of this.nodes) this.drawStretch(node, event, y(row), list.rowHeight);
     }
     this.drawOperations(list);
     this.drawArrows(list);
     for (let row = first; row <= last; row++) if (list.rows[row] >= 0) this.drawEvent(list.rows[row], y(row), list);
-    pen.globalAlpha = 1;
+    this.drawEpochs(list);
   }
 
-  drawStretch(node, event, y, height, isFirst) {
+  // Numbers each term in the first whole row that has it. The event that began it may be folded, filtered or scrolled away.
+  drawEpochs(list) {
+    const { pen, colors, run, lane } = this;
+    const [first, last] = [Math.ceil(list.top / list.rowHeight), list.lastRow];
+    pen.font = 'bold 9px system-ui, sans-serif';
+    this.nodes.forEach((node, place) => {
+      let above = '';
+      for (let row = first; row <= last; row++) {
+        const stretch = run.stretchAt(node, list.eventAt(row));
+        const epoch = stretch?.up ? stretch.epoch : '';
+        const isNew = epoch && epoch !== above;
+        above = epoch;
+        if (!isNew) continue;
+        const text = epochNumber(epoch);
+        const { width } = pen.measureText(text);
+        // In a narrow lane, the number covers the line. If it is even wider than the lane, every other one is lower.
+        const left = this.column.get(node) + Math.min(7, lane / 2 - width - 1);
+        const isLower = width + 2 > lane && place % 2 === 1;
+        drawLabel(pen, colors, text, Math.max(0, left), this.y(row) + (isLower ? 6 : -5));
+      }
+    });
+  }
+
+  drawStretch(node, event, y, height) {
     const { pen, colors, run } = this;
     const stretch = run.stretchAt(node, event);
     const x = this.column.get(node);
@@ -178,6 +227,9 @@ class Lanes {
     if (stretch.cut) {
       pen.fillStyle = colors.cut;
       pen.fillRect(x - this.lane / 2 + 2, y - height / 2, this.lane - 4, height);
+      pen.fillStyle = colors.soft;
+      for (const edge of [x - this.lane / 2 + 2, x + this.lane / 2 - 3])
+        for (let at = 0; at < height; at += height / 4) pen.fillRect(edge, y - height / 2 + at, 1, 1.5);
     }
     const width = [2, 2, 5, 9][stretch.role];
     pen.fillStyle = color;
@@ -185,12 +237,6 @@ class Lanes {
     if (stretch.paused) for (let at = 0; at < height; at += 5) pen.fillRect(x - width / 2, y - height / 2 + at, width, 2);
     else pen.fillRect(x - width / 2, y - height / 2, width, height);
     pen.globalAlpha = 1;
-    const isNew = stretch.from === event && stretch.epoch && (run.changes.get(event) || []).some(value => value.role === Role.epoch);
-    if (!isNew && !(isFirst && stretch.epoch)) return;
-    pen.fillStyle = color;
-    pen.font = 'bold 9px system-ui, sans-serif';
-    pen.textAlign = 'left';
-    pen.fillText((/\d+/.exec(stretch.epoch) || [stretch.epoch])[0].slice(0, 4), x + 7, y - 3);
   }
 
   drawOperations(list) {
@@ -206,8 +252,7 @@ class Lanes {
       pen.fillRect(x - 3, this.y(from), 6, Math.max(3, this.y(to) - this.y(from)));
       pen.globalAlpha = 1;
       if (!operation.place) continue;
-      pen.fillStyle = colors.ink;
-      pen.fillText(operation.place, x + 7, this.y(from) + 3);
+      drawLabel(pen, colors, operation.place, x + 7, this.y(from));
     }
   }
 

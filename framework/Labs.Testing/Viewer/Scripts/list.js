@@ -84,7 +84,19 @@ class List {
     else if (at > this.top + this.height - 4 * this.rowHeight) this.box.scrollTop = at - this.height + 4 * this.rowHeight;
   }
 
-  rowElement(row, selected, lanesWidth) {
+  // Returns the seconds since the row above.
+  gapBefore(row) {
+    if (row <= 0) return 0;
+    const event = this.rows[row];
+    return this.run.seconds[event < 0 ? this.folds[-event - 1].first : event] - this.run.seconds[this.eventAt(row - 1)];
+  }
+
+  gapText(row) {
+    const gap = this.gapBefore(row);
+    return gap > 0 ? `+${spanText(gap)}` : '';
+  }
+
+  rowElement(row, selected) {
     const { run } = this;
     const event = this.rows[row];
     const shown = element('div', {
@@ -94,13 +106,11 @@ class List {
     shown.style.top = `${row * this.rowHeight}px`;
     shown.dataset.row = row;
     const at = this.eventAt(row);
-    const gap = row === 0 ? 0 : run.seconds[event < 0 ? this.folds[-event - 1].first : event] - run.seconds[this.eventAt(row - 1)];
     const what = element('span', { class: 'what' });
-    what.style.left = `${LanesLeft + 6 + lanesWidth}px`;
     shown.append(
       element('span', { class: 'number' }, event < 0 ? '' : String(run.idOf(event))),
       element('span', { class: 'time' }, timeText(run.seconds[at])),
-      element('span', { class: gap >= 0.01 ? 'gap long' : 'gap' }, gap > 0 ? `+${spanText(gap)}` : ''),
+      element('span', { class: this.gapBefore(row) >= 0.01 ? 'gap long' : 'gap' }, this.gapText(row)),
       what);
     if (event < 0) {
       shown.classList.add('fold');
@@ -120,16 +130,20 @@ class List {
 
   // Moves the fields that matter to the front of each row that is cut off.
   showChanges(rows) {
-    const { run } = this;
     const full = rows.filter(row => row.lastChild.scrollWidth > row.lastChild.clientWidth);
     const cut = full.filter(row => row.querySelector('.text')?.getBoundingClientRect().right > row.lastChild.getBoundingClientRect().right);
     for (const row of full) row.title = row.lastChild.textContent;
     for (const row of cut) {
-      const event = this.rows[row.dataset.row];
-      if (event < 0 || !(run.peer[event] || run.lookOf(event).mark === 'square')) continue;
-      const parts = importantFirst(run.textOf(run.lastLike(event)) ?? '', run.textOf(event), run.isResponse(event));
+      const parts = this.rearranged(this.rows[row.dataset.row]);
       if (parts) row.querySelector('.text').replaceChildren(parts.head, element('b', {}, parts.important), parts.rest);
     }
+  }
+
+  // Returns the text of an event with the fields that matter first; null if it has no such form.
+  rearranged(event) {
+    const { run } = this;
+    if (event < 0 || !(run.peer[event] || run.lookOf(event).mark === 'square')) return null;
+    return importantFirst(run.textOf(run.lastLike(event)) ?? '', run.textOf(event), run.isResponse(event));
   }
 
   foldText(fold) {

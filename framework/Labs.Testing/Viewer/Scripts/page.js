@@ -1,5 +1,7 @@
 // The page: its layout, and the selected event.
 
+const SearchKeys = 'Enter finds the next, Shift+Enter the previous';
+
 // Shortens a node's name, but keeps the number of its group: server 2 becomes s2, and group-1/2 becomes g1/2.
 function shorten(name) {
   return name.replace(/^(.)[^\d/ ]*(\d*)[/ ]/, (_, letter, group) => letter + (group && `${group}/`));
@@ -8,7 +10,6 @@ function shorten(name) {
 class Page {
   constructor(run, app) {
     this.run = run;
-    this.hits = [];
     this.selected = run.opening;
     app.replaceChildren();
     app.className = run.hasFailed ? 'failed' : run.verdict;
@@ -21,11 +22,13 @@ class Page {
     this.side = element('section', { class: 'side', 'aria-label': 'The selected event', tabindex: 0 });
     this.help = helpElement(this.keys());
     this.comparison = new Comparison(run, (event, isCentered) => this.select(event, isCentered));
-    app.append(element('div', { class: 'right' }, this.story, this.side), this.help, this.comparison.dialog);
+    // The details come first for the Tab key, because the fields and the story can have hundreds of buttons.
+    app.append(this.side, this.tree?.pane ?? '', this.story, this.help, this.comparison.dialog);
     this.spacer = this.box.appendChild(element('div', { role: 'presentation' }));
     this.list = new List(run, this.box);
+    this.finder = new EventSearch(run, this.list, this.tree);
     this.showLanes(run.firstLanes);
-    this.resize();
+    this.fitList();
     this.listen();
     // After a reload, the file may have another run.
     const wanted = /^#e=(\d+)&run=(\w+)$/.exec(location.hash);
@@ -33,25 +36,27 @@ class Page {
     this.select(event >= 0 && event < run.count ? event : run.opening, true);
   }
 
+  get hits() { return this.finder.hits; }
+
   makeEvents(app) {
     const { run } = this;
-    this.search = element('input', { type: 'search', placeholder: 'Search', 'aria-label': 'Search events' });
+    this.search = element('input', { type: 'search', placeholder: 'Search', 'aria-label': 'Search events', title: SearchKeys });
+    this.menu = this.makeFilters();
     this.count = element('span', { class: 'count', role: 'status' });
     this.why = element('button', { click: () => this.showOnlyPath(!this.list.only), 'aria-pressed': 'false' }, 'Only related events');
     this.box = element('div', { class: 'list', role: 'listbox', tabindex: 0, 'aria-label': 'Events' });
     const canvas = element('canvas', { 'aria-hidden': 'true' });
     this.box.append(element('div', { class: 'lanes', role: 'presentation' }, canvas));
-    canvas.style.left = `${LanesLeft}px`;
     this.canvas = canvas;
     this.heads = element('div', { class: 'heads', 'aria-hidden': 'true' });
     this.allNodes = element('button', { click: () => this.toggleLanes(), hidden: run.firstLanes.length === run.nodes.length });
     app.append(element('section', { class: 'events', 'aria-label': 'All events' },
       element('div', { class: 'tools' },
-        this.search, this.makeFilters(), this.allNodes, this.why,
+        this.search, this.menu, this.allNodes, this.why,
         element('button', { click: () => this.select(this.run.violation, true) }, 'Go to the failure'),
         element('button', { click: () => this.compareWithFile(), title: 'Shows where another picture of this scenario begins to differ' }, 'Compare…'),
         element('button', { click: () => this.help.showModal() }, 'Keys'), this.count),
-      this.heads, this.box, this.tree?.pane));
+      this.heads, this.box));
   }
 
   // Shows the lanes and the events of only these nodes.
@@ -65,6 +70,7 @@ class Page {
     this.box.style.setProperty('--names', `${0.9 * Math.max(...nodes.map(node => run.texts[node].length))}ch`);
     this.overview.nodes = nodes;
     this.lanes = new Lanes(this.canvas, run, nodes);
+    this.box.style.setProperty('--lanes-width', `${this.lanes.width}px`);
     this.showHeads();
   }
 
@@ -81,7 +87,7 @@ class Page {
     this.heads.style.height = level ? '' : `${Math.ceil(widthOf(whole)) + 6}px`;
     this.heads.replaceChildren(...nodes.map((node, i) => {
       const head = element('span', { title: run.texts[node] }, (level || whole)[i]);
-      head.style.left = `${LanesLeft + column.get(node)}px`;
+      head.style.left = `${column.get(node)}px`;
       head.style.maxWidth = `${lane}px`;
       return head;
     }));
@@ -138,21 +144,27 @@ class Page {
     this.list.open(i);
     this.list.build();
     if (this.list.rowOf[i] < 0) this.showAll();
-    this.resize();
-    this.list.scrollTo(i, isCentered);
+    this.fitList(isCentered);
     try {
       history.replaceState(null, '', `#e=${this.run.idOf(i)}&run=${this.run.hash}`);
     } catch {
       // Safari and Firefox limit the number of these calls. After a reload, the page then opens at an earlier event.
     }
-    this.draw();
     this.showDetails();
     followStory(this, this.story);
+    this.revealList();
   }
 
   showDetails() {
-    this.side.replaceChildren(...detailElements(this));
-    this.side.scrollTop = 0;
+    refill(this.side, detailElements(this));
+    const focused = this.side.querySelector(':focus');
+    if (focused) focused.scrollIntoView({ block: 'nearest' });
+    else this.side.scrollTop = 0;
+  }
+
+  focusTimeline() {
+    if (!this.side.querySelector('.evidence')) this.select(this.run.opening, true);
+    (this.side.querySelector('.evidence button') ?? this.side).focus();
   }
 
   showAll() {
@@ -175,15 +187,26 @@ class Page {
     }
     this.why.setAttribute('aria-pressed', String(isOnly));
     this.rebuild();
+    this.revealList();
   }
 
-  resize() { this.spacer.style.height = `${this.list.rows.length * this.list.rowHeight}px`; }
+  // Scrolls the list to the selected event, and draws it.
+  fitList(isCentered = false) {
+    // These parts decide how much room the list has.
+    this.drawAboveList();
+    this.spacer.style.height = `${this.list.rows.length * this.list.rowHeight}px`;
+    this.list.scrollTo(this.selected, isCentered);
+    this.draw();
+  }
+
+  // In a small window, the page itself scrolls.
+  revealList() {
+    for (const part of [this.box.parentElement, this.box]) part.scrollIntoView({ block: 'nearest' });
+  }
 
   rebuild() {
     this.list.build();
-    this.resize();
-    this.list.scrollTo(this.selected, true);
-    this.draw();
+    this.fitList(true);
   }
 
   step(by) {
@@ -206,26 +229,21 @@ class Page {
     else if (cause >= 0 && run.node[cause] !== run.node[selected]) this.select(cause);
   }
 
-  find(isNext) {
-    const { run } = this;
-    // The list writes members as Term=5, other reports as Term = 5.
-    const wanted = this.search.value.trim().toLowerCase().replace(/ = /g, '=');
-    if (!isNext) {
-      const isHit = run.texts.map(text => wanted !== '' && text.toLowerCase().includes(wanted));
-      const found = this.tree?.search(isHit);
-      this.hits = [];
-      for (let i = 0; i < run.count && wanted; i++)
-        if (isHit[run.text[i]] || isHit[run.node[i]] || isHit[run.kind[i]] || isHit[run.type[i]] || found?.has(i)) this.hits.push(i);
-    }
-    if (isNext && this.hits.length) this.select(this.hits.find(i => i > this.selected) ?? this.hits[0], true);
+  find() {
+    this.finder.find(this.search.value);
     this.draw();
+  }
+
+  goToHit(isBackwards) {
+    const hit = this.finder.takeNext(this.selected, isBackwards);
+    if (hit !== undefined) this.select(hit, true);
   }
 
   // ---- Showing -----------------------------------------------------------------------------------------------------------------
 
   // While the list scrolls, rows that stay visible are reused.
   draw(isScrolling = false) {
-    const { list, run, box } = this;
+    const { list, box } = this;
     const [first, last] = [list.firstRow, list.lastRow];
     const shown = new Map();
     for (const row of box.querySelectorAll('.row')) {
@@ -237,13 +255,19 @@ class Page {
     const added = [];
     for (let row = last; row >= first; row--) {
       const kept = shown.get(row);
-      next = kept || box.insertBefore(list.rowElement(row, this.selected, this.lanes.width), next);
+      next = kept || box.insertBefore(list.rowElement(row, this.selected), next);
       if (!kept) added.push(next);
     }
     list.showChanges(added);
     this.lanes.draw(list);
     box.setAttribute('aria-activedescendant', `row${list.rowOf[this.selected]}`);
-    this.overview.draw({ hits: this.hits, from: run.seconds[list.eventAt(first)] || 0, to: run.seconds[list.eventAt(last)] || 0 });
+    this.drawAboveList();
+  }
+
+  drawAboveList() {
+    const { list, run } = this;
+    const [from, to] = [list.firstRow, list.lastRow].map(row => run.seconds[list.eventAt(row)] || 0);
+    this.overview.draw({ hits: this.hits, from, to });
     this.count.textContent = this.search.value.trim()
       ? `${this.hits.length} found` : `${list.rows.length} of ${run.count} events`;
   }
@@ -275,7 +299,11 @@ class Page {
       });
     };
     box.addEventListener('scroll', drawSoon);
-    window.addEventListener('resize', drawSoon);
+    window.addEventListener('resize', () => {
+      this.showLanes(this.lanes.nodes);
+      this.fitList();
+      this.revealList();
+    });
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.select(this.selected));
     box.addEventListener('click', click => {
       const row = click.target.closest('.row');
@@ -283,8 +311,9 @@ class Page {
       const event = this.list.rows[row.dataset.row];
       this.select(event >= 0 ? event : this.list.folds[-event - 1].first);
     });
-    this.search.addEventListener('input', () => this.find(false));
-    this.search.addEventListener('keydown', key => { if (key.key === 'Enter') this.find(true); });
+    this.search.addEventListener('input', () => this.find());
+    this.search.addEventListener('keydown', key => { if (key.key === 'Enter') this.goToHit(key.shiftKey); });
+    closeWhenLeft(this.menu);
     listenToKeys(this.keys());
     listenToOverview(overview, seconds => this.goToTime(seconds), drawSoon);
   }
@@ -309,20 +338,26 @@ class Page {
       ['Enter', 'the other end of the message', { Enter: () => this.otherEnd() }],
       ['w', 'only the chain of causes, or all events again', { w: () => this.showOnlyPath(!this.list.only) }],
       ['v', 'the failure', { v: () => this.select(this.run.violation, true) }],
-      ['/', 'search; Enter finds the next', { '/': () => this.search.focus() }],
+      ['t', 'the timeline; Tab and Enter choose a row', { t: () => this.focusTimeline() }],
+      ['/', `search for a text or an event's number; ${SearchKeys}`, { '/': () => this.search.focus() }],
       ['+ −', 'zoom the overview', { '+': zoom(0.5), '-': zoom(2) }],
-      ['Esc', 'close, or show everything', { Escape: () => this.reset() }],
+      ['Esc', 'close the menu, or else end the search, or else show everything', { Escape: () => this.escape() }],
       ['?', 'this list', { '?': () => this.help.showModal() }],
     ].map(([label, text, actions]) => ({ label, text, actions }));
   }
 
-  reset() {
-    this.search.value = '';
-    this.search.blur();
-    document.querySelector('details').open = false;
-    this.find(false);
-    this.showAll();
-    this.rebuild();
+  escape() {
+    if (this.menu.open) {
+      this.menu.open = false;
+      this.menu.querySelector('summary').focus();
+    } else if (this.search.value || document.activeElement === this.search) {
+      this.search.value = '';
+      this.find();
+      this.box.focus();
+    } else {
+      this.showAll();
+      this.rebuild();
+    }
   }
 }
 

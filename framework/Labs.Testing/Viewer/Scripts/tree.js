@@ -1,6 +1,6 @@
 // The pane below the events: the student's fields at the selected event, as a tree with a column for each server of a group.
 /* exported FieldTree */
-/* global element */
+/* global element, refill */
 
 const TreeColumnsMax = 5;
 const TreeRowsMax = 600;
@@ -32,7 +32,7 @@ class FieldTree {
     this.chooser.setAttribute('aria-label', 'The node whose fields are shown');
     for (const node of history.nodes) this.chooser.add(new Option(history.texts[node], String(node)));
     this.chooser.addEventListener('change', () => this.show(Number(this.chooser.value)));
-    this.pane = element('details', { class: 'fields', open: true, toggle: () => page.draw() }, this.title, this.chooser, this.body);
+    this.pane = element('details', { class: 'fields', open: true, toggle: () => page.fitList() }, this.title, this.chooser, this.body);
   }
 
   // A failure is often noticed at a client, but is about a server.
@@ -75,9 +75,10 @@ class FieldTree {
     const opened = this.openedPaths(nodes);
     const paths = this.visibleParts(-1, nodes, opened);
     const rows = paths.slice(0, TreeRowsMax).map(path => this.rowElement(path, nodes, opened.has(path)));
-    this.body.replaceChildren(
+    refill(this.body, [
       element('table', {}, element('thead', {}, element('tr', {}, element('td'), ...heads)), element('tbody', {}, ...rows)),
-      paths.length > TreeRowsMax ? `${paths.length - TreeRowsMax} more rows are left out. Close some values to see them.` : '');
+      paths.length > TreeRowsMax ? `${paths.length - TreeRowsMax} more rows are left out. Close some values to see them.` : '',
+    ]);
   }
 
   isAtFact() {
@@ -134,7 +135,6 @@ class FieldTree {
     const toggle = () => {
       this.toggled.set(path, !isOpen);
       this.draw();
-      document.getElementById(`path${path}`)?.focus();
     };
     const label = this.presentParts(path, nodes).length
       ? element('button', { id: `path${path}`, click: toggle, 'aria-expanded': String(isOpen) }, name) : name;
@@ -156,9 +156,11 @@ class FieldTree {
     const pick = () => {
       this.picked = { node, path };
       page.showDetails();
+      page.side.scrollIntoView({ block: 'nearest' });
     };
     const old = before !== now && before !== null ? element('del', {}, before) : null;
-    const cell = element('td', { title: text ?? 'absent' }, element('button', { click: pick }, old, text ?? '–'));
+    const button = element('button', { id: `value${node}-${path}`, click: pick }, old, text ?? '–');
+    const cell = element('td', { title: text ?? 'absent' }, button);
     // A closed row stands for all that it contains.
     const covered = (isOpen ? [path] : history.treeOf(path)).filter(inner => !history.columns.isTime[inner]);
     /** @type {(other: number, event: number) => boolean} */

@@ -28,6 +28,7 @@ public sealed class FieldPageTests
     [SetUp]
     public async Task Open()
     {
+        await _page.SetViewportSizeAsync(1440, 900);
         await _page.GotoAsync(new Uri(Picture).AbsoluteUri);
         await Expect(_page.Locator(".tree")).ToContainTextAsync("_table");
     }
@@ -74,6 +75,47 @@ public sealed class FieldPageTests
         await _page.GetByText("Show all 30 nodes").ClickAsync();
 
         await Expect(_page.Locator(".heads span")).ToHaveCountAsync(30);
+    }
+
+    // These are half of a laptop's screen, all of it at 200 % and at 125 %, and half of it at 200 %.
+    [TestCase(683, 650)]
+    [TestCase(683, 325)]
+    [TestCase(1093, 520)]
+    [TestCase(341, 325)]
+    public async Task A_small_window_shows_eight_events_and_the_selected_one(int width, int height)
+    {
+        await _page.GetByText("Show all 30 nodes").ClickAsync();
+
+        await _page.SetViewportSizeAsync(width, height);
+        await ExpectEightEvents();
+        for (int i = 0; i < 9; i++)
+            await _page.Keyboard.PressAsync("ArrowUp");
+        await ExpectEightEvents();
+        await _page.GotoAsync(new Uri(Picture).AbsoluteUri);
+        await ExpectEightEvents();
+    }
+
+    [Test]
+    public async Task The_focus_stays_on_a_value_when_another_event_is_selected()
+    {
+        var value = _page.Locator(".tree td button", new() { HasText = "1 item" });
+
+        await value.PressAsync("ArrowUp");
+
+        await Expect(_page.Locator(".tree .changed")).ToHaveCSSAsync("outline-style", "dashed");
+        await Expect(value).ToBeFocusedAsync();
+    }
+
+    private async Task ExpectEightEvents()
+    {
+        await Expect(_page.Locator(".row[aria-selected=true]")).ToBeInViewportAsync(new() { Ratio = 0.9f });
+        int whole = await _page.Locator(".row").EvaluateAllAsync<int>("""
+            rows => rows.filter(row => {
+              const { top, bottom } = row.getBoundingClientRect();
+              return [top + 2, bottom - 2].every(y => row.contains(document.elementFromPoint(20, y)));
+            }).length
+            """);
+        Assert.That(whole, Is.AtLeast(8));
     }
 
     private static TrialResult Sample()

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Labs.Framework;
 using Labs.Simulation;
 using Labs.Testing;
@@ -76,6 +77,8 @@ public sealed class StallPageTests
 
         await Expect(_page.Locator(".row.save .text", new() { HasText = "Count=4" }).First)
             .ToContainTextAsync("Memory(Count=4, Numbers=[…, 1003], Note=");
+        await _page.GetByRole(AriaRole.Searchbox).FillAsync("Memory(Count=4, Numbers");
+        await Expect(_page.GetByRole(AriaRole.Status)).ToHaveTextAsync("1 found");
     }
 
     [Test]
@@ -149,6 +152,29 @@ public sealed class StallPageTests
 
         await Expect(Selected).ToContainTextAsync("server 0 send");
         await Expect(_page.Locator(".evidence .lead")).ToContainTextAsync($"sends Rumor {run.Calls} times");
+        await Expect(_page.GetByRole(AriaRole.Button, new() { Name = "Start here:" })).ToContainTextAsync("> ");
+    }
+
+    [Test]
+    public async Task The_keyboard_reaches_the_timeline_stays_in_it_and_follows_its_links()
+    {
+        await Open(Run(), _folder);
+        var first = _page.Locator(".evidence button").First;
+
+        await _page.Locator(".list").PressAsync("Tab");
+        await _page.Keyboard.PressAsync("Tab");
+        await _page.Keyboard.PressAsync("Enter");
+        await Expect(Selected).ToContainTextAsync("server 0 send");
+        await Expect(first).ToBeFocusedAsync();
+
+        await _page.Locator(".list").PressAsync("ArrowUp");
+        await _page.Keyboard.PressAsync("t");
+        await Expect(first).ToBeFocusedAsync();
+
+        var link = _page.Locator(".side a[href]").First;
+        await link.EvaluateAsync("link => link.href = '#followed'");
+        await link.PressAsync("Enter");
+        await Expect(_page).ToHaveURLAsync(new Regex("#followed$"));
     }
 
     private ILocator Selected => _page.Locator(".row[aria-selected=true]");

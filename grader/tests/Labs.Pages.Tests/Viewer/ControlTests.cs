@@ -1,0 +1,176 @@
+using Deque.AxeCore.Commons;
+using Deque.AxeCore.Playwright;
+using Labs.Testing;
+using Microsoft.Playwright;
+using NUnit.Framework;
+using static Microsoft.Playwright.Assertions;
+
+namespace Labs.Pages.Tests;
+
+/// <summary>Tests the search, the menu, the wheel and the marks of a picture that fills half of a laptop's screen.</summary>
+public sealed class ControlTests
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("labs-controls-").FullName;
+    private IPage _page = null!;
+
+    private string Picture => Path.Combine(_folder, "run.html");
+
+    private ILocator Selected => _page.Locator(".row[aria-selected=true]");
+
+    private ILocator Search => _page.GetByRole(AriaRole.Searchbox);
+
+    [OneTimeSetUp]
+    public async Task Draw()
+    {
+        _page = await Browser.NewPageAsync();
+        await _page.SetViewportSizeAsync(683, 650);
+        var result = new SampleRun(10) { IsCrowded = true }.Run();
+        var failure = result.Run.Failure! with { Details = string.Join('\n', Enumerable.Repeat("one of many operations", 30)) };
+        await using var file = File.Create(Picture);
+        new RunPage("Servers hear few rumors", result with { Run = result.Run with { Failure = failure } }).Write(file);
+    }
+
+    [SetUp]
+    public async Task Open()
+    {
+        await _page.GotoAsync(new Uri(Picture).AbsoluteUri);
+        await Expect(Selected).ToBeVisibleAsync();
+    }
+
+    [OneTimeTearDown]
+    public async Task Close()
+    {
+        await _page.CloseAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Test]
+    public void The_source_begins_with_the_ways_to_open_it() =>
+        Assert.That(string.Concat(File.ReadLines(Picture).Take(10)), Does.Contain("in a browser").And.Contain("WSL").And.Contain("SSH"));
+
+    [Test]
+    public async Task The_search_goes_first_to_the_event_with_that_number([Values("3", "Event 40")] string text)
+    {
+        await Search.FillAsync(text);
+        await Search.PressAsync("Enter");
+
+        await Expect(Selected.Locator(".number")).ToHaveTextAsync(text.Split(' ')[^1]);
+    }
+
+    [Test]
+    public async Task The_search_finds_each_row_by_all_that_it_shows([Values] bool isAtStart)
+    {
+        if (isAtStart)
+            await _page.Locator(".list").EvaluateAsync("list => list.scrollTop = 0");
+        await Expect(_page.Locator(isAtStart ? ".row.fold" : ".row .change").First).ToBeAttachedAsync();
+
+        string[] missed = await Search.EvaluateAsync<string[]>("""
+            search => [...document.querySelectorAll('.row')].flatMap(row => {
+              const cells = row.matches('.fold') ? [row.lastChild] : [...row.children];
+              const isOfNode = row.querySelector('.node')?.textContent;
+              search.value = (isOfNode ? cells : cells.slice(-1)).map(cell => cell.textContent).join(' ');
+              search.dispatchEvent(new Event('input'));
+              return page.hits.some(hit => page.list.rowOf[hit] === Number(row.dataset.row)) ? [] : [search.value];
+            })
+            """);
+
+        Assert.That(missed, Is.Empty);
+    }
+
+    [Test]
+    public async Task Shift_and_Enter_search_backwards()
+    {
+        await Search.FillAsync("server 1 receive");
+
+        await Search.PressAsync("Shift+Enter");
+        await Expect(Selected).ToContainTextAsync("10 rumors were heard");
+        await Search.PressAsync("Shift+Enter");
+        await Expect(Selected).ToContainTextAsync("9 rumors were heard");
+    }
+
+    [Test]
+    public async Task Escape_closes_the_menu_then_ends_the_search_and_only_then_drops_the_filter()
+    {
+        var server = _page.GetByLabel("server 2", new() { Exact = true });
+        await Search.FillAsync("heard");
+        await _page.GetByText("Filter").ClickAsync();
+        await server.UncheckAsync();
+
+        await _page.Keyboard.PressAsync("Escape");
+        await Expect(server).ToBeHiddenAsync();
+        await Expect(_page.GetByText("Filter")).ToBeFocusedAsync();
+        await Expect(Search).ToHaveValueAsync("heard");
+        await _page.Keyboard.PressAsync("Escape");
+        await Expect(Search).ToBeEmptyAsync();
+        await Expect(server).Not.ToBeCheckedAsync();
+        await _page.Keyboard.PressAsync("Escape");
+        await Expect(server).ToBeCheckedAsync();
+    }
+
+    [Test]
+    public async Task The_menu_fits_the_window_and_a_click_outside_closes_it()
+    {
+        await _page.GetByText("Filter").ClickAsync();
+        await Expect(_page.Locator(".filters")).ToBeInViewportAsync(new() { Ratio = 1 });
+
+        await _page.Locator("h1").ClickAsync();
+
+        await Expect(_page.Locator(".filters")).ToBeHiddenAsync();
+    }
+
+    [Test]
+    public async Task The_wheel_zooms_by_its_distance_and_not_sideways()
+    {
+        Task<double> ZoomAfter(int count, string wheel) => _page.Locator(".overview canvas").EvaluateAsync<double>($$"""
+            canvas => {
+              for (let i = 0; i < {{count}}; i++) canvas.dispatchEvent(new WheelEvent('wheel', { clientX: 300, {{wheel}} }));
+              return page.run.end / (page.overview.to - page.overview.from);
+            }
+            """);
+
+        Assert.That(await ZoomAfter(50, "deltaY: -2"), Is.EqualTo(1.25).Within(0.01));
+        Assert.That(await ZoomAfter(50, "deltaX: 9, deltaY: -1"), Is.EqualTo(1.25).Within(0.01));
+        Assert.That(await ZoomAfter(1, "deltaY: 3, deltaMode: WheelEvent.DOM_DELTA_LINE"), Is.EqualTo(1).Within(0.01));
+    }
+
+    [Test]
+    public async Task Each_lane_has_the_number_of_its_term_wherever_the_list_is_scrolled()
+    {
+        string[] numbers = await _page.Locator(".lanes canvas").EvaluateAsync<string[]>("""
+            canvas => [440, 441, 451, 461].map(top => {
+              const pen = canvas.getContext('2d');
+              let whole = '';
+              pen.fillText = (text, x, y) => { if (y >= 5 && x >= 0 && x + pen.measureText(text).width <= canvas.width) whole += text; };
+              page.box.scrollTop = top;
+              page.draw();
+              return whole;
+            })
+            """);
+
+        Assert.That(numbers, Has.Length.EqualTo(4).And.All.EqualTo("11111"));
+    }
+
+    [Test]
+    public async Task The_selected_row_and_a_switch_that_is_on_have_more_than_a_color()
+    {
+        var related = _page.GetByText("Only related events");
+        await Expect(related).ToHaveCSSAsync("text-decoration-line", "none");
+
+        await _page.Keyboard.PressAsync("w");
+
+        await Expect(related).ToHaveCSSAsync("text-decoration-line", "underline");
+        await Expect(Selected).ToHaveCSSAsync("outline-style", "solid");
+    }
+
+    [Test]
+    public async Task The_keyboard_scrolls_a_long_paragraph()
+    {
+        var options = new AxeRunOptions { RunOnly = new RunOnlyOptions { Type = "rule", Values = ["scrollable-region-focusable"] } };
+        Assert.That((await _page.RunAxe(options)).Violations, Is.Empty);
+        var details = _page.GetByText("one of many operations");
+
+        await details.PressAsync("ArrowDown");
+
+        await Expect(details).Not.ToHaveJSPropertyAsync("scrollTop", 0);
+    }
+}
