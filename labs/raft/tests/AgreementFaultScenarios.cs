@@ -87,6 +87,7 @@ public sealed class AgreementFaultScenarios
     public async Task Duplicated_and_late_messages_undo_nothing(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
+        cluster.World.Announce("messages arrive twice or late, while servers are cut off and leaders get commands");
         for (var round = 0; round < 25; round++)
         {
             var random = cluster.RandomFor(round);
@@ -120,9 +121,12 @@ public sealed class AgreementFaultScenarios
             var others = cluster.Except(first).ToArray();
             cluster.RandomFor(round).Shuffle(others);
             var (slow, left, right) = (others[0], others[1], others[2]);
-            // One follower accepts entries from the first leader. In half of the rounds, its reply takes seconds.
+            var withLateReplies = round % 2 == 0;
+            using var story = cluster.World.Announce(withLateReplies
+                ? "a leader that reaches one follower, whose replies are seconds late, is replaced and may lead again"
+                : "a leader that reaches only one follower gets commands, is replaced, and may lead again");
             cluster.ConnectOnly([first, slow]);
-            if (round % 2 == 0)
+            if (withLateReplies)
                 cluster.Network.SetLatency(slow.Node, first.Node, 6.Seconds(), 9.Seconds());
             await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeAsync(first, 8);
@@ -183,7 +187,8 @@ public sealed class AgreementFaultScenarios
     }
 
     /// <summary>Two slow followers of four don't delay commits (5.3: 'a single round of RPCs to a majority; a minority of slow servers need
-    /// not impact overall system performance').</summary>
+    /// not impact overall system performance'). When the leader is cut off, a slow follower that lacks a command doesn't depose the next
+    /// one (5.2).</summary>
     /// <remarks>Usual bugs: the leader waits for all replies of a round before it counts them, or before it starts the next round; a
     /// follower resets its election timer only if a heartbeat matches its log.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.7.0")]
@@ -194,6 +199,7 @@ public sealed class AgreementFaultScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var slow = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
+            using var story = cluster.World.Announce("the leader gets commands while two followers reply seconds late");
             // They receive heartbeats in time, so they start no election. Only their replies are slow.
             foreach (var server in slow)
             {
@@ -262,6 +268,7 @@ public sealed class AgreementFaultScenarios
         for (var round = 0; round < 5; round++)
         {
             var random = cluster.RandomFor(round);
+            using var story = cluster.World.Announce("clocks drift, and the leader is paused until the others have committed a command");
             foreach (var server in cluster.Servers)
                 server.ClockDrift = random.Next(-100_000, 100_001);
 
@@ -314,6 +321,8 @@ public sealed class AgreementFaultScenarios
     private static async Task ResumeDuringElectionAsync(RaftCluster cluster)
     {
         var old = await cluster.LeaderAsync(Rules.Election);
+        using var story = cluster.World.Announce(
+            "a leader is cut off, gets commands and is paused; it resumes among two servers that have lost its successor");
         cluster.Isolate(old);
         await cluster.ProposeToLeadersAsync([old], 2);
         await cluster.PassAsync(Waits.InFlight);
@@ -334,6 +343,7 @@ public sealed class AgreementFaultScenarios
         var old = await cluster.LeaderAsync(Rules.Election);
         var slow = cluster.Except(old)[0];
         var others = cluster.Except(old, slow);
+        using var story = cluster.World.Announce("a follower replies slowly and misses a command; then the leader is cut off");
         cluster.Network.Cut(old.Node, slow.Node);
         foreach (var other in cluster.Except(slow))
             cluster.Network.SetLatency(slow.Node, other.Node, 700.Milliseconds(), 900.Milliseconds());

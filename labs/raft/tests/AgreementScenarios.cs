@@ -16,6 +16,7 @@ public sealed class AgreementScenarios
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         string[] commands = [.. Enumerable.Range(0, 20).Select(_ => cluster.NextCommand())];
+        cluster.World.Announce("the leader gets 20 commands, one after the other, without faults");
         for (var index = 1; index <= commands.Length; index++)
         {
             var proposal = await leader.ProposeAsync(commands[index - 1]);
@@ -25,7 +26,7 @@ public sealed class AgreementScenarios
             await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
         }
 
-        // Commands that arrive together are also committed together.
+        cluster.World.Announce("the leader gets ten commands at once, without faults");
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 10), Rules.Commit, cluster.Servers);
     }
 
@@ -57,6 +58,7 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);
+        cluster.World.Announce("the leader gets commands while one of its two followers is cut off");
         cluster.Isolate(followers[0]);
         for (var i = 0; i < 5; i++)
         {
@@ -64,6 +66,7 @@ public sealed class AgreementScenarios
             await cluster.CommittedAsync(proposal, Rules.Commit, [leader, followers[1]]);
         }
 
+        cluster.World.Announce("the leader gets commands while both followers are cut off");
         cluster.Isolate(followers[1]);
         await cluster.PassAsync(Waits.InFlight);
         var lonely = await cluster.ProposeAsync(leader, 3);
@@ -81,11 +84,13 @@ public sealed class AgreementScenarios
         for (var round = 0; round < 3; round++)
         {
             var first = await cluster.LeaderAsync(Rules.Election);
+            using var story = cluster.World.Announce("the leader is cut off, and the other two servers get commands");
             cluster.Isolate(first);
             await cluster.AgreeAsync(cluster.Except(first));
             await cluster.AgreeAsync(cluster.Except(first));
 
             var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
+            cluster.World.Announce("the next leader is cut off, too, so no server reaches another");
             cluster.Isolate(second);
             await cluster.PassAsync(Waits.InFlight);
             cluster.RequireMinority(cluster.Servers);
@@ -108,6 +113,7 @@ public sealed class AgreementScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
+            using var story = cluster.World.Announce("a follower is cut off while the others get commands, and then returns");
             cluster.Isolate(follower);
             for (var i = 0; i < 4; i++)
                 await cluster.AgreeAsync(cluster.Except(follower));
@@ -137,12 +143,14 @@ public sealed class AgreementScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var away = cluster.Except(leader).Skip(1).ToList();
+            using var story = cluster.World.Announce("the leader gets commands while it reaches only one follower");
             cluster.Isolate(away);
             await cluster.PassAsync(Waits.InFlight);
             var lonely = await cluster.ProposeAsync(leader, 3);
             await cluster.StaysUncommittedAsync(lonely, Waits.NoCommit);
 
             var last = cluster.LastCommitted;
+            cluster.World.Announce("the servers that were cut off return, and more commands follow");
             cluster.Reconnect(away);
             // Of four servers, the two that were away can't win.
             var next = await cluster.ProposeAsync(await cluster.LeaderAsync(Rules.LongElection));
@@ -153,6 +161,7 @@ public sealed class AgreementScenarios
         }
 
         var lastLeader = await cluster.LeaderAsync(Rules.Election);
+        cluster.World.Announce("three followers are cut off for 38 s, without new commands");
         cluster.Isolate(cluster.Except(lastLeader).TakeLast(3));
         await cluster.PassAsync(30.Seconds());
         var calls = cluster.Network.Calls;
@@ -173,6 +182,7 @@ public sealed class AgreementScenarios
         for (var round = 0; round < 5; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
+            using var story = cluster.World.Announce("the leader gets ten commands at once, of which the last two are equal");
             var commands = Enumerable.Range(0, 9).Select(_ => cluster.NextCommand()).ToList();
             var asked = commands.Append(commands[^1]).Select(command => leader.ProposeAsync(command)).ToList();
             foreach (var task in asked)
@@ -193,8 +203,10 @@ public sealed class AgreementScenarios
     public async Task A_command_can_be_empty_or_binary_or_long(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
+        cluster.World.Announce("the leader gets a command of one byte, an empty one, and a binary one");
         foreach (var command in new[] { "x", "", "\0\u0001\u00FF" })
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader, command), Rules.Commit, cluster.Servers);
+        cluster.World.Announce("the leader gets three commands of 100,000 bytes");
         await ProposeLargeAsync(cluster, cluster.Servers, commands: 3, size: 100_000);
     }
 
@@ -220,20 +232,24 @@ public sealed class AgreementScenarios
         for (var round = 0; round < 3; round++)
         {
             var first = await cluster.LeaderAsync(Rules.Election);
+            var withSameCommands = round == 1;
+            using var story = cluster.World.Announce(withSameCommands
+                ? "a leader is cut off and gets commands; its successor gets the same ones, and the two swap places"
+                : "a leader is cut off and gets commands; its successor gets another one, and the two swap places");
             cluster.Isolate(first);
             await cluster.PassAsync(Waits.InFlight);
             string[] commands = [cluster.NextCommand(), cluster.NextCommand(), cluster.NextCommand()];
             foreach (var command in commands)
                 await cluster.ProposeAsync(first, command);
-            // In one round the clients propose the same commands to the next leader.
             var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
-            foreach (var command in commands.Where(_ => round == 1))
+            foreach (var command in commands.Where(_ => withSameCommands))
                 await cluster.ProposeAsync(second, command);
             await cluster.AgreeAsync(cluster.Except(first));
 
             cluster.ConnectOnly(cluster.Except(second));
             await cluster.AgreeAsync(cluster.Except(second));
 
+            cluster.World.Announce("the successor of a replaced leader returns, so all servers are connected again");
             cluster.Reconnect(second);
             await cluster.AgreeAsync();
         }
@@ -275,16 +291,20 @@ public sealed class AgreementScenarios
     {
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
+        cluster.World.Announce("the leader gets 12 commands at once, and the requests are counted");
         var before = cluster.Network.Calls;
         var last = await cluster.ProposeTogetherAsync(leader, 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
         Rules.BurstRequests.Check(cluster.World, cluster.Network.Calls - before, "requests to replicate 12 commands on 3 servers");
 
+        cluster.World.Announce("requests are counted for 5 s without commands or faults");
         before = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
         Rules.IdleRequests.Times(3 * 5).Check(cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands");
 
+        cluster.World.Announce("one leader after the other is replaced, because its messages take 3 to 4 s");
         await LeadAgainAsync(cluster, leader);
+        cluster.World.Announce("requests are counted for 5 s without commands, while late messages of earlier terms arrive");
         before = cluster.Network.Calls;
         await cluster.PassAsync(5.Seconds());
         Rules.IdleRequests.Times(3 * 5).Check(
@@ -347,6 +367,7 @@ public sealed class AgreementScenarios
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
+        using var story = cluster.World.Announce("a follower is cut off for 10 ms as the leader gets a command; more commands follow");
         cluster.Isolate(follower);
         await cluster.ProposeToLeadersAsync([leader], 1);
         await cluster.PassAsync(10.Milliseconds());
@@ -368,6 +389,7 @@ public sealed class AgreementScenarios
     private static async Task ProposeSteadilyAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
+        using var story = cluster.World.Announce("the leader gets a command every 10 ms, while each message takes 20 to 30 ms");
         cluster.SlowDown(20.Milliseconds(), 30.Milliseconds());
         var first = await cluster.ProposeAsync(leader);
         var others = cluster.RunAsync(async () =>
@@ -396,6 +418,8 @@ public sealed class AgreementScenarios
     private static async Task ReplaceLongerTailAsync(RaftCluster cluster)
     {
         var first = await cluster.LeaderAsync(Rules.Election);
+        using var story = cluster.World.Announce(
+            "a leader is cut off and gets eight commands; it then meets only its successor, and then only the third server");
         cluster.Isolate(first);
         await cluster.ProposeToLeadersAsync([first], 8);
         await cluster.AgreeAsync(cluster.Except(first));

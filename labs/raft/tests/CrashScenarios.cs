@@ -8,6 +8,15 @@ public sealed class CrashScenarios
 {
     private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, EffectKind.Callback, null];
 
+    private enum Crash
+    {
+        Anywhere,
+        AnywhereWithCopies,
+
+        // The follower's second save may be for the copy of a request.
+        AtSecondSave,
+    }
+
     /// <summary>A server that crashes while it appends a command still has everything that it confirmed before the crash (figure 2,
     /// 'updated on stable storage before responding to RPCs').</summary>
     /// <remarks>Only two servers have the command, and the other one is then cut off. Usual bugs: a follower replies before it saves; a
@@ -24,15 +33,15 @@ public sealed class CrashScenarios
             var (follower, absent) = random.Next(2) == 0
                 ? (cluster.Except(leader)[0], cluster.Except(leader)[1])
                 : (cluster.Except(leader)[1], cluster.Except(leader)[0]);
+            var crash = CrashIn(round);
+            using var story = cluster.World.Announce(StoryOf(crash));
             cluster.Isolate(absent);
             await cluster.PassAsync(Waits.InFlight);
-            // In the last rounds, the follower crashes at its second save, which may be for the copy of a request.
-            var isCopySaved = round >= 12;
-            if (isCopySaved || round % 2 == 1)
+            if (crash != Crash.Anywhere)
                 cluster.Profile = Networks.TwiceAtOnce;
 
-            var victim = !isCopySaved && random.Next(3) == 0 ? leader : follower;
-            if (isCopySaved)
+            var victim = crash != Crash.AtSecondSave && random.Next(3) == 0 ? leader : follower;
+            if (crash == Crash.AtSecondSave)
                 victim.CrashAt(EffectKind.Save, 2, Boundary.After);
             else
                 victim.CrashAt(Kinds[random.Next(Kinds.Length)], random.Next(1, 4), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
@@ -84,6 +93,7 @@ public sealed class CrashScenarios
     public async Task Messages_from_before_a_restart_do_no_harm(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
+        cluster.World.Announce("messages arrive twice or late, while leaders and other servers crash and restart");
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);
@@ -123,6 +133,7 @@ public sealed class CrashScenarios
     public async Task Logs_survive_a_storm(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
+        cluster.World.Announce("leaders get commands during a random mix of faults");
         var faults = cluster.Faults();
         for (var round = 1; round <= 40; round++)
         {
@@ -130,9 +141,24 @@ public sealed class CrashScenarios
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(3));
         }
 
+        cluster.World.Announce("all faults end, and the last late messages arrive");
         cluster.EndFaults();
         await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
         await Demand.PersistenceAsync(cluster);
     }
+
+    private static Crash CrashIn(int round)
+    {
+        if (round >= 12)
+            return Crash.AtSecondSave;
+        return round % 2 == 0 ? Crash.Anywhere : Crash.AnywhereWithCopies;
+    }
+
+    private static string StoryOf(Crash crash) => crash switch
+    {
+        Crash.Anywhere => "two servers get commands; one of them may crash, and then meets only the third server",
+        Crash.AnywhereWithCopies => "two servers get commands, and requests arrive twice; one may crash, and then meets only the third",
+        _ => "requests arrive twice; a follower crashes if it saves twice, and then meets only the server that was cut off",
+    };
 }

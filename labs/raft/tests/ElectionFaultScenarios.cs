@@ -15,6 +15,7 @@ public sealed class ElectionFaultScenarios
         {
             var mute = await cluster.LeaderAsync(Rules.Election);
             var term = mute.Term;
+            using var story = cluster.World.Announce("the leader receives messages, but can't send any");
             foreach (var other in cluster.Except(mute))
                 cluster.Network.Cut(mute.Node, other.Node);
 
@@ -40,6 +41,7 @@ public sealed class ElectionFaultScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var deaf = cluster.Except(leader)[cluster.RandomFor(round).Next(4)];
+            using var story = cluster.World.Announce("a follower sends messages, but can't receive any");
             foreach (var other in cluster.Except(deaf))
                 cluster.Network.Cut(other.Node, deaf.Node);
 
@@ -107,12 +109,14 @@ public sealed class ElectionFaultScenarios
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
+            using var story = cluster.World.Announce("clocks run up to 10 % fast or slow");
             foreach (var server in cluster.Servers)
                 server.ClockDrift = random.Next(-100_000, 100_001);
 
             var leader = await cluster.LeaderAsync(Rules.Election);
             var term = leader.Term;
             await cluster.KeepsLeadingAsync(leader, 3.Seconds(), cluster.Servers);
+            cluster.World.Announce("the leader is paused until it has a successor, while clocks drift and are set back an hour");
             leader.Node.Pause();
             // This changes the time of day, but not how long the leader has been silent.
             foreach (var server in cluster.Servers)
@@ -132,8 +136,9 @@ public sealed class ElectionFaultScenarios
     /// before responding to RPCs').</summary>
     /// <remarks>In half of the rounds, two servers elect a leader; then one of the two restarts and is asked for its vote by the third
     /// server, in the same term. In the others, two servers that can't reach each other ask the third one, and a server crashes around a
-    /// send, save or reply. Usual bugs: a server doesn't save its vote or term, or saves it only after the reply; a candidate doesn't save
-    /// its vote for itself; a voter replies to the copy of a request before it has saved its vote.</remarks>
+    /// send, save or reply. Then a voter crashes that knew the term before it voted. Last, two servers start elections at once, and the
+    /// voter or the winner crashes. Usual bugs: a server doesn't save its vote or term, or saves it only after the reply; a candidate
+    /// doesn't save its vote for itself; a voter replies to the copy of a request before it has saved its vote.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task A_server_that_crashes_around_its_vote_votes_once(RaftCluster cluster)
     {
@@ -170,6 +175,8 @@ public sealed class ElectionFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var before = (await cluster.LeaderAsync(Rules.Election)).Term;
+            using var story = cluster.World.Announce(
+                "one server's requests are over a second late, while the other two hold elections and one of them restarts");
             cluster.CrashAll();
             var servers = cluster.Draw(random, 3).ToArray();
             random.Shuffle(servers);
@@ -203,12 +210,14 @@ public sealed class ElectionFaultScenarios
                 await cluster.PassAsync(random.Between(200.Milliseconds(), 700.Milliseconds()));
             }
 
+            cluster.World.Announce("all servers crash and restart together, again and again");
             cluster.CrashAll();
             await cluster.PassAsync(random.Between(1.Milliseconds(), 100.Milliseconds()));
             cluster.RestartAll();
         }
 
         await MissTermAsync(cluster);
+        cluster.World.Announce("all servers have restarted, and must elect a leader without faults");
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
     }
@@ -219,6 +228,8 @@ public sealed class ElectionFaultScenarios
     {
         var mute = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (mute.Term, cluster.Except(mute));
+        using var story = cluster.World.Announce(
+            "the leader can't send, and is briefly cut off when an election begins; then all faults end");
         cluster.SlowDown(20.Milliseconds(), 30.Milliseconds());
         foreach (var other in others)
             cluster.CutOneWay(mute, other);
@@ -232,11 +243,11 @@ public sealed class ElectionFaultScenarios
             await cluster.StepsDownAsync(mute, term);
     }
 
-    // Only the heartbeats of the next leader reach the old one, which can't send.
     private static async Task HearNextLeaderAsync(RaftCluster cluster)
     {
         var mute = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (mute.Term, cluster.Except(mute));
+        using var story = cluster.World.Announce("the leader is cut off until it has a successor; then it can receive, but not send");
         cluster.Isolate(mute);
         await cluster.LeaderAsync(Rules.Election, others);
         foreach (var other in others)
@@ -250,6 +261,7 @@ public sealed class ElectionFaultScenarios
     {
         cluster.EndFaults();
         var old = await cluster.LeaderAsync(Rules.Election);
+        using var story = cluster.World.Announce("the leader is cut off and paused, and returns a second after the next election");
         cluster.Isolate(old);
         old.Node.Pause();
         var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(old));
@@ -259,11 +271,12 @@ public sealed class ElectionFaultScenarios
         await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Except(old));
     }
 
-    // Two servers elect a leader. One of them crashes, and then meets the third server, which is about to start an election in the same
-    // term.
+    // The third server is about to start an election in the term in which the other two have voted.
     private static async Task AskRestartedVoterAsync(
         RaftCluster cluster, Random random, RaftServer one, RaftServer other, RaftServer late)
     {
+        using var story = cluster.World.Announce(
+            "all servers restart, and two can hold an election; one of them crashes, and then meets only the third");
         const int drift = 100_000;
         (one.ClockDrift, other.ClockDrift, late.ClockDrift) = (drift, drift, -drift);
         cluster.Partition([one, other], [late]);
@@ -290,10 +303,11 @@ public sealed class ElectionFaultScenarios
         await cluster.PassAsync(800.Milliseconds());
     }
 
-    // Two servers that can't reach each other ask the third one for its vote, and one of the three crashes.
     private static async Task AskCrashingVoterAsync(
         RaftCluster cluster, Random random, RaftServer voter, RaftServer one, RaftServer other)
     {
+        using var story = cluster.World.Announce(
+            "all servers restart; two of them reach only the third, and a server may crash around a vote");
         cluster.Separate(one, other);
         if (random.Next(2) == 0)
             cluster.Network.SetLatency(voter.Node, one.Node, 100.Milliseconds(), 400.Milliseconds());
@@ -347,12 +361,12 @@ public sealed class ElectionFaultScenarios
         cluster.CrashAll();
     }
 
-    // One server is down while the others restart and elect a leader.
     private static async Task MissTermAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (term, late) = (leader.Term, cluster.Except(leader)[0]);
         var voters = cluster.Except(late);
+        using var story = cluster.World.Announce("one server is down while the others restart and elect a leader; then all restart");
         cluster.CrashAll();
         foreach (var voter in voters)
             voter.Restart();
@@ -366,6 +380,8 @@ public sealed class ElectionFaultScenarios
     {
         var voter = await cluster.LeaderAsync(Rules.Election);
         var (term, candidate, late) = (voter.Term, cluster.Except(voter)[0], cluster.Except(voter)[1]);
+        using var story = cluster.World.Announce(
+            "one follower is down while the other stops hearing the leader; then all restart, and the first meets the old leader");
         late.Crash();
         cluster.CutOneWay(voter, candidate);
         cluster.SlowDown(candidate, 200.Milliseconds(), 200.Milliseconds());

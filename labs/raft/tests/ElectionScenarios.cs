@@ -24,18 +24,22 @@ public sealed class ElectionScenarios
     {
         var first = await cluster.LeaderAsync(Rules.Election);
         var firstTerm = first.Term;
+        cluster.World.Announce("the leader is cut off");
         cluster.Isolate(first);
         var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
 
+        cluster.World.Announce("the old leader returns after the others have elected a new one");
         cluster.Reconnect(first);
         await cluster.StepsDownAsync(first, firstTerm);
         second = await cluster.LeaderAsync(Rules.Election);
 
         var other = cluster.Except(second)[0];
+        cluster.World.Announce("no server reaches another for 40 s");
         cluster.Isolate(second, other);
         await cluster.PassAsync(Waits.InFlight);
         await cluster.HasNoLeaderAsync(40.Seconds(), cluster.Servers);
 
+        cluster.World.Announce("after 40 s without a majority, two servers are connected again, and then the third");
         cluster.ConnectOnly(cluster.Except(second));
         await cluster.LeaderAsync(Rules.Election, cluster.Except(second));
         cluster.Reconnect(second);
@@ -95,11 +99,13 @@ public sealed class ElectionScenarios
             var other = cluster.Except(leader)[cluster.RandomFor(round).Next(4)];
             IReadOnlyList<RaftServer> minority = [leader, other];
             var majority = cluster.Except(minority);
+            using var story = cluster.World.Announce("the leader and one follower are separated from the other three servers");
             cluster.Partition(minority, majority);
             await cluster.PassAsync(Waits.InFlight);
             await cluster.HasNoLeaderAsync(3.Seconds(), minority);
             await cluster.LeaderAsync(Rules.Election, majority);
 
+            cluster.World.Announce("the five servers are split into two pairs with slow links, and a single server");
             cluster.Partition(minority, [majority[0]], [majority[1], majority[2]]);
             // Replies arrive during the election, but often after the request was repeated.
             SlowDown(cluster, leader, other);
@@ -113,7 +119,7 @@ public sealed class ElectionScenarios
     }
 
     /// <summary>Three of five servers elect and keep a leader while the other two are down and calls to them don't return (5.1,
-    /// 5.2).</summary>
+    /// 5.2). A follower that returns after a long time doesn't depose the leader.</summary>
     /// <remarks>Usual bugs: a leader calls one peer after the other, so a dead one delays the heartbeats to all that follow; a leader gives
     /// up on a server that was down for long, which then deposes it.</remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.7.0")]
@@ -122,10 +128,12 @@ public sealed class ElectionScenarios
         for (var round = 0; round < 3; round++)
         {
             var dead = cluster.Draw(cluster.RandomFor(round), 2);
+            using var story = cluster.World.Announce("two of the five servers are down");
             foreach (var server in dead)
                 server.Crash();
             var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(dead));
             await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Except(dead));
+            cluster.World.Announce("the two servers that were down restart");
             cluster.RestartAll();
             await cluster.LeaderAsync(Rules.Election);
         }
@@ -139,8 +147,10 @@ public sealed class ElectionScenarios
     [Scenario(Part = "A")]
     public async Task A_quiet_group_sends_few_messages(RaftCluster cluster)
     {
+        cluster.World.Announce("the servers start without faults, and the requests of the first election are counted");
         var leader = await cluster.LeaderAsync(Rules.Election);
         Rules.FirstElection.Check(cluster.World, cluster.Network.Calls, "requests for the first election");
+        cluster.World.Announce("one leader after the other is cut off, and returns when it has a successor");
         for (var round = 0; round < 16; round++)
         {
             cluster.Isolate(leader);
@@ -149,6 +159,7 @@ public sealed class ElectionScenarios
             leader = await cluster.LeaderAsync(Rules.Election);
         }
 
+        cluster.World.Announce("after 16 changes of the leader, requests are counted for 10 s without faults");
         var before = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 10.Seconds(), cluster.Servers);
         Rules.IdleRequests.Times(3 * 10).Check(cluster.World, cluster.Network.Calls - before, "requests in 10 s without faults");
@@ -183,6 +194,7 @@ public sealed class ElectionScenarios
     private static async Task ReturnAfterLongAsync(RaftCluster cluster)
     {
         var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
+        using var story = cluster.World.Announce("a follower is down for 30 s, and then restarts");
         follower.Crash();
         await cluster.PassAsync(30.Seconds());
         var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(follower));

@@ -12,6 +12,7 @@ public sealed class ElectionStormScenarios
     [Scenario(Part = "A", Servers = 5)]
     public async Task Leaders_are_elected_on_an_unreliable_network(RaftCluster cluster)
     {
+        cluster.World.Announce("the network loses messages, and each leader is cut off until it has a successor");
         cluster.Profile = cluster.Unreliable;
         for (var round = 0; round < 8; round++)
         {
@@ -22,6 +23,7 @@ public sealed class ElectionStormScenarios
         }
 
         await cluster.LeaderAsync(Rules.LongElection);
+        cluster.World.Announce("the network is reliable again, but the leader is cut off 20 times, for 90 ms each");
         await LoseHeartbeatsAsync(cluster);
     }
 
@@ -37,6 +39,7 @@ public sealed class ElectionStormScenarios
         for (var round = 0; round < 15; round++)
         {
             var random = cluster.RandomFor(round);
+            using var story = cluster.World.Announce("messages arrive twice or late, while leaders and other servers are cut off");
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
             cluster.ConnectOnly(cluster.Draw(random, random.Next(cluster.Majority, cluster.Servers.Count + 1)));
             await cluster.PassAsync(random.Between(200.Milliseconds(), 1500.Milliseconds()));
@@ -57,10 +60,12 @@ public sealed class ElectionStormScenarios
     public async Task Elections_survive_a_storm(RaftCluster cluster)
     {
         await cluster.LeaderAsync(Rules.Election);
+        cluster.World.Announce("the servers go through a random mix of faults");
         var faults = cluster.Faults();
         for (var round = 1; round <= 60; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
 
+        cluster.World.Announce("all faults end, and the servers must elect a leader and keep it");
         cluster.EndFaults();
         // Messages that were sent late in the storm may still arrive and raise a term.
         await cluster.PassAsync(Waits.LateMessages);
@@ -96,6 +101,8 @@ public sealed class ElectionStormScenarios
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var candidate = cluster.Except(leader)[random.Next(4)];
+        using var story = cluster.World.Announce(
+            "the leader is cut off; a follower gets late replies, and is cut off, too, unless it wins");
         foreach (var other in cluster.Except(candidate))
             other.ClockDrift = -300_000;
         candidate.ClockDrift = 300_000;
@@ -129,11 +136,12 @@ public sealed class ElectionStormScenarios
         }
     }
 
-    // Two of five servers reach only each other. Their link is so slow that a candidate may ask again, and get the same vote twice.
+    // The link is so slow that a candidate may ask again, and get the same vote twice.
     private static async Task AskOneSlowVoterAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var pair = cluster.Except(leader).Take(2).ToList();
+        using var story = cluster.World.Announce("two of the five servers reach only each other, over a slow link");
         cluster.ConnectOnly(pair);
         cluster.SlowDown(60.Milliseconds(), 70.Milliseconds());
         await cluster.HasNoLeaderAsync(2.Seconds(), pair, afterTerm: leader.Term);

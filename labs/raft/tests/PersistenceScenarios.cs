@@ -14,22 +14,26 @@ public sealed class PersistenceScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 2; round++)
         {
+            using var story = cluster.World.Announce("all servers crash and restart");
             cluster.CrashAll();
             cluster.RestartAll();
             await cluster.AgreeAsync();
 
             var leader = await cluster.LeaderAsync(Rules.Election);
+            cluster.World.Announce("the leader crashes, and restarts at once");
             leader.Crash();
             leader.Restart();
             await cluster.AgreeAsync();
 
             leader = await cluster.LeaderAsync(Rules.Election);
+            cluster.World.Announce("the leader crashes, and restarts when the others have committed a command");
             leader.Crash();
             await cluster.AgreeAsync(cluster.Except(leader));
             leader.Restart();
             await cluster.AgreeAsync();
 
             var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[cluster.RandomFor(round).Next(2)];
+            cluster.World.Announce("a follower crashes, misses a command, and restarts many seconds later");
             follower.Crash();
             var missed = await cluster.AgreeAsync(cluster.Except(follower));
             // The leader tries many times to send the command, and no other command follows.
@@ -37,9 +41,11 @@ public sealed class PersistenceScenarios
             follower.Restart();
             await cluster.CommittedAsync(missed, Rules.CatchUp, cluster.Servers, "a restarted server to apply a command that it missed");
             await cluster.AgreeAsync();
+            cluster.World.Announce("a follower is down and misses three commands; it restarts when the leader crashes");
             await CatchUpWithoutCommandAsync(cluster);
         }
 
+        cluster.World.Announce("a follower is down and misses a command; it restarts after the next election, and replies slowly");
         await RefuseHeartbeatsAsync(cluster);
     }
 
@@ -148,6 +154,7 @@ public sealed class PersistenceScenarios
     {
         cluster.DemandCopies(onDisk: true);
         await cluster.AgreeAsync();
+        cluster.World.Announce("leaders get commands, and often crash within milliseconds");
         for (var round = 0; round < 250; round++)
         {
             var random = cluster.RandomFor(round);
@@ -166,12 +173,14 @@ public sealed class PersistenceScenarios
         await Demand.PersistenceAsync(cluster);
     }
 
-    /// <summary>Concurrent commands are committed although one message in ten is lost in each direction (5.3: 'retries').</summary>
+    /// <summary>Concurrent commands are committed although one message in ten is lost in each direction (5.3: 'retries'). They survive a
+    /// crash of all servers, and a leader keeps its term when a follower's replies are lost for a moment.</summary>
     /// <remarks>6.5840: TestUnreliableAgree3C. Usual bugs: a lost reply ends the replication to that follower; a reply of <see
     /// langword="null"/> sets nextIndex back.</remarks>
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Commands_are_committed_on_an_unreliable_network(RaftCluster cluster)
     {
+        cluster.World.Announce("five clients propose commands at once, while the network loses messages");
         cluster.Profile = cluster.Unreliable;
         for (var round = 0; round < 12; round++)
         {
@@ -184,6 +193,7 @@ public sealed class PersistenceScenarios
 
         await cluster.ConvergeAsync();
         await Demand.PersistenceAsync(cluster);
+        cluster.World.Announce("the leader gets a command, and one follower's replies are lost for 150 ms");
         await LoseRepliesAsync(cluster);
     }
 
@@ -196,12 +206,17 @@ public sealed class PersistenceScenarios
     {
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync(cluster.Servers, by: 1);
+        cluster.World.Announce("leaders get commands and are often cut off, while the network loses messages");
         var away = new List<RaftServer>();
         for (var round = 0; round < 250; round++)
         {
             var random = cluster.RandomFor(round);
             if (round == 50)
+            {
+                cluster.World.Announce("leaders get commands and are often cut off, while messages are lost and replies are seconds late");
                 cluster.Profile = cluster.Unreliable.WithLongReordering();
+            }
+
             await cluster.ProposeToLeadersAsync();
             await cluster.PassAsync(random.Next(10) == 0
                 ? random.Between(TimeSpan.Zero, 500.Milliseconds())
@@ -227,6 +242,7 @@ public sealed class PersistenceScenarios
     {
         cluster.DemandCopies(onDisk: true);
         await cluster.AgreeAsync();
+        cluster.World.Announce("three clients propose commands, while random servers are cut off, crash and return");
         await new Churn(cluster).RunAsync(rounds: 20);
         await cluster.ConvergeAsync();
         await Demand.PersistenceAsync(cluster);
@@ -240,6 +256,7 @@ public sealed class PersistenceScenarios
         cluster.DemandCopies(onDisk: true);
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync();
+        cluster.World.Announce("three clients propose commands, while messages are lost and random servers are cut off, crash and return");
         await new Churn(cluster).RunAsync(rounds: 20);
         await cluster.ConvergeAsync();
         await Demand.PersistenceAsync(cluster);
@@ -272,8 +289,7 @@ public sealed class PersistenceScenarios
         await cluster.AgreeAsync();
     }
 
-    // A follower gets every request, but its replies are lost for a moment. The leader must go on sending, without the help of a new
-    // command or an election.
+    // The follower gets every request. The leader must go on sending, without the help of a new command or an election.
     private static async Task LoseRepliesAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);

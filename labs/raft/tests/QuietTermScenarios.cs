@@ -18,6 +18,8 @@ public sealed class QuietTermScenarios
             var others = cluster.Except(leader).ToArray();
             cluster.RandomFor(round).Shuffle(others);
             var (best, rest) = (others[0], others[1..]);
+            using var story = cluster.World.Announce(
+                "a command reaches only one follower, which later meets two servers that are in a newer term");
             cluster.ConnectOnly(leader, best);
             await cluster.ProposeAsync(leader);
             await cluster.PassAsync(150.Milliseconds());
@@ -95,14 +97,14 @@ public sealed class QuietTermScenarios
         await cluster.AgreeAsync();
     }
 
-    // Two servers miss a command, and enter newer terms while they are cut off. Then they meet one server that has the command. It is
-    // committed, so it would be lost if one of the two won.
+    // The two servers enter newer terms while they are cut off. The command is committed, so it would be lost if one of them won.
     private static async Task CommitBestLogAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);
         RaftServer[] behind = [followers[0], followers[1]];
         RaftServer[] majority = [.. behind, followers[2]];
+        using var story = cluster.World.Announce("two servers are cut off and miss a command; then they meet only one server that has it");
         cluster.Isolate(behind);
         await cluster.AgreeAsync(cluster.Except(behind));
         await cluster.PassUntilElectionAsync(behind, leader.Term);

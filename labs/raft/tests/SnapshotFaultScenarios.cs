@@ -22,10 +22,12 @@ public sealed class SnapshotFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var victim = cluster.Except(leader)[random.Next(2)];
+            using var story = cluster.World.Announce("a follower is cut off while the others get commands and create snapshots");
             cluster.Isolate(victim);
             await cluster.ProposeAsync(leader, random.Next(10, 16));
             await cluster.AgreeAsync(cluster.Except(victim));
 
+            cluster.World.Announce("a follower that has missed snapshots returns, may crash, and then meets only one other server");
             // The first saves are those of a new term, of the snapshot, and of the entries after it.
             if (round % 2 == 0)
                 victim.CrashAt(EffectKind.Save, random.Next(1, 4), Boundary.After);
@@ -46,6 +48,7 @@ public sealed class SnapshotFaultScenarios
 
         await cluster.ConvergeAsync();
         await Demand.InstallAsync(cluster);
+        cluster.World.Announce("a follower is down and misses a large snapshot; it restarts, and crashes again after one or two replies");
         await CrashBetweenChunksAsync(cluster);
     }
 
@@ -64,6 +67,7 @@ public sealed class SnapshotFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var victim = cluster.Draw(random, 1)[0];
+            using var story = cluster.World.Announce("a server may crash around a save or an Apply, while services create snapshots");
             for (var crash = 0; crash < 2; crash++)
             {
                 var kind = random.Next(3) == 0 ? EffectKind.Callback : EffectKind.Save;
@@ -102,16 +106,26 @@ public sealed class SnapshotFaultScenarios
             var followers = cluster.Except(leader);
             var (slow, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
             if (round % 2 == 0)
+            {
+                cluster.World.Announce("both followers reply late while services create snapshots; the faster one is then cut off");
                 await SlowFollower.AnswerLateAsync(cluster, random, leader, slow, absent);
+            }
             else
+            {
+                cluster.World.Announce("a follower replies late while each snapshot takes 150 ms; the other follower is then cut off");
                 await SlowFollower.AnswerSlowlyAsync(cluster, random, leader, slow, absent);
+            }
 
+            cluster.World.Announce(
+                "the leader is cut off after a follower's late replies, and returns when the others have committed a command");
             cluster.ConnectOnly([slow, absent]);
             await cluster.AgreeAsync([slow, absent]);
             cluster.EndFaults();
             await cluster.AgreeAsync();
         }
 
+        cluster.World.Announce(
+            "a follower misses a command; after all restart, both followers reply late, and the new leader is then cut off");
         await SlowFollower.AnswerInNextTermAsync(cluster);
         await Demand.InstallAsync(cluster);
     }
@@ -126,12 +140,20 @@ public sealed class SnapshotFaultScenarios
     {
         cluster.SnapshotEvery(4);
         await cluster.AgreeAsync();
-        await SendToNextLeaderAsync(cluster);
-        await SendCoveredEntriesAsync(cluster);
+        cluster.World.Announce(
+            "a leader's messages to a follower that missed a snapshot take 5 s; meanwhile, the other servers crash in turn");
+        await LateSnapshots.SendToNextLeaderAsync(cluster);
+        cluster.World.Announce("a follower's replies are lost for a while, as it gets commands and its service may create snapshots");
+        await LateSnapshots.SendCoveredEntriesAsync(cluster);
+        cluster.World.Announce(
+            "newer messages overtake the entries and snapshots for a follower, which then meets only the other follower");
         for (var round = 0; round < 4; round++)
-            await SendLateAsync(cluster, cluster.RandomFor(-1 - round), withRestart: false);
+            await LateSnapshots.SendLateAsync(cluster, cluster.RandomFor(-1 - round), withRestart: false);
+        cluster.World.Announce(
+            "newer messages overtake the entries and snapshots for a follower, which restarts and then meets only the other follower");
         for (var round = 4; round < 7; round++)
-            await SendLateAsync(cluster, cluster.RandomFor(-1 - round), withRestart: true);
+            await LateSnapshots.SendLateAsync(cluster, cluster.RandomFor(-1 - round), withRestart: true);
+        cluster.World.Announce("messages arrive twice or late, while services create snapshots and one server after the other is cut off");
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
@@ -154,6 +176,7 @@ public sealed class SnapshotFaultScenarios
 
         await cluster.ConvergeAsync();
         await Demand.InstallAsync(cluster);
+        cluster.World.Announce("a follower's replies are lost for a while, and only the leader's service creates a snapshot");
         await SlowFollower.AnswerNothingAsync(cluster);
     }
 
@@ -170,6 +193,7 @@ public sealed class SnapshotFaultScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var away = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
+            using var story = cluster.World.Announce("a follower is cut off, misses 25 commands and their snapshots, and returns");
             cluster.Isolate(away);
             var last = await cluster.ProposeAsync(leader, 25);
             await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(away));
@@ -179,15 +203,18 @@ public sealed class SnapshotFaultScenarios
             Rules.SnapshotOnce.Times(size).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes to catch up with a snapshot of 20,000 bytes");
 
+            cluster.World.Announce("all servers are up to date, and get 12 more commands without faults");
             before = cluster.Network.Bytes;
             for (var i = 0; i < 12; i++)
                 await cluster.AgreeAsync();
             Rules.NeedlessSnapshot.Times(4 * size).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes for 12 commands that need no snapshot");
+            cluster.World.Announce("a follower is cut off and misses one command; it returns while the leader is paused");
             await CatchUpFromLogAsync(cluster, size);
             cluster.SnapshotEvery(10, size);
         }
 
+        cluster.World.Announce("a follower is down and misses a command; its first replies to the next leader are 1.5 s late");
         await RefuseLateAsync(cluster, size);
         await Demand.InstallAsync(cluster);
     }
@@ -206,6 +233,8 @@ public sealed class SnapshotFaultScenarios
             var random = cluster.RandomFor(round);
             var cutOff = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(cutOff);
+            using var story = cluster.World.Announce(
+                "a leader is cut off and gets many commands; it returns when the others have created snapshots");
             cluster.Isolate(cutOff);
             await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeToLeadersAsync([cutOff], random.Next(25, 40));
@@ -225,6 +254,7 @@ public sealed class SnapshotFaultScenarios
             await cluster.AgreeAsync();
         }
 
+        cluster.World.Announce("a leader is cut off and gets 20 commands; the others create a snapshot of their whole log, and it returns");
         await ReplaceTailWithoutEntriesAsync(cluster);
         await Demand.InstallAsync(cluster);
     }
@@ -238,7 +268,9 @@ public sealed class SnapshotFaultScenarios
     {
         cluster.SnapshotEvery(5);
         await cluster.AgreeAsync();
+        cluster.World.Announce("two followers crash in turn and miss snapshots; only the second one restarts");
         await CatchUpWithoutTheOtherAsync(cluster);
+        cluster.World.Announce("the connected servers keep changing, while servers crash and services create snapshots");
         var rotation = new Rotation(cluster, withCrashes: true);
         for (var round = 0; round < 50; round++)
             await rotation.TurnAsync(round);
@@ -253,6 +285,7 @@ public sealed class SnapshotFaultScenarios
     {
         cluster.SnapshotEvery(5);
         await cluster.AgreeAsync();
+        cluster.World.Announce("leaders get commands and services create snapshots during a random mix of faults");
         var faults = cluster.Faults();
         for (var round = 1; round <= 40; round++)
         {
@@ -260,6 +293,7 @@ public sealed class SnapshotFaultScenarios
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(4));
         }
 
+        cluster.World.Announce("all faults end, and the last late messages arrive");
         cluster.EndFaults();
         await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
@@ -293,6 +327,8 @@ public sealed class SnapshotFaultScenarios
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (voter, sleeper) = (cluster.Except(leader)[voterAt], cluster.Except(leader)[1 - voterAt]);
+        using var story = cluster.World.Announce(
+            "the leader restarts while services create snapshots; a follower then crashes, and meets only a server that was paused");
         cluster.Isolate(sleeper);
         await cluster.PassAsync(2.Milliseconds());
         sleeper.Node.Pause();
@@ -317,6 +353,8 @@ public sealed class SnapshotFaultScenarios
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (voter, sleeper) = (cluster.Except(leader)[voterAt], cluster.Except(leader)[1 - voterAt]);
+        using var story = cluster.World.Announce(
+            "a follower misses a snapshot, returns for an election and crashes; then it meets only a server that was paused");
         voter.Crash();
         var last = await cluster.ProposeAsync(leader, 2);
         await cluster.CommittedAsync(last, Rules.Commit, [leader, sleeper]);
@@ -359,7 +397,6 @@ public sealed class SnapshotFaultScenarios
             Rules.NeedlessSnapshot.Times(size).Check(cluster.World, cluster.Network.Bytes - before, "bytes after a late refusal");
     }
 
-    // Two servers crash, one after the other, and both then need a snapshot. Only the second one returns.
     private static async Task CatchUpWithoutTheOtherAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
@@ -396,82 +433,6 @@ public sealed class SnapshotFaultScenarios
         await cluster.AgreeAsync();
     }
 
-    // A follower's replies are lost, so the leader sends entries again that the follower's snapshot covers by now. The leader itself has no
-    // such snapshot.
-    private static async Task SendCoveredEntriesAsync(RaftCluster cluster)
-    {
-        cluster.SnapshotEvery(0);
-        // A service may still be creating a snapshot.
-        await cluster.PassAsync(Waits.InFlight);
-        var leader = await cluster.LeaderAsync(Rules.Election);
-        var follower = cluster.Except(leader)[0];
-        cluster.CutOneWay(follower, leader);
-        var last = await cluster.ProposeAsync(leader, 4);
-        await cluster.PassUntilAsync(1.Seconds(), () => leader.LastApplied >= last.Index);
-        cluster.SnapshotEvery(1);
-        await cluster.PassUntilAsync(1.Seconds(), () => follower.LastApplied >= last.Index);
-        cluster.SnapshotEvery(0);
-        cluster.EndFaults();
-        await cluster.AgreeAsync();
-        cluster.SnapshotEvery(4);
-    }
-
-    // A leader sends its snapshot to a server that was down. When the snapshot arrives, this server leads in a newer term.
-    private static async Task SendToNextLeaderAsync(RaftCluster cluster)
-    {
-        var old = await cluster.LeaderAsync(Rules.Election);
-        var (next, other) = (cluster.Except(old)[0], cluster.Except(old)[1]);
-        next.Crash();
-        await cluster.CommittedAsync(await cluster.ProposeAsync(old, 12), Rules.Commit, [old, other]);
-        // A service may still be creating a snapshot.
-        await cluster.PassAsync(Waits.InFlight);
-        cluster.Network.SetLatency(old.Node, next.Node, 5.Seconds(), 5.Seconds());
-        next.Restart();
-        await cluster.PassAsync(250.Milliseconds());
-        old.Crash();
-        await cluster.AgreeAsync([next, other]);
-        // The old leader lacks the last command, so only the next one can win.
-        other.Crash();
-        cluster.ConnectOnly(old, next);
-        old.Restart();
-        var leader = await cluster.LeaderAsync(Rules.Election, [old, next]);
-        await cluster.KeepsLeadingAsync(leader, 5.Seconds(), [old, next]);
-        cluster.EndFaults();
-        await cluster.AgreeAsync();
-    }
-
-    // Entries and a snapshot are delayed. Another copy of the snapshot, newer entries, and the follower's own snapshot overtake them. Then
-    // a majority depends on the entries that the follower has, or that it still has after a restart.
-    private static async Task SendLateAsync(RaftCluster cluster, Random random, bool withRestart)
-    {
-        var leader = await cluster.LeaderAsync(Rules.Election);
-        var followers = cluster.Except(leader);
-        var (late, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
-        // The follower hears nothing for a while. The slow clock keeps it from starting an election.
-        late.ClockDrift = -500_000;
-        cluster.Network.SetLatency(leader.Node, late.Node, 600.Milliseconds(), 900.Milliseconds());
-        await cluster.ProposeToLeadersAsync([leader], random.Next(8, 12));
-        await cluster.PassAsync(random.Between(270.Milliseconds(), 320.Milliseconds()));
-        cluster.Isolate(absent);
-        cluster.Network.SetLatency(leader.Node, late.Node, TimeSpan.Zero, 1.Milliseconds());
-        await SlowFollower.ProposeSlowlyAsync(cluster, leader, random, 10);
-        if (withRestart)
-        {
-            // Only delayed messages arrive after the restart, when the server knows nothing of newer ones.
-            cluster.Network.SetLatency(leader.Node, late.Node, 1.Seconds(), 2.Seconds());
-            await cluster.PassAsync(Waits.InFlight);
-            late.Crash();
-            late.Restart();
-        }
-
-        await cluster.PassAsync(1.Seconds());
-        late.ClockDrift = 0;
-        cluster.ConnectOnly([late, absent]);
-        await cluster.AgreeAsync([late, absent]);
-        cluster.EndFaults();
-        await cluster.AgreeAsync();
-    }
-
     // A leader may send a large snapshot in chunks. The follower crashes after a reply, and is up again when the next request arrives.
     private static async Task CrashBetweenChunksAsync(RaftCluster cluster)
     {
@@ -488,7 +449,8 @@ public sealed class SnapshotFaultScenarios
             victim.CrashAt(EffectKind.Reply, replies, Boundary.After);
             await cluster.PassUntilAsync(800.Milliseconds(), () => !victim.IsUp);
             victim.Node.CancelPlannedCrash();
-            await cluster.ConvergeAsync();
+            cluster.EndFaults();
+            await cluster.AgreeAsync();
         }
     }
 }

@@ -4,6 +4,18 @@ namespace Labs.RaftLab.Tests;
 /// 7).</summary>
 public sealed class SnapshotRaceScenarios
 {
+    private enum Missed
+    {
+        Entries,
+        Snapshots,
+    }
+
+    private enum Fault
+    {
+        LateReplies,
+        Restart,
+    }
+
     /// <summary>A server that gets a snapshot while it is still applying earlier commands never goes back to an older state.</summary>
     /// <remarks>In other rounds, the server gets a snapshot twice, with new commands in between. Usual bugs: a loop applies committed
     /// entries one by one, with awaits in between, and ignores a newer snapshot; a server compares a snapshot with lastApplied, waits for
@@ -18,13 +30,17 @@ public sealed class SnapshotRaceScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var away = cluster.Except(leader)[random.Next(2)];
+            var missed = round % 2 == 0 ? Missed.Entries : Missed.Snapshots;
+            using var story = cluster.World.Announce(missed == Missed.Entries
+                ? "a follower misses commands; it returns with slow replies, while more commands and snapshots follow"
+                : "a follower misses commands and snapshots; it returns while requests arrive twice and more commands follow");
             cluster.Isolate(away);
-            cluster.SnapshotEvery(round % 2 == 0 ? 0 : 4);
+            cluster.SnapshotEvery(missed == Missed.Entries ? 0 : 4);
             var last = await cluster.ProposeAsync(leader, random.Next(18, 24));
             await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(away));
             cluster.SnapshotEvery(4);
             var size = away.Node.PersistedSize;
-            if (round % 2 == 0)
+            if (missed == Missed.Entries)
                 cluster.Network.SetLatency(away.Node, leader.Node, 15.Milliseconds(), 25.Milliseconds());
             else
                 cluster.Profile = Networks.TwiceAtOnce;
@@ -61,10 +77,14 @@ public sealed class SnapshotRaceScenarios
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
-            if (round % 2 == 0)
+            var fault = round % 2 == 0 ? Fault.LateReplies : Fault.Restart;
+            using var story = cluster.World.Announce(fault == Fault.LateReplies
+                ? "services create snapshots while some replies are late; then bytes are counted without new commands"
+                : "services create snapshots; then a server restarts, and bytes are counted without new commands");
+            if (fault == Fault.LateReplies)
                 cluster.Profile = Networks.SomeAnswersLate;
             // Before a restart, the snapshot covers the whole log.
-            for (var i = round % 2 == 0 ? 0 : cluster.LastCommitted % 5; i < 25; i++)
+            for (var i = fault == Fault.LateReplies ? 0 : cluster.LastCommitted % 5; i < 25; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
                 await cluster.PassAsync(20.Milliseconds());
@@ -75,7 +95,7 @@ public sealed class SnapshotRaceScenarios
             // A leader that waits for a late reply has not sent all commands to that server, which may then need a snapshot.
             var isUpToDate = cluster.Servers.All(server => server.LastApplied == cluster.LastCommitted);
             var before = cluster.Network.Bytes;
-            if (round % 2 == 1)
+            if (fault == Fault.Restart)
             {
                 var restarted = random.Next(2) == 0 ? leader : cluster.Except(leader)[0];
                 restarted.Crash();
@@ -92,6 +112,7 @@ public sealed class SnapshotRaceScenarios
         // Two heartbeats to each server are lost. The leader learns of it up to 7 s later.
         await cluster.AgreeAsync();
         var last = await cluster.LeaderAsync(Rules.Election);
+        cluster.World.Announce("the leader is cut off for 200 ms; then bytes are counted for 8 s without commands");
         cluster.Isolate(last);
         await cluster.PassAsync(200.Milliseconds());
         cluster.Reconnect(last);

@@ -8,6 +8,13 @@ public sealed class SnapshotScenarios
 {
     private static readonly TimeSpan BetweenCommands = 8.Milliseconds();
 
+    private enum Outage
+    {
+        Short,
+        ShortWithSnapshotsInApply,
+        Long,
+    }
+
     /// <summary>Logs stay short while clients propose commands (7).</summary>
     /// <remarks>6.5840: TestSnapshotBasic3D. Usual bugs: a server doesn't subtract the removed entries from an index into its log; it
     /// removes entries in memory but not on its disk; it saves the snapshot as a part of the state.</remarks>
@@ -17,6 +24,7 @@ public sealed class SnapshotScenarios
         // A snapshot is larger than the limit of the saved state, but doesn't count.
         cluster.SnapshotEvery(10, bytes: 3000);
         await cluster.AgreeAsync();
+        cluster.World.Announce("the leader gets commands without faults, and services create a snapshot after every ten");
         for (var round = 0; round < 15; round++)
         {
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(round).Next(5, 15));
@@ -53,14 +61,16 @@ public sealed class SnapshotScenarios
     public async Task A_server_that_was_down_gets_a_snapshot(RaftCluster cluster)
     {
         await RunAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
-        for (var round = 0; round < 3; round++)
+        foreach (var (round, outage) in Enum.GetValues<Outage>().Index())
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[round % 2];
+            using var story = cluster.World.Announce(outage == Outage.ShortWithSnapshotsInApply
+                ? "a follower is down while commands keep arriving, and services create snapshots inside Apply"
+                : "a follower is down while commands keep arriving, and services take 20 ms for each snapshot");
             follower.Crash();
-            // In one round, services create all snapshots inside Apply. In the others, whenever a service has finished a snapshot, it has
-            // already executed more commands.
-            cluster.SnapshotWithin(round == 1 ? TimeSpan.Zero : 20.Milliseconds());
+            // A service that takes time for a snapshot has executed more commands when it has finished.
+            cluster.SnapshotWithin(outage == Outage.ShortWithSnapshotsInApply ? TimeSpan.Zero : 20.Milliseconds());
             var before = leader.LastApplied;
             for (var i = 0; i < Demand.TooManyToSave; i++)
             {
@@ -70,8 +80,11 @@ public sealed class SnapshotScenarios
 
             await CheckUnderLoadAsync(cluster, leader, cluster.Except(follower), before);
 
-            // The leader has tried to send its snapshot, and such a call can take seconds. In the last round, it has tried many times.
-            await cluster.PassAsync(round < 2 ? 1.Seconds() : 30.Seconds());
+            cluster.World.Announce(outage == Outage.Long
+                ? "a follower that has missed many snapshots restarts after another 30 s, and replies slowly at first"
+                : "a follower that has missed many snapshots restarts, and replies slowly at first");
+            // The leader has tried to send its snapshot, and such a call can take seconds. In a long outage, it has tried many times.
+            await cluster.PassAsync(outage == Outage.Long ? 30.Seconds() : 1.Seconds());
             // Until the first reply arrives, the leader may send nothing but snapshots.
             cluster.Network.SetLatency(follower.Node, leader.Node, 700.Milliseconds(), 900.Milliseconds());
             follower.Restart();
@@ -98,6 +111,7 @@ public sealed class SnapshotScenarios
         cluster.SnapshotEvery(10);
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync();
+        cluster.World.Announce("the network loses messages; in each round, commands are committed, and then all servers crash and restart");
         for (var round = 0; round < 8; round++)
         {
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(round).Next(5, 15));
@@ -119,6 +133,8 @@ public sealed class SnapshotScenarios
         cluster.SnapshotEvery(10);
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync();
+        cluster.World.Announce(
+            "the network loses messages; in each round, commands are committed, and then all servers restart three times");
         for (var round = 0; round < 4; round++)
         {
             await cluster.ProposeToLeadersAsync(13);
@@ -144,6 +160,7 @@ public sealed class SnapshotScenarios
         for (var round = 0; round < 3; round++)
         {
             await cluster.AgreeAsync();
+            cluster.World.Announce("services create snapshots, and then all servers crash and restart");
             await cluster.ProposeToLeadersAsync(5);
             await cluster.AgreeAsync();
             // A service may still be creating a snapshot.
@@ -168,6 +185,9 @@ public sealed class SnapshotScenarios
         {
             cluster.SnapshotWithin(3.Seconds());
             await cluster.AgreeAsync();
+            cluster.World.Announce(isFromLeader
+                ? "a follower is briefly cut off; services hand over an old snapshot after newer ones, and all servers restart"
+                : "services hand over an old snapshot after newer ones, and then all servers restart");
             cluster.SnapshotWithin(TimeSpan.Zero);
             var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
             if (isFromLeader)
@@ -220,6 +240,9 @@ public sealed class SnapshotScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.LongElection);
             var victim = round % 3 == 1 ? leader : cluster.Except(leader)[random.Next(2)];
+            using var story = cluster.World.Announce(victim == leader
+                ? "the leader is away while the others get commands and create snapshots"
+                : "a follower is away while the others get commands and create snapshots");
             remove(victim);
             await cluster.AgreeAsync(cluster.Except(victim));
             for (var commands = random.Next(12, 25); commands > 0; commands -= 6)
@@ -228,6 +251,7 @@ public sealed class SnapshotScenarios
                 await cluster.AgreeAsync(cluster.Except(victim));
             }
 
+            cluster.World.Announce("a server returns after the others have committed commands and created snapshots");
             bringBack(victim);
             await cluster.AgreeAsync();
             await CheckSavedStateAsync(cluster);

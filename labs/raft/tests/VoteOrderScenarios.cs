@@ -6,6 +6,12 @@ public sealed class VoteOrderScenarios
 {
     private const int Slow = -900_000;
 
+    private enum Link
+    {
+        Cut,
+        Slow,
+    }
+
     /// <summary>If the requests of two candidates reach a voter within a millisecond, only one of them wins the term, and the other one
     /// follows it.</summary>
     /// <remarks>Both candidates are paused until their election timeouts have passed, and resume together. Usual bugs: a voter checks that
@@ -14,10 +20,13 @@ public sealed class VoteOrderScenarios
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task Two_simultaneous_candidates_do_not_both_win(RaftCluster cluster)
     {
-        for (var round = 0; round < 5; round++)
+        foreach (var link in new[] { Link.Cut, Link.Slow, Link.Cut, Link.Slow, Link.Cut })
         {
             var voter = await cluster.LeaderAsync(Rules.Election);
             var candidates = cluster.Except(voter);
+            using var story = cluster.World.Announce(link == Link.Cut
+                ? "the leader restarts; two paused followers resume together, and can't reach each other"
+                : "the leader restarts; two paused followers resume together, with a slow link between them");
             cluster.Isolate(voter);
             foreach (var candidate in candidates)
                 candidate.Node.Pause();
@@ -26,7 +35,7 @@ public sealed class VoteOrderScenarios
             voter.Restart();
             await cluster.PassAsync(2.Seconds());
             cluster.Reconnect(voter);
-            if (round % 2 == 0)
+            if (link == Link.Cut)
             {
                 cluster.Separate(candidates[0], candidates[1]);
             }
@@ -41,10 +50,11 @@ public sealed class VoteOrderScenarios
             await cluster.PassAsync(10.Milliseconds());
             var winner = candidates.FirstOrDefault(candidate => candidate.Leads);
             // If the link is slow, the request of the candidate that lost reaches the winner only now.
-            if (round % 2 == 1 && winner is not null)
+            if (link == Link.Slow && winner is not null)
                 await cluster.KeepsLeadingAsync(winner, 90.Milliseconds(), [winner, voter]);
             else
                 await cluster.PassAsync(90.Milliseconds());
+            cluster.World.Announce("after two paused followers have resumed together, the third server restarts and all faults end");
             // A timer that was set by the slow clock keeps its time, so an election timeout of a second would last for ten.
             voter.Crash();
             cluster.EndFaults();
@@ -69,6 +79,8 @@ public sealed class VoteOrderScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var sleeper = cluster.Except(leader)[random.Next(2)];
+            using var story = cluster.World.Announce(
+                "a server is paused while leaders restart; a voter crashes, and then meets only that server");
             cluster.Isolate(sleeper);
             await cluster.PassAsync(2.Milliseconds());
             sleeper.Node.Pause();
@@ -110,6 +122,8 @@ public sealed class VoteOrderScenarios
         {
             var voter = await cluster.LeaderAsync(Rules.Election);
             var (late, winner) = (cluster.Except(voter)[round % 2], cluster.Except(voter)[1 - (round % 2)]);
+            using var story = cluster.World.Announce(
+                "all servers restart; two reach only the third, one with late requests, and the other is soon cut off");
             cluster.CrashAll();
             cluster.Separate(late, winner);
             // The clocks make the servers start elections in this order, and the voter would be the last.

@@ -20,6 +20,7 @@ internal static class Demand
             return;
 
         var leader = await cluster.LeaderAsync(Rules.Election);
+        using var story = cluster.World.Announce("the only leader so far is cut off, so another server must be elected", line: 0);
         cluster.Isolate(leader);
         await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader));
     }
@@ -29,6 +30,10 @@ internal static class Demand
     {
         var delay = 2.Seconds();
         var old = await cluster.LeaderAsync(Rules.Election);
+        var text = withRestart
+            ? "a leader whose messages take 2 s gets a command, is cut off and restarts; the others get another command"
+            : "a leader whose messages take 2 s gets a command and is cut off; the others get another command";
+        using var story = cluster.World.Announce(text, line: 0);
         cluster.SlowDown(old, delay, delay);
         await cluster.ProposeToLeadersAsync([old], 1);
         // A leader may send the entry only with its next heartbeat.
@@ -48,6 +53,7 @@ internal static class Demand
     /// <summary>Demands that the commands so far are on the disks.</summary>
     public static async Task PersistenceAsync(RaftCluster cluster)
     {
+        using var story = cluster.World.Announce("all servers crash and restart, and must then apply a new command", line: 0);
         cluster.CrashAll();
         cluster.RestartAll();
         await cluster.AgreeAsync();
@@ -104,6 +110,10 @@ internal static class Demand
 
     private static async Task OverfillAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among)
     {
+        var text = among.Count < cluster.Servers.Count
+            ? "a follower is down while the others get many more commands, and their services create snapshots"
+            : "the servers get many more commands, and their services create snapshots";
+        using var story = cluster.World.Announce(text, line: 0);
         cluster.World.Tell($"{TooManyToSave} more commands follow, so that the servers need their snapshots");
         cluster.SnapshotEvery(10, SnapshotBytes);
         cluster.SnapshotWithin(null);

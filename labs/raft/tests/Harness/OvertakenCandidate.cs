@@ -19,6 +19,8 @@ internal static class OvertakenCandidate
     {
         var candidate = await cluster.LeaderAsync(Rules.Election);
         var voters = cluster.Except(candidate);
+        using var story = cluster.World.Announce(
+            "all servers restart; a candidate's requests are delayed after its first ones, while the others hold elections");
         cluster.CrashAll();
         cluster.SlowDown(Way, Way);
         Restart(candidate, TenTimesSlower);

@@ -15,6 +15,8 @@ internal static class RivalCandidates
     public static async Task CrashVoterAsync(RaftCluster cluster, bool withPreVote)
     {
         var (voter, _, _) = await BeginAsync(cluster);
+        using var story = cluster.World.Announce(
+            "two paused followers resume together, and requests arrive twice; the third server may crash after a reply");
         var arrival = withPreVote ? Near + Near : Near;
         await cluster.PassAsync(arrival - 1.Milliseconds());
         voter.CrashAt(EffectKind.Reply, 1, Boundary.After);
@@ -29,6 +31,7 @@ internal static class RivalCandidates
     public static async Task CrashWinnerAsync(RaftCluster cluster)
     {
         var (_, near, far) = await BeginAsync(cluster);
+        using var story = cluster.World.Announce("two paused followers resume together, and the one with the faster link soon restarts");
         await cluster.PassUntilAsync(Far + Far, () => near.Leads);
         near.Crash();
         near.Restart();

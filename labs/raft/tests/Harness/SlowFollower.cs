@@ -78,7 +78,8 @@ internal static class SlowFollower
         if (leader.LastApplied >= covered)
             cluster.TakeSnapshot(leader, covered);
         await cluster.PassAsync(Waits.FirstHeartbeat);
-        await cluster.ConvergeAsync();
+        cluster.EndFaults();
+        await cluster.AgreeAsync();
     }
 
     public static async Task ProposeSlowlyAsync(RaftCluster cluster, RaftServer leader, Random random, int commands)
