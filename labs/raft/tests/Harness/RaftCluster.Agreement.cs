@@ -141,8 +141,13 @@ public sealed partial class RaftCluster
         AgreeAsync(Rules.Agreement, among ?? Servers, by);
 
     /// <summary>Waits until a new command is applied, within the time of a rule.</summary>
-    internal async Task<Proposal> AgreeAsync(TimeRule rule, IReadOnlyList<RaftServer> among, int? by = null)
+    internal Task<Proposal> AgreeAsync(TimeRule rule, IReadOnlyList<RaftServer> among, int? by = null) =>
+        AgreeAsync(rule, among, by, announcement: null);
+
+    // This method announces for its caller, because one more async method would change the trace hashes.
+    private async Task<Proposal> AgreeAsync(TimeRule rule, IReadOnlyList<RaftServer> among, int? by, string? announcement)
     {
+        using var story = announcement is null ? null : World.Announce(announcement, line: 0);
         World.WaitingFor = $"agreement ({Name(among)})";
         var deadline = World.Now + rule.ApplyIn(World) + Grace;
         var (start, tried) = (World.Now, 0);
@@ -260,7 +265,7 @@ public sealed partial class RaftCluster
     public Task ConvergeAsync()
     {
         EndFaults();
-        return AgreeAsync();
+        return AgreeAsync(Rules.Agreement, Servers, by: null, "all faults have ended, and all servers must apply a new command");
     }
 
     // The words don't depend on the number of servers, so that a report groups the failures of one bug.

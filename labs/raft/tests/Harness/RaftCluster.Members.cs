@@ -67,6 +67,7 @@ public sealed partial class RaftCluster
     /// <summary>Ends all faults, and waits until all members have applied a new command.</summary>
     public async Task MembersConvergeAsync()
     {
+        using var story = World.Announce("all faults have ended, and all members must apply a new command", line: 0);
         EndFaults();
         await MembersAgreeAsync();
     }

@@ -66,6 +66,7 @@ public sealed partial class RaftCluster
     /// <summary>Ends all faults, and waits until all reads have returned, and a leader has a read index again.</summary>
     public async Task ResumeReadsAsync()
     {
+        using var story = World.Announce("all faults have ended, and a leader must return a read index", line: 0);
         EndFaults();
         await ReadsReturnAsync();
         await UntilAsync(
