@@ -53,6 +53,7 @@ public sealed class FaultScenarios
     {
         var clients = await cluster.StartAsync(3);
         cluster.ExpectFaultsWithin(Rules.SlowOperation);
+        cluster.World.Announce("three clients get and put values; two have slow links, and one of those makes many calls at once");
         clients[0].SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         clients[1].SlowDown(100.Milliseconds(), 2000.Milliseconds());
         var load = new KvWorkload(cluster, "a") { PauseMax = 100.Milliseconds(), GetsInTen = 5 };
@@ -65,7 +66,7 @@ public sealed class FaultScenarios
         await alone;
         await together;
 
-        // A slow link can also lose a request. The reply to the next one takes as long as before.
+        cluster.World.Announce("a slow link loses the first requests of a get and a put, and stays slow");
         cluster.Patience = null;
         clients[0].CutRequests();
         var get = clients[0].GetAsync("greeting");
@@ -146,9 +147,11 @@ public sealed class FaultScenarios
         var load = new KvWorkload(cluster, "a", "b", "c") { PauseMax = 100.Milliseconds() };
         load.Start(clients);
         var faults = cluster.Faults();
+        cluster.World.Announce("six clients get and put values while random faults come and go");
         for (var round = 1; round <= 40; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
 
+        cluster.World.Announce("all faults end; the pending operations must return, and then each client puts a new key");
         cluster.EndFaults();
         await load.FinishAsync();
         cluster.PatienceRule = Rules.Operation;

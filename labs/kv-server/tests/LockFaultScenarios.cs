@@ -16,6 +16,7 @@ public sealed class LockFaultScenarios
         cluster.ExpectFaults();
         foreach (var client in clients)
             client.SlowDown(1.Milliseconds(), 12.Milliseconds());
+        cluster.World.Announce("four clients take turns with a lock while their links keep failing in one direction");
         var users = new LockUsers(cluster, "l") { StayMax = 60.Milliseconds() };
         users.Start(clients);
         for (var round = 0; round < 60; round++)
@@ -35,9 +36,11 @@ public sealed class LockFaultScenarios
             await cluster.PassAsync(random.Between(20.Milliseconds(), 150.Milliseconds()));
         }
 
+        cluster.World.Announce("the links work again, and four clients must finish their turns with the lock");
         cluster.EndFaults();
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 5);
         await users.FinishAsync();
+        cluster.World.Announce("");
         await ReleaseWhileCutOffAsync(cluster, clients[0], clients[1]);
         // A release may read the key before its put.
         await AcquireAfterLostReplyAsync(cluster, clients[2], clients[3], repliesBeforeLoss: 0);
@@ -57,6 +60,7 @@ public sealed class LockFaultScenarios
         var random = cluster.RandomFor(0);
         var holder = cluster.Draw(random);
         await cluster.GetsLockAsync(holder, "l");
+        cluster.World.Announce("a lock's holder crashes and restarts, and all clients wait five minutes for that lock");
         var waiting = clients.Where(client => client != holder).Select(client => cluster.RunAsync(() => client.AcquireAsync("l"))).ToList();
         await cluster.PassAsync(random.Between(0.Milliseconds(), 500.Milliseconds()));
         holder.Node.Crash();
@@ -70,6 +74,7 @@ public sealed class LockFaultScenarios
         cluster.Network.Heal();
         Rules.OneHolder.Check(
             waiting.TrueForAll(task => !task.IsCompleted), "a client acquired \"l\" although its holder crashed without releasing it");
+        cluster.World.Announce("each client acquires a new lock while it still waits for that of the crashed holder");
         foreach (var client in clients)
             await cluster.GetsLockAsync(client, $"another {client.Id}");
 
@@ -123,6 +128,7 @@ public sealed class LockFaultScenarios
         var clients = await cluster.StartWithLocksAsync(5);
         cluster.ExpectFaults();
         var faults = cluster.Faults();
+        cluster.World.Announce("five clients take turns with locks while random faults come and go");
         for (var epoch = 0; epoch < 6; epoch++)
         {
             var users = new LockUsers(cluster, $"lock {epoch}") { StayMax = 300.Milliseconds(), IsGuarding = false };
@@ -132,6 +138,7 @@ public sealed class LockFaultScenarios
             users.Abandon();
         }
 
+        cluster.World.Announce("all faults end, and later five clients take turns with a new lock");
         cluster.EndFaults();
         // Waits for the operations under way, and for the clients that still hold a lock or wait for one.
         await cluster.PassAsync(Rules.AfterFaults.Limit);
@@ -146,6 +153,7 @@ public sealed class LockFaultScenarios
     private static async Task ReleaseWhileCutOffAsync(KvCluster cluster, KvClient holder, KvClient other)
     {
         await cluster.GetsLockAsync(holder, "kept");
+        using var story = cluster.World.Announce("a client releases a lock while its requests are lost for some seconds");
         holder.CutRequests();
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("kept"));
         await cluster.PassAsync(cluster.RandomFor(60).Between(3.Seconds(), 15.Seconds()));
@@ -154,6 +162,7 @@ public sealed class LockFaultScenarios
             $"{holder} can't reach the server, but its release of \"kept\" returned at {cluster.Locks.MarkRelease("kept")}, although the lock is still taken");
         holder.Reconnect();
         await cluster.FinishAsync(releasing);
+        cluster.World.Announce("a client acquires a lock after a release whose first requests were lost");
         await cluster.GetsLockAsync(other, "kept");
     }
 
@@ -181,6 +190,7 @@ public sealed class LockFaultScenarios
     {
         const string name = "again";
         await cluster.GetsLockAsync(holder, name);
+        using var story = cluster.World.Announce("a client releases a lock, and the replies to it are lost for a moment");
         holder.SlowDown(5.Milliseconds(), 5.Milliseconds());
         long answered = holder.Node.CallsAnswered + repliesBeforeLoss;
         var release = cluster.RunAsync(() => holder.ReleaseAsync(name));
@@ -192,6 +202,7 @@ public sealed class LockFaultScenarios
         cluster.EndFaults();
         await cluster.FinishAsync([release]);
 
+        cluster.World.Announce("after a release on a failing link, the client acquires the lock again; then a rival wants it");
         await cluster.GetsLockAsync(holder, name);
         await cluster.PassAsync(Limits.FreeLock);
         var waiting = cluster.RunAsync(() => rival.AcquireAsync(name));

@@ -90,15 +90,18 @@ public sealed class LockScenarios
         var users = new LockUsers(cluster, "l");
         // Operations that are under way when the network becomes unreliable can take longer, too.
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
+        cluster.World.Announce("two clients with three holders each take turns with one lock, without faults");
         for (var holder = 0; holder < 3; holder++)
             users.Start(clients.Take(2), holder);
         await cluster.PassAsync(2.Seconds());
+        cluster.World.Announce("two clients with three holders each take turns with one lock while messages are lost");
         // After Maybe, a holder must not mistake the mark of another holder on its client for its own.
         cluster.Profile = cluster.Unreliable;
         await cluster.PassAsync(8.Seconds());
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 10);
         await users.FinishAsync();
 
+        cluster.World.Announce("one holder acquires a lock, and then 1,000 other holders on its client ask for it");
         // If marks are numbers from a small range, one of these holders probably has that of the first. Each reads the key once.
         cluster.Profile = cluster.Reliable;
         await cluster.GetsLockAsync(clients[2], "crowded");
@@ -118,14 +121,17 @@ public sealed class LockScenarios
     public async Task Waiting_clients_send_few_requests(KvCluster cluster)
     {
         var clients = await cluster.StartWithLocksAsync(5);
+        cluster.World.Announce("one client waits a minute for a lock; then the holder releases it over a slow link");
         await WaitsAloneAsync(cluster, clients[0], clients[1], 60.Seconds());
-        // The last client has its lock now, and no client waits for one.
+        cluster.World.Announce("one client holds a lock, and no client waits for one");
         await cluster.PassAsync(15.Seconds());
         var before = cluster.Network.Calls;
         await cluster.PassAsync(15.Seconds());
         Rules.Quiet.Check(cluster.World, cluster.Network.Calls - before, "requests in 15 s while no client waits for a lock");
 
+        cluster.World.Announce("");
         await cluster.GetsLockAsync(clients[0], "l");
+        cluster.World.Announce("four clients wait ten seconds for a lock; then its holder releases it");
         var waiting = clients.Skip(1).Select(client => cluster.RunAsync(() => client.AcquireAsync("l"))).ToList();
         var calls = cluster.Network.Calls;
         await cluster.PassAsync(10.Seconds());
@@ -155,11 +161,13 @@ public sealed class LockScenarios
 
     private static async Task TakeTurnsAsync(KvCluster cluster, IReadOnlyList<KvClient> clients, TimeSpan time, int least)
     {
+        using var story = cluster.World.Announce("one client acquires and releases a lock many times");
         var users = new LockUsers(cluster, "l");
         users.Start([clients[0]]);
         await cluster.PassAsync(time);
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= least);
         await users.FinishAsync();
+        cluster.World.Announce("a second client acquires the lock, and releases it while the first one waits for it");
         cluster.Profile = cluster.Reliable;
         await cluster.GetsLockAsync(clients[1], "l");
         var waiting = cluster.RunAsync(() => clients[0].AcquireAsync("l"));

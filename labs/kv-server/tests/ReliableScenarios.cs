@@ -163,6 +163,7 @@ public sealed class ReliableScenarios
         clients[0].SlowDown(5.Milliseconds(), 50.Milliseconds());
         for (var round = 0; round < 10; round++)
         {
+            cluster.World.Announce("one clerk makes many puts at once, and then many gets; another client gets the keys, too");
             var keys = Enumerable.Range(0, 20).Select(number => $"{round}.{number}").ToList();
             await Task.WhenAll(keys.Select(key => clients[0].PutsAsync(key, $"of {key}", 0, PutResult.Ok)));
             await Task.WhenAll(keys.Select(key => clients[0].GetsAsync(key, $"of {key}", 1)));
@@ -170,7 +171,9 @@ public sealed class ReliableScenarios
             foreach (var key in keys.Take(3))
                 await clients[1].GetsAsync(key, $"of {key}", 1);
 
+            cluster.World.Announce("one clerk makes the same put twice at once, and gets the key when one of them returns");
             await PutTwiceAtOnceAsync(clients[0], $"{round}.equal");
+            cluster.World.Announce("one clerk begins a get before another client's put, and a second get after it");
             await GetBeforeAndAfterAPutAsync(cluster, $"{round}.0", cluster.RandomFor(round).Between(20.Milliseconds(), 50.Milliseconds()));
         }
 
@@ -187,6 +190,7 @@ public sealed class ReliableScenarios
         var clients = await cluster.StartAsync(20);
         var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
         var value = new string('v', 1000 - 8);
+        cluster.World.Announce("1,000 new clerks each put a value of 1,000 bytes");
         await Task.WhenAll(clients.SelectMany(client => Enumerable.Range(0, Each).Select(async number =>
         {
             var result = await client.PutByNewClerkAsync($"{client.Id}.{number}", $"{value}{client.Id:00}.{number:00000}", 0);
@@ -198,17 +202,20 @@ public sealed class ReliableScenarios
         Rules.PutBytes.Times(clients.Count * Each).Check(
             cluster.World, cluster.Network.Bytes - bytes, "bytes for 1,000 puts of 1,000 bytes");
 
+        cluster.World.Announce("20 clients each put a value of 1,000 bytes with an old version");
         bytes = cluster.Network.Bytes;
         foreach (var client in clients)
             await client.PutsAsync($"{client.Id}.7", $"{value} refused", 0, PutResult.VersionMismatch);
         Rules.PutBytes.Times(clients.Count).Check(cluster.World, cluster.Network.Bytes - bytes, "bytes for 20 refused puts of 1,000 bytes");
 
+        cluster.World.Announce("20 clients each get one key");
         calls = cluster.Network.Calls;
         foreach (var client in clients)
             await client.GetsAsync($"{client.Id}.7", $"{value}{client.Id:00}.00007", 1);
         await cluster.PassAsync(15.Seconds());
         Rules.OneRequest.Times(clients.Count).Check(cluster.World, cluster.Network.Calls - calls, "requests for 20 gets");
 
+        cluster.World.Announce("20 clients each put a short value with an old version");
         calls = cluster.Network.Calls;
         foreach (var client in clients)
             await client.PutsAsync($"{client.Id}.7", "refused", 0, PutResult.VersionMismatch);

@@ -26,6 +26,7 @@ public sealed class RetryScenarios
             var key = $"key {round}";
             await other.PutsAsync(key, "before", 0, PutResult.Ok);
 
+            using var story = cluster.World.Announce("the replies to a client's put are lost for a while, and another client uses the key");
             blind.CutReplies();
             cluster.Patience = null;
             var put = blind.PutAsync(key, "blind", 1);
@@ -43,6 +44,7 @@ public sealed class RetryScenarios
             Rules.Maybe.Check(
                 result == PutResult.Maybe,
                 $"{blind} returned {result} instead of Maybe, although its first reply was lost and its retry found another version");
+            cluster.World.Announce("after a put whose reply was lost, the client puts with an old version, without faults");
             await blind.PutsAsync(key, "stale", 0, PutResult.VersionMismatch);
         }
 
@@ -67,6 +69,9 @@ public sealed class RetryScenarios
                 await other.PutsAsync(key, "before", 0, PutResult.Ok);
             var version = isThere ? 1 : 0;
 
+            using var story = cluster.World.Announce(isOvertaken
+                ? "the requests of two puts are lost for a while, and another client puts one of the keys first"
+                : "the requests of two puts are lost for a while, and no other client puts their keys");
             blind.CutRequests();
             cluster.Patience = null;
             var put = blind.PutAsync(key, "blind", version);
@@ -101,8 +106,10 @@ public sealed class RetryScenarios
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.Profile = cluster.Unreliable;
         string[] keys = ["a", "b", "c", "d"];
+        cluster.World.Announce("one clerk puts a key with right and old versions while messages are lost");
         await PutsAlwaysOnceAsync(cluster, "first", 20, cluster.RandomFor(keys.Length));
         var idle = await cluster.CountIdleTurnsAsync();
+        cluster.World.Announce("one clerk puts four keys at once, with right and old versions, while messages are lost");
         await Task.WhenAll(keys.Select((key, i) => PutsAlwaysOnceAsync(cluster, key, 200 / keys.Length, cluster.RandomFor(i))));
         await cluster.StaysIdleAsync(idle);
 
@@ -125,6 +132,9 @@ public sealed class RetryScenarios
             await clients[1].PutsAsync($"key {round}", "before", 0, PutResult.Ok);
             // From now on, the clerk knows a value, but must not return it again without a new reply.
             await clients[0].GetsAsync($"key {round}", "before", 1);
+            using var story = cluster.World.Announce(network == Networks.Prompt
+                ? "a client with a get and a put is cut off for seconds, and its calls fail immediately"
+                : "a client with a get and a put is cut off for minutes");
             cluster.Profile = network;
             cluster.Network.Isolate(clients[0].Node);
             cluster.Patience = null;
@@ -139,6 +149,7 @@ public sealed class RetryScenarios
             Rules.RequestsWhileCutOff.Plus(more).Check(
                 cluster.World, clients[0].Node.Calls - calls, "requests for two unanswered operations");
 
+            cluster.World.Announce("a client that was cut off is connected again, with its clock set back, and makes more calls");
             cluster.Profile = cluster.Reliable;
             // This changes the time of day, but not how long the clerk has waited.
             clients[0].Node.JumpClock(-3600.Seconds());
@@ -153,7 +164,7 @@ public sealed class RetryScenarios
             await clients[1].GetsAsync($"key {round}", "after", 2);
         }
 
-        // All operations have returned, so the clerks have nothing to send.
+        cluster.World.Announce("all operations have returned, and the clients are idle for half a minute");
         await cluster.PassAsync(15.Seconds());
         var before = cluster.Network.Calls;
         await cluster.PassAsync(15.Seconds());

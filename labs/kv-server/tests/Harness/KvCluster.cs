@@ -142,6 +142,7 @@ public sealed class KvCluster : Cluster
     /// <param name="idle">The result of <see cref="CountIdleTurnsAsync"/> before most of these operations.</param>
     public async Task StaysIdleAsync(long idle)
     {
+        using var story = World.Announce("the clients begin no more operations, and the test counts what the idle nodes still do", line: 0);
         // A call without a reply ends after ten seconds.
         await PassAsync(15.Seconds());
         var turns = await CountIdleTurnsAsync();
