@@ -12,6 +12,10 @@ public sealed class ServiceFaultScenarios
     // By then, even the slowest clerk has asked the other servers, and has sent its request again.
     private static readonly TimeSpan LatestRequest = Limits.SlowestResend + 300.Milliseconds();
 
+    private enum Asking { WithoutReplies, BeforeLateReplies, AfterLateReplies }
+
+    private enum Loss { ByCrash, WithLateCopy, WithLatestCopy, WithNewLeader }
+
     /// <summary>A leader that is cut off from the other servers, but not from its client, never returns an old value (the paper's section
     /// 8, 'read-only operations').</summary>
     /// <remarks>Usual bugs: a leader, or any server, answers gets from its own copy; a get waits only for followers' replies to something
@@ -22,13 +26,20 @@ public sealed class ServiceFaultScenarios
         var clients = await cluster.StartAsync(4);
         var (asker, writer) = (clients[0], clients[1]);
         var found = await asker.GetAsync("k");
-        for (var round = 0; round < 5; round++)
+        Asking[] askings =
+            [Asking.WithoutReplies, Asking.BeforeLateReplies, Asking.WithoutReplies, Asking.BeforeLateReplies, Asking.AfterLateReplies];
+        foreach (var (round, asking) in askings.Index())
         {
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
             await asker.GetAsync("k");
-            var asksAfterReplies = round == 4;
-            var withLateReplies = round % 2 == 1 || asksAfterReplies;
+            using var story = cluster.World.Announce(asking switch
+            {
+                Asking.BeforeLateReplies => "a leader is cut off and replaced; a client asks it while its followers' replies are late",
+                Asking.AfterLateReplies => "a leader is cut off and replaced; a client asks it after its followers' late replies arrive",
+                _ => "a leader is cut off and replaced; a client asks it for a key that has a newer value",
+            });
+            var withLateReplies = asking != Asking.WithoutReplies;
             var earlier = withLateReplies ? await BeginAsync(cluster, leader, $"earlier {round}") : Task.CompletedTask;
             var cutAt = cluster.World.Now;
             cluster.ConnectOnly(others);
@@ -43,12 +54,13 @@ public sealed class ServiceFaultScenarios
 
             cluster.Patience = null;
             // The clerk's first request reaches this leader just before the late replies, or just after them.
-            var askAfter = LateReplies + (asksAfterReplies ? 20.Milliseconds() : -100.Milliseconds());
+            var askAfter = LateReplies + (asking == Asking.AfterLateReplies ? 20.Milliseconds() : -100.Milliseconds());
             if (withLateReplies)
                 await cluster.PassUntilAsync(askAfter, () => cluster.World.Now - cutAt > askAfter);
             var get = asker.GetAsync("k");
             await cluster.PassAsync(Limits.NoAnswer);
             Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}");
+            cluster.World.Announce("the replaced leader and the client that waits for it are connected to the others again");
             cluster.EndFaults();
             await cluster.RejoinAsync("one client", get);
             await cluster.ReturnAsync("two clients", earlier);
@@ -84,21 +96,30 @@ public sealed class ServiceFaultScenarios
     {
         var client = (await cluster.StartAsync(1))[0];
         cluster.PatienceRule = Rules.AfterFaults;
-        for (var round = 0; round < 8; round++)
+        Loss[] usual = [Loss.ByCrash, Loss.WithLateCopy, Loss.WithNewLeader];
+        Loss[] losses = [.. usual, .. usual, Loss.ByCrash, Loss.WithLatestCopy];
+        foreach (var (round, loss) in losses.Index())
         {
             var leader = await cluster.LeaderAsync();
             var found = await client.GetAsync("k");
+            using var story = cluster.World.Announce(loss switch
+            {
+                Loss.ByCrash => "a client's clock is set back, and the leader crashes just before it answers the client's put",
+                Loss.WithNewLeader => "the reply to a put is lost, and the leader crashes while the client is paused",
+                _ => "the first request of one put is very late, and the replies to the next put are lost for a while",
+            });
             // The next request is newer than the last one, whatever time the client's clock shows.
             client.Node.JumpClock(-10.Seconds());
-            var delay = round < 7 ? LateRequest : LatestRequest;
-            var arrival = round % 3 == 1 ? await PutWithALateCopyAsync(cluster, leader, client, $"early {round}", delay) : TimeSpan.Zero;
-            if (round % 3 == 0)
+            var hasLateCopy = loss is Loss.WithLateCopy or Loss.WithLatestCopy;
+            var delay = loss == Loss.WithLatestCopy ? LatestRequest : LateRequest;
+            var arrival = hasLateCopy ? await PutWithALateCopyAsync(cluster, leader, client, $"early {round}", delay) : TimeSpan.Zero;
+            if (loss == Loss.ByCrash)
                 leader.CrashAt(EffectKind.Reply, 1, Boundary.Before);
             else
                 cluster.Network.Cut(leader.Node, client.Node);
             cluster.Patience = null;
             var put = client.PutAsync("k", $"round {round}", found.Version);
-            if (round % 3 == 2)
+            if (loss == Loss.WithNewLeader)
                 await SucceedWhileItSleepsAsync(cluster, leader, client);
             else
                 await cluster.PassAsync(300.Milliseconds());
@@ -109,10 +130,12 @@ public sealed class ServiceFaultScenarios
             await IsNotRefusedAsync(cluster, client, put, "a put with the right version");
             cluster.EndFaults();
             await client.GetsAsync("k", $"round {round}", found.Version + 1);
+            cluster.World.Announce("after a put whose reply was lost, the client puts with an old version, without faults");
             // The clerk sends this put only once, so it must be sure.
             await client.PutsAsync("k", "outdated", found.Version, PutResult.VersionMismatch);
         }
 
+        cluster.World.Announce("the first request of a put is very late, and the leader's replies are lost until it arrives");
         // A fast clerk may no longer listen for its first reply when a slow one sends its second request.
         await OvertakeTheFirstRequestAsync(cluster, client, "overtaken", 1310.Milliseconds());
         await OvertakeTheFirstRequestAsync(cluster, client, "overtaken late", LatestRequest);
@@ -128,6 +151,7 @@ public sealed class ServiceFaultScenarios
     public async Task A_clerk_never_gives_up(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(5);
+        cluster.World.Announce("four clients reach no server for three seconds, and are then connected again");
         foreach (var client in clients.Take(4))
             client.ReachOnly();
         await cluster.PassAsync(Limits.InFlight);
@@ -155,6 +179,7 @@ public sealed class ServiceFaultScenarios
             await tooLate is PutResult.Maybe or PutResult.VersionMismatch,
             $"a put returned {await tooLate}, but another client had already made the same put: {cluster.History.LastAnswer(clients[3])}");
 
+        cluster.World.Announce("a client gets a key while all servers are down for minutes; then they restart");
         cluster.CrashAll();
         cluster.Patience = null;
         var late = clients[0].GetAsync("greeting");
@@ -197,6 +222,7 @@ public sealed class ServiceFaultScenarios
     public async Task A_clerk_pauses_while_there_is_no_leader(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];
+        cluster.World.Announce("a client gets a key while the restarted servers can't reach each other for three seconds");
         cluster.CrashAll();
         cluster.RestartAll();
         cluster.ConnectOnly([cluster.Servers[0]]);
@@ -209,7 +235,7 @@ public sealed class ServiceFaultScenarios
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
 
-        // If servers are down, a call can also return immediately.
+        cluster.World.Announce("all servers are down for three seconds, in which a client's calls fail immediately");
         cluster.CrashAll();
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 1.Milliseconds()) };
         before = client.Node.Calls;
@@ -239,6 +265,7 @@ public sealed class ServiceFaultScenarios
         async Task CountAsync(string operations, Func<int, Task> operation)
         {
             var old = await cluster.LeaderAsync();
+            using var story = cluster.World.Announce($"the leader crashes and restarts; then a client makes many {operations}");
             old.Crash();
             await cluster.LeaderAsync(cluster.Except(old));
             cluster.RestartAll();
@@ -316,6 +343,7 @@ public sealed class ServiceFaultScenarios
         Opening = ReplacedLeader.CutOffAsync,
         Round = (200.Milliseconds(), 1200.Milliseconds()),
         Least = 2,
+        StrikeText = "bare majorities take turns",
         Strike = random =>
         {
             cluster.ConnectBareMajority(random);
@@ -331,6 +359,7 @@ public sealed class ServiceFaultScenarios
     {
         Round = (200.Milliseconds(), 900.Milliseconds()),
         Least = 7,
+        StrikeText = "links fail in one direction",
         Strike = random =>
         {
             cluster.Network.Heal();
@@ -351,6 +380,7 @@ public sealed class ServiceFaultScenarios
         Opening = ReplacedLeader.PauseAsync,
         Round = (200.Milliseconds(), 1200.Milliseconds()),
         Least = 7,
+        StrikeText = "leaders are paused and clocks drift",
         Strike = random =>
         {
             foreach (var server in cluster.Servers)
@@ -373,6 +403,7 @@ public sealed class ServiceFaultScenarios
     public Task Duplicated_and_late_messages_execute_nothing_twice(KvCluster cluster) => new StressRun(cluster)
     {
         Least = 3,
+        StrikeText = "messages arrive twice or late",
         Strike = random => cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400)),
     }.RunAsync();
 
@@ -385,6 +416,7 @@ public sealed class ServiceFaultScenarios
         PauseMax = 60.Milliseconds(),
         Round = (50.Milliseconds(), 400.Milliseconds()),
         Least = 25,
+        StrikeText = "clients crash",
         Strike = random =>
         {
             foreach (var client in cluster.Clients.Where(client => !client.Node.IsUp))
@@ -400,7 +432,13 @@ public sealed class ServiceFaultScenarios
     public Task The_service_survives_a_storm(KvCluster cluster)
     {
         var faults = cluster.Faults();
-        return new StressRun(cluster) { Round = (50.Milliseconds(), 900.Milliseconds()), Least = 0, Strike = faults.Inject }.RunAsync();
+        return new StressRun(cluster)
+        {
+            Round = (50.Milliseconds(), 900.Milliseconds()),
+            Least = 0,
+            StrikeText = "random faults come and go",
+            Strike = faults.Inject,
+        }.RunAsync();
     }
 
     // The first request of this put is so late that most clerks send another one, and get its answer. Returns the time at which the first

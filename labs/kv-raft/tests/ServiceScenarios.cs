@@ -28,6 +28,7 @@ public sealed class ServiceScenarios
         var clients = await cluster.StartAsync(2);
         for (var round = 0; round < 5; round++)
         {
+            cluster.World.Announce("two clients take turns to get a key, and to put it with right and wrong versions");
             var random = cluster.RandomFor(round);
             var (one, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
             var key = $"key {random.Next()}";
@@ -50,9 +51,11 @@ public sealed class ServiceScenarios
             await other.GetsAsync(key, "third", 3);
             await other.PutsAsync(key, "third", 3, PutResult.Ok);
             await one.GetsAsync(key, "third", 4);
+            cluster.World.Announce("two clients put the same value with the same version at the same time");
             await PutEqualAtOnceAsync(one, other, key, 4);
         }
 
+        cluster.World.Announce("one client gets and puts values for five seconds, without faults");
         var load = new KvWorkload(cluster) { PauseMax = 80.Milliseconds() };
         load.Start([clients[0]]);
         await cluster.PassAsync(5.Seconds());
@@ -147,6 +150,7 @@ public sealed class ServiceScenarios
         var leader = await cluster.LeaderAsync();
         var minority = new[] { leader, cluster.Except(leader)[cluster.RandomFor(0).Next(4)] };
         var majority = cluster.Except(minority);
+        cluster.World.Announce("the leader, one follower and three clients are cut off from the other servers and their client");
         cluster.Partition(minority, majority);
         cluster.RequireMinority(minority);
         clients[0].ReachOnly(minority);
@@ -175,6 +179,7 @@ public sealed class ServiceScenarios
         Rules.NeedsMajority.Check(!put.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[1])}");
         Rules.NeedsMajority.Check(!newest.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[3])}");
 
+        cluster.World.Announce("the partition ends while three clients wait for their answers");
         cluster.EndFaults();
         await cluster.RejoinAsync("three clients", Task.WhenAll(get, put, newest));
         await cluster.ConcludeAsync();

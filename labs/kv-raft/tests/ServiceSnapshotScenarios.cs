@@ -11,6 +11,8 @@ public sealed class ServiceSnapshotScenarios
 
     private static readonly string OddValue = " a|b,c:d;e=f\n\"g\"\th\\i \u00e9\ud83d\ude00 " + ServiceScenarios.Ascii;
 
+    private enum Meanwhile { MinutesPass, ClientRestarts, OthersPut }
+
     /// <summary>A server that missed more than the others' logs contain gets a snapshot, and then serves all data from it.</summary>
     /// <remarks>6.5840: TestSnapshotRPC4C. Usual bugs: the server doesn't restore its machine; a snapshot lacks the versions, or keys with
     /// an empty value; a key or value that contains a separator, or letters of several bytes, breaks the format of the snapshot; JSON
@@ -29,11 +31,13 @@ public sealed class ServiceSnapshotScenarios
         {
             var leader = await cluster.LeaderAsync();
             var (lagging, other) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
+            using var story = cluster.World.Announce("a follower is cut off while a client puts 50 values");
             cluster.ConnectOnly([leader, other]);
             for (var i = 0; i < 50; i++)
                 await client.PutsAsync($"{round}.{i % 25}", $"{i}", i / 25, PutResult.Ok);
             await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
             var applied = leader.LastApplied;
+            cluster.World.Announce("a follower that has missed 50 puts is connected again");
             cluster.EndFaults();
             // The client continues to ask, because the leader may change. A new leader commits earlier puts only together with a command of
             // its own term.
@@ -48,9 +52,11 @@ public sealed class ServiceSnapshotScenarios
                 index => index >= applied,
                 index => $"{lagging} applied up to index {index} of {applied}");
 
+            cluster.World.Announce("the follower that lagged behind has caught up, and the other follower is cut off");
             cluster.ConnectOnly([lagging, leader]);
             await client.GetsAsync("a", OddValue, 1);
             await client.PutsAsync($"{round}", "one more", 0, PutResult.Ok);
+            cluster.World.Announce("after a follower has caught up, the leader crashes, and a client gets the keys");
             cluster.EndFaults();
             leader.Crash();
             await client.GetsAsync("a", OddValue, 1);
@@ -65,7 +71,8 @@ public sealed class ServiceSnapshotScenarios
         await RestartFromSnapshotsAsync(cluster);
     }
 
-    /// <summary>Hundreds of puts and gets of one key make neither the log nor the snapshot longer.</summary>
+    /// <summary>Hundreds of puts and gets of one key make neither the log nor the snapshot longer. The snapshots still have all data when
+    /// the servers restart from them.</summary>
     /// <remarks>6.5840: TestSnapshotSize4C. Usual bug: a snapshot contains old values, an entry for every request, or keys that a client
     /// has only asked for.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
@@ -73,6 +80,7 @@ public sealed class ServiceSnapshotScenarios
     {
         cluster.LogLimit = LogLimit;
         var client = (await cluster.StartAsync(1))[0];
+        cluster.World.Announce("a client asks for 30 missing keys, and then puts and gets one key hundreds of times");
         // Keys that don't exist need no space.
         for (var i = 0; i < 30; i++)
             await client.FindsNoKeyAsync($"no key {i}");
@@ -101,13 +109,14 @@ public sealed class ServiceSnapshotScenarios
     }
 
     /// <summary>Each of two hundred puts of one client takes at most 33 ms on average, even while servers create
-    /// snapshots.</summary>
+    /// snapshots. After a restart with a far higher limit for their logs, they create no more snapshots.</summary>
     /// <remarks>6.5840: TestSpeed4C. Usual bug: a new leader refuses a put because its own copy has an older version.</remarks>
     [Scenario(Part = "C")]
     public async Task An_operation_takes_a_third_of_a_heartbeat_with_snapshots(KvCluster cluster)
     {
         cluster.LogLimit = LogLimit;
         var client = (await cluster.StartAsync(1))[0];
+        cluster.World.Announce("one client puts 200 values, one after the other, without faults");
         var start = cluster.World.Now;
         for (var version = 0; version < 200; version++)
             await client.PutsAsync("k", $"{version}", version, PutResult.Ok);
@@ -116,12 +125,13 @@ public sealed class ServiceSnapshotScenarios
             (long)(cluster.World.Now - start).TotalMilliseconds,
             "ms for 200 puts, one after the other",
             "check what a put waits for");
+        cluster.World.Announce("");
         await cluster.ConcludeAsync();
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
 
         // The next leader has this put in its log, but mostly not in its machine.
         await client.PutAsync("k", "200", 200);
-        // Servers get the new limit when they restart.
+        cluster.World.Announce("right after a put, all servers restart with a far higher logLimit, and the client goes on");
         cluster.CrashAll();
         cluster.LogLimit = 100_000;
         cluster.EndFaults();
@@ -147,18 +157,24 @@ public sealed class ServiceSnapshotScenarios
         cluster.LogLimit = LogLimit;
         var clients = await cluster.StartAsync(40);
         var others = clients.Skip(1).ToList();
-        for (var round = 0; round < 3; round++)
+        foreach (var (round, meanwhile) in Enum.GetValues<Meanwhile>().Index())
         {
+            using var story = cluster.World.Announce(meanwhile switch
+            {
+                Meanwhile.MinutesPass => "a put's reply is lost; five minutes pass, other clients put values, and all servers restart",
+                Meanwhile.ClientRestarts => "a put's reply is lost; another client restarts and puts 200 times, and all servers restart",
+                _ => "a put's reply is lost; other clients put 40 values, and all servers restart",
+            });
             foreach (var server in cluster.Servers)
                 cluster.Network.Cut(server.Node, clients[0].Node);
             cluster.Patience = null;
             var put = clients[0].PutAsync($"lost {round}", "once", 0);
             await cluster.PassAsync(200.Milliseconds());
             clients[0].ReachOnly();
-            if (round == 0)
+            if (meanwhile == Meanwhile.MinutesPass)
                 await SleepAsync(cluster, [clients[0].Node, .. cluster.Servers.Select(server => server.Node)], 300.Seconds());
             cluster.PatienceRule = Rules.AfterFaults;
-            if (round == 1)
+            if (meanwhile == Meanwhile.ClientRestarts)
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 40; i++)
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}", (40 * round) + i);
@@ -169,7 +185,7 @@ public sealed class ServiceSnapshotScenarios
             Rules.Maybe.Check(
                 result is PutResult.Ok or PutResult.Maybe,
                 $"a put with the right version returned {result}, but no other client puts this key: {cluster.History.LastAnswer(clients[0])}");
-            // A client that has crashed comes back as a new one.
+            cluster.World.Announce("after all servers have restarted, a client restarts, and gets the key whose put lost its reply");
             clients[1].Crash();
             clients[1].Restart();
             await clients[1].GetsAsync($"lost {round}", "once", 1);
@@ -248,6 +264,7 @@ public sealed class ServiceSnapshotScenarios
         Round = (400.Milliseconds(), 1200.Milliseconds()),
         PauseMax = 60.Milliseconds(),
         Least = 10,
+        StrikeText = "bare majorities take turns",
         Strike = random =>
         {
             cluster.ConnectBareMajority(random, odds: 2);
@@ -264,6 +281,7 @@ public sealed class ServiceSnapshotScenarios
             Round = (50.Milliseconds(), 900.Milliseconds()),
             PauseMax = 80.Milliseconds(),
             Least = 0,
+            StrikeText = "random faults come and go",
             Strike = faults.Inject,
         });
     }
@@ -277,6 +295,8 @@ public sealed class ServiceSnapshotScenarios
         var others = cluster.Except(old);
         await asker.GetAsync(key);
 
+        using var story = cluster.World.Announce(
+            "a leader is cut off during a put, and returns after its successor has stored a long value");
         cluster.CutOneWay(old, isDeaf: true, others);
         cluster.Patience = null;
         // With its slow clock, even a clerk with a short timeout still waits for this request after the election.
@@ -322,7 +342,9 @@ public sealed class ServiceSnapshotScenarios
     // The faults may have left too few operations for a snapshot, and a server that never restarts may never read its snapshot.
     private static async Task RestartFromSnapshotsAsync(KvCluster cluster)
     {
+        using var story = cluster.World.Announce("a client puts values until a server has created a snapshot", line: 0);
         await cluster.ForceSnapshotAsync();
+        cluster.World.Announce("all servers restart from what they have saved, and a client gets all keys", line: 0);
         cluster.CrashAll();
         cluster.RestartAll();
         foreach (var key in cluster.History.KnownKeys.ToList())

@@ -21,6 +21,7 @@ public sealed class SnapshotScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
+            using var story = cluster.World.Announce("the leader gets 60 commands, one after the other");
             for (var i = 0; i < 60; i++)
             {
                 await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
@@ -29,6 +30,7 @@ public sealed class SnapshotScenarios
             }
 
             await cluster.ExecutedAsync(cluster.Servers);
+            cluster.World.Announce("all servers crash and restart, and must then execute a new command");
             cluster.CrashAll();
             cluster.RestartAll();
             await cluster.AgreeAsync(cluster.Servers);
@@ -36,6 +38,7 @@ public sealed class SnapshotScenarios
 
         // Three of these commands make the log too long.
         var last = await cluster.LeaderAsync();
+        cluster.World.Announce("the leader gets 30 commands of about 200 bytes, one after the other");
         for (var i = 0; i < 30; i++)
         {
             await cluster.AnsweredAsync(cluster.Submit(last, $"{i} {new string('x', 200)}"), "an answer without faults");
@@ -45,7 +48,8 @@ public sealed class SnapshotScenarios
         }
     }
 
-    /// <summary>A server creates a snapshot only when its log has become long, and then even if commands are always under way.</summary>
+    /// <summary>A server creates a snapshot only when its log has become long. But then it must create one, even if commands are always
+    /// under way.</summary>
     /// <remarks>A snapshot of a large machine is expensive, so a server must not create one for every command. Usual bugs: the server
     /// creates one after each command, and then compares the size of the log; it waits until no caller is waiting; it adds the size of
     /// the snapshot to that of the log; it creates no snapshot that is longer than the log, or none that leaves the log above its
@@ -57,6 +61,7 @@ public sealed class SnapshotScenarios
         cluster.SnapshotSize = 10_000;
         await cluster.AgreeAsync(cluster.Servers);
         var leader = await cluster.LeaderAsync();
+        cluster.World.Announce("the leader gets 200 commands, one after the other, for a machine with large snapshots");
         for (var i = 0; i < 200; i++)
             await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
         await cluster.ExecutedAsync(cluster.Servers);
@@ -67,7 +72,7 @@ public sealed class SnapshotScenarios
             "snapshots on three servers for 200 commands",
             "call the machine's Snapshot only when the saved state alone has reached logLimit, and let Raft save its shorter log at once");
 
-        // An answer takes three times as long as the pause between two commands.
+        cluster.World.Announce("the leader gets a command every 10 ms, while a round trip between servers takes 30 ms");
         cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         var commands = new List<Command>();
         for (var i = 0; i < 600; i++)
@@ -78,7 +83,7 @@ public sealed class SnapshotScenarios
 
         await cluster.OverAsync(commands, Rules.Answer, "the leader");
 
-        // Servers get the new limit when they restart.
+        cluster.World.Announce("all servers restart with a far higher logLimit, and the leader gets 100 commands");
         cluster.CrashAll();
         cluster.LogLimit = 100_000;
         cluster.EndFaults();
@@ -93,6 +98,7 @@ public sealed class SnapshotScenarios
             cluster.Servers.Sum(server => server.Snapshots) - before,
             "snapshots although the logs are far below the limit",
             "compare the size of the saved state with logLimit");
+        cluster.World.Announce("all servers restart with a logLimit of one command, and then commands are always under way");
         await KeepLogsShortUnderLoadAsync(cluster);
 
         Task SubmitAsync()
@@ -142,6 +148,7 @@ public sealed class SnapshotScenarios
             var leader = await cluster.LeaderAsync();
             var victim = cluster.Draw(random, 1)[0];
             EffectKind? kind = random.Next(3) switch { 0 => EffectKind.Save, 1 => EffectKind.Callback, _ => null };
+            using var story = cluster.World.Announce("the leader gets many commands; one server may be cut off, or crash at a random step");
             victim.CrashAt(kind, random.Next(1, 60), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             if (random.Next(3) == 0)
                 cluster.ConnectOnly(cluster.Except(victim));
@@ -162,6 +169,8 @@ public sealed class SnapshotScenarios
         // Commands that arrive together may share an entry. But no server can collect them for longer than a put may take.
         var gap = TimeSpan.FromMilliseconds(Limits.Puts200 / 200);
         var leader = await cluster.LeaderAsync();
+        using var story = cluster.World.Announce(
+            "the followers' replies are lost during 45 commands; then the leader crashes at its next save");
         foreach (var follower in cluster.Except(leader))
             cluster.CutOneWay(follower, leader);
         List<Command> commands = [];

@@ -17,6 +17,8 @@ public sealed class SubmitFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
+            using var story = cluster.World.Announce(
+                "a leader is cut off and replaced; both leaders get commands, and are then connected again");
             cluster.ConnectOnly(others);
             await cluster.PassAsync(Limits.InFlight);
             var lost = cluster.Submit(leader, random.Next(1, 10));
@@ -82,6 +84,7 @@ public sealed class SubmitFaultScenarios
     {
         await cluster.AnswerAsync(cluster.Servers);
         cluster.Profile = cluster.Unreliable;
+        cluster.World.Announce("five clients submit commands while messages are lost");
         await RunAsync(cluster, 5, _ => { });
     }
 
@@ -93,10 +96,12 @@ public sealed class SubmitFaultScenarios
     public async Task Alternating_majorities_give_right_answers(MachineCluster cluster)
     {
         await cluster.AnswerAsync(cluster.Servers);
+        cluster.World.Announce("five clients submit commands while bare majorities take turns");
         await RunAsync(cluster, 12, random =>
         {
             cluster.ConnectBareMajority(random);
         });
+        cluster.World.Announce("crashes and cut links favor one server in two elections, and it gets commands after each");
         await TwiceElectedLeader.ReplaceOwnEntriesAsync(cluster, cluster.RandomFor(0));
     }
 
@@ -107,7 +112,9 @@ public sealed class SubmitFaultScenarios
     public async Task Links_that_fail_one_way_do_not_mix_up_answers(MachineCluster cluster)
     {
         await cluster.AnswerAsync(cluster.Servers);
+        cluster.World.Announce("a leader is cut off with three commands, and later hears its successor before it can reply");
         await HearOnlyTheResultAsync(cluster);
+        cluster.World.Announce("five clients submit commands while links fail in one direction");
         await RunAsync(cluster, 10, random =>
         {
             cluster.Network.Heal();
@@ -123,6 +130,7 @@ public sealed class SubmitFaultScenarios
     {
         await cluster.AnswerAsync(cluster.Servers);
         var faults = cluster.Faults();
+        cluster.World.Announce("five clients submit commands while random faults come and go");
         await RunAsync(cluster, 20, faults.Inject);
     }
 
@@ -131,6 +139,7 @@ public sealed class SubmitFaultScenarios
     private static async Task OlderEntriesWinAsync(MachineCluster cluster, Random random)
     {
         var first = await cluster.LeaderAsync();
+        using var story = cluster.World.Announce("two leaders in a row are cut off and get commands; the first returns before the second");
         cluster.ConnectOnly(cluster.Except(first));
         await cluster.PassAsync(Limits.InFlight);
         var older = cluster.Submit(first, random.Next(3, 10));
@@ -176,6 +185,7 @@ public sealed class SubmitFaultScenarios
             await cluster.PassAsync(random.Between(100.Milliseconds(), 900.Milliseconds()));
         }
 
+        using var story = cluster.World.Announce("all faults end, and five clients must get answers again", line: 0);
         cluster.EndFaults();
         await cluster.PassAsync(Limits.LateMessages);
         var before = clients.Answered;

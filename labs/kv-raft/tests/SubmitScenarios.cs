@@ -5,6 +5,9 @@ namespace Labs.KvRaftLab.Tests;
 /// is executed twice, and an answer is the machine's answer to exactly that command.</remarks>
 public sealed class SubmitScenarios
 {
+    // What becomes of the indexes of a leader's old callers when it leads again.
+    private enum OldIndexes { Committed, PromisedAgain, Unused }
+
     /// <summary>Every server executes each command, and the server that got the command returns the machine's answer.</summary>
     /// <remarks>6.5840: TestBasic4A. Usual bugs: only the leader's machine executes commands; the leader answers before the command is
     /// committed; a server that doesn't lead answers instead of returning null.</remarks>
@@ -13,12 +16,14 @@ public sealed class SubmitScenarios
     {
         await cluster.AgreeAsync(cluster.Servers);
         var leader = await cluster.LeaderAsync();
+        cluster.World.Announce("the leader gets ten commands, one after the other, without faults");
         for (var i = 0; i < 10; i++)
         {
             await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
             await cluster.ExecutedAsync(cluster.Servers);
         }
 
+        cluster.World.Announce("each follower gets a command");
         foreach (var follower in cluster.Except(leader))
         {
             var command = cluster.Submit(follower);
@@ -40,8 +45,7 @@ public sealed class SubmitScenarios
         {
             var before = cluster.Executed;
             var commands = cluster.Submit(leader, 50);
-            await cluster.UntilAsync(
-                Rules.Answer, "the answers to fifty commands", "the leader", () => commands.All(command => command.IsOver));
+            await cluster.UntilAsync(Rules.Answer, "the answers to fifty commands", "the leader", () => cluster.AreOver(commands));
             foreach (var command in commands)
                 await cluster.AnsweredAsync(command, "an answer without faults");
             Rules.SameCommands.Check(
@@ -109,6 +113,7 @@ public sealed class SubmitScenarios
         await cluster.AgreeAsync(cluster.Servers);
         var leader = await cluster.LeaderAsync();
         var others = cluster.Except(leader);
+        cluster.World.Announce("a leader with 100 commands is cut off for minutes, and the other servers go on without it");
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
 
@@ -132,6 +137,7 @@ public sealed class SubmitScenarios
             !leader.Leads || commands.All(command => !command.IsOver),
             $"{leader} is still the leader, but told a waiting caller that it is not");
 
+        cluster.World.Announce("the leader that was cut off with 100 commands is connected again");
         cluster.EndFaults();
         await cluster.OverAsync(commands, Rules.Release, "the leader that was cut off");
         CheckUnanswered(commands);
@@ -154,6 +160,7 @@ public sealed class SubmitScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
+            using var story = cluster.World.Announce("a leader is cut off with 20 commands, and returns when the others have a new leader");
             cluster.ConnectOnly(cluster.Except(leader));
             await cluster.PassAsync(Limits.InFlight);
             var commands = cluster.Submit(leader, 20);
@@ -163,8 +170,9 @@ public sealed class SubmitScenarios
             CheckUnanswered(commands);
         }
 
-        for (var round = 3; round < 9; round++)
-            await LeadAgainAsync(cluster, round);
+        var fates = Enum.GetValues<OldIndexes>();
+        foreach (var (i, indexes) in fates.Concat(fates).Index())
+            await LeadAgainAsync(cluster, indexes, round: 3 + i);
         await cluster.AgreeAsync(cluster.Servers);
     }
 
@@ -206,12 +214,12 @@ public sealed class SubmitScenarios
     }
 
     // Entries of the second leader replace the first leader's, but have not been applied. Then the second leader crashes. The first one
-    // leads again before its service has noticed that it was deposed. In turn, it commits entries at its callers' indexes, promises these
-    // indexes again, or gets no more commands.
-    private static async Task LeadAgainAsync(MachineCluster cluster, int round)
+    // leads again before its service has noticed that it was deposed.
+    private static async Task LeadAgainAsync(MachineCluster cluster, OldIndexes indexes, int round)
     {
         var first = await cluster.LeaderAsync();
         var others = cluster.Except(first);
+        using var story = cluster.World.Announce("a leader with waiting callers is cut off, paused and replaced; then it returns");
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
         var lost = cluster.Submit(first, cluster.RandomFor(round).Next(5, 20));
@@ -227,16 +235,22 @@ public sealed class SubmitScenarios
         // If the first leader had stepped down by itself, its next election can depose the second one.
         await cluster.UntilAsync(
             Rules.Agreement, "a server to catch up", $"{first}", () => first.LastApplied == second.LastApplied || !second.Leads);
+        cluster.World.Announce(indexes switch
+        {
+            OldIndexes.Committed => "a deposed leader is back; its successor gets many commands and crashes; the next leader gets more",
+            OldIndexes.PromisedAgain => "a deposed leader is back, and its successor crashes; the next one gets commands, with a slow link",
+            _ => "a deposed leader is back, and its successor crashes; the next leader gets no command",
+        });
         // Only the first leader gets these entries, so the third server can't win. In most cases, no message says that they are committed.
         cluster.Separate(second, cluster.Except(first, second)[0]);
-        cluster.Submit(second, round % 3 == 0 ? lost.Count - 1 : 1);
+        cluster.Submit(second, indexes == OldIndexes.Committed ? lost.Count - 1 : 1);
         await cluster.PassAsync(3.Milliseconds());
         second.Crash();
         var next = await cluster.LeaderAsync(cluster.Except(second));
         // If the indexes are promised again, the new callers get no answer until the old ones have left.
-        if (round % 3 == 1)
+        if (indexes == OldIndexes.PromisedAgain)
             cluster.SlowDown(cluster.Except(second, next)[0], Rules.Release.Limit, Rules.Release.Limit);
-        var later = cluster.Submit(next, round % 3 < 2 ? lost.Count : 0);
+        var later = cluster.Submit(next, indexes == OldIndexes.Unused ? 0 : lost.Count);
         await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
         CheckUnanswered(lost);
         cluster.EndFaults();

@@ -64,11 +64,13 @@ public sealed class KvCluster : ServiceCluster
     /// everything that the clients were told.</summary>
     internal async Task ConcludeAsync(KvWorkload? load = null)
     {
+        using var story = World.Announce("all faults end, and the pending operations must return", line: 0);
         EndFaults();
         Patience = null;
         if (load is not null)
             await ReturnAsync("all clients", load.StopAsync());
 
+        World.Announce("two leaders crash, one after the other, and a client gets all keys from each successor", line: 0);
         PatienceRule = Rules.AfterFaults;
         for (var turn = 0; turn < 2; turn++)
         {

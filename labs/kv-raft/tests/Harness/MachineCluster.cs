@@ -69,9 +69,11 @@ public sealed class MachineCluster : ServiceCluster
         World.WaitingFor = $"an answer ({Name(among)})";
         var start = World.Now;
         var limit = rule.ApplyIn(World);
+        List<Command> attempts = [];
         for (var tries = 0; World.Now - start < limit + Grace; tries++)
         {
             var command = Submit(among[tries % among.Count]);
+            attempts.Add(command);
             await Task.WhenAny(command.Over, PassAsync(Limits.Attempt));
             if (command.Answer is not null)
             {
@@ -85,6 +87,7 @@ public sealed class MachineCluster : ServiceCluster
                 await PassAsync(PollInterval);
         }
 
+        NoteLate(attempts);
         throw TimedOut(rule, $"an answer to a command ({Name(among)})", among);
     }
 
@@ -131,6 +134,7 @@ public sealed class MachineCluster : ServiceCluster
     /// it.</summary>
     public async Task ConvergeAsync()
     {
+        using var story = World.Announce("all faults end, and every server must execute a new command", line: 0);
         EndFaults();
         await AgreeAsync(Servers);
     }
@@ -185,15 +189,20 @@ public sealed class MachineCluster : ServiceCluster
             command.Server.Node.NoteWrongResult(call);
     }
 
+    /// <summary>Whether each of these commands has a result. If a wait for that takes too long, its report shows the late call.</summary>
+    internal bool AreOver(IReadOnlyList<Command> commands)
+    {
+        NoteLate(commands);
+        return commands.All(command => command.IsOver);
+    }
+
     private protected override string DescribeProgress(Server server) =>
         $"{base.DescribeProgress(server)}; commands executed: {Count(server)}";
 
-    private bool AreOver(IReadOnlyList<Command> commands)
+    private void NoteLate(IReadOnlyList<Command> commands)
     {
-        var late = commands.FirstOrDefault(command => !command.IsOver);
-        if (late?.Call is { } call)
+        if (commands.FirstOrDefault(command => !command.IsOver)?.Call is { } call)
             World.NoteLate(call);
-        return late is null;
     }
 
     private FailureException RefusedWithoutFaults(Command command)

@@ -19,6 +19,9 @@ internal static class ReplacedLeader
         await asker.PutAsync(Key, "old", 0);
         var leader = await cluster.LeaderAsync();
         var others = cluster.Except(leader);
+        using var story = cluster.World.Announce(isPaused
+            ? "a leader is cut off, paused and replaced; when it resumes, a client asks it for a key"
+            : "a leader is cut off and replaced; a client asks it for a key that has a newer value");
         cluster.ConnectOnly(others);
         asker.ReachOnly(leader);
         writer.ReachOnly(others);
@@ -34,6 +37,7 @@ internal static class ReplacedLeader
             leader.Node.Resume();
         await cluster.PassAsync(Limits.InFlight);
 
+        cluster.World.Announce("the replaced leader and the client that has asked it are connected to the others again");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
     }

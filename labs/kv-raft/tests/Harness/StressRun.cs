@@ -33,6 +33,9 @@ internal sealed class StressRun(KvCluster cluster)
     /// <summary>Injects another fault in each round.</summary>
     public Action<Random>? Strike { get; init; }
 
+    /// <summary>What <see cref="Strike"/> does, for reports, as in "clients crash".</summary>
+    public string? StrikeText { get; init; }
+
     /// <summary>The range of a round's length.</summary>
     public (TimeSpan Least, TimeSpan Most) Round { get; init; } = (1.Seconds(), 1200.Milliseconds());
 
@@ -45,6 +48,7 @@ internal sealed class StressRun(KvCluster cluster)
         var clients = await cluster.StartAsync(Clients);
         if (Opening is not null)
             await Opening(cluster);
+        using var story = cluster.World.Announce(Story(), line: 0);
         if (IsUnreliable || HasPartitions || HasRestarts || Strike is not null)
             cluster.Patience = null;
         if (IsUnreliable)
@@ -57,6 +61,26 @@ internal sealed class StressRun(KvCluster cluster)
         Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, "operations completed during the faults");
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Limits.Faults);
         await cluster.ConcludeAsync(load);
+    }
+
+    private string Story()
+    {
+        List<string> faults = [];
+        if (IsUnreliable)
+            faults.Add("messages are lost");
+        if (HasPartitions)
+            faults.Add("partitions change");
+        if (HasRestarts)
+            faults.Add("all servers keep restarting");
+        if (StrikeText is not null)
+            faults.Add(StrikeText);
+        string work = Clients == 1 ? "a client gets and puts values" : $"{Clients} clients get and put values";
+        return faults switch
+        {
+            [] => work,
+            [var only] => $"{work} while {only}",
+            [.. var others, var last] => $"{work} while {string.Join(", ", others)} and {last}",
+        };
     }
 
     private bool GoesOn(KvWorkload load, TimeSpan time) => time < Length || (load.Done < Least && time < Limits.Faults);

@@ -38,6 +38,7 @@ public sealed class ReadIndexScenarios
         for (var version = 0; version < 2; version++)
         {
             var leader = await cluster.LeaderAsync();
+            using var story = cluster.World.Announce("the followers' services lag by seconds; the leader crashes between a put and a get");
             foreach (var server in cluster.Servers)
                 server.ApplyDelay = server == leader ? TimeSpan.Zero : 4.Seconds();
             await client.PutAsync("k", $"value {version}", version);
@@ -88,6 +89,7 @@ public sealed class ReadIndexScenarios
 
     private static async Task GetByReadIndexAsync(KvCluster cluster)
     {
+        using var story = cluster.World.Announce("a client gets the same key 50 times, without faults", line: 0);
         var committed = cluster.LastCommitted;
         var calls = ReadIndexCalls();
         for (var i = 0; i < 50; i++)
