@@ -5,6 +5,8 @@ namespace Labs.ShardKvLab.Tests;
 /// leader; the next leaders must have everything that the clients were told.</remarks>
 public sealed class ControllerScenarios
 {
+    private enum Crash { AtTheEnd, AtRandom }
+
     /// <summary>A change waits for a group that must give or take shards but is down, and completes when the group is up again. So
     /// does a recovery.</summary>
     /// <remarks>6.5840: TestJoinLeave5B. Usual bugs: the controller gives up, but stores the new configuration anyway; a recovery
@@ -13,11 +15,14 @@ public sealed class ControllerScenarios
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 3);
-        for (var round = 0; round < 4; round++)
+        var (first, second) = (cluster.Groups[0], cluster.Groups[1]);
+        (Group Down, bool IsLeaving)[] changes = [(first, true), (first, false), (second, true), (second, false)];
+        foreach (var (round, (down, isLeaving)) in changes.Index())
         {
-            var (down, other) = (cluster.Groups[round / 2], cluster.Groups[1 - (round / 2)]);
-            var isLeaving = round % 2 == 0;
+            var other = down == first ? second : first;
             var before = await controller.QueryAsync();
+            using var story = cluster.World.Announce(
+                $"{down} is told to {(isLeaving ? "leave" : "join")} while it is down; later it restarts");
             down.CrashAll();
             var change = isLeaving ? controller.LeaveAsync(down) : controller.JoinAsync(down);
             // The first time, this is too long for a controller that gives up after many attempts, or that pauses longer and longer.
@@ -29,24 +34,29 @@ public sealed class ControllerScenarios
                 now.Number == before.Number, $"a controller returns configuration {now.Number}, but the change to it is not complete");
             down.RestartAll();
             await cluster.ChangedToAsync(controller, change, isLeaving ? before.Without(down.Id) : before.With(down.Contract));
+            cluster.World.Announce("after a change that had to wait for a group, clients get all keys, and a shard is reassigned");
             await cluster.GetAllAsync();
             await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), other);
         }
 
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
+        cluster.World.Announce("a controller crashes during a change; while another one recovers, groups are down for minutes");
         await LongRecovery.RunAsync(cluster, cluster.RandomFor(4));
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A group can leave although it has already given away all of its shards, the first one by a recovery.</summary>
+    /// <summary>A controller crashes during a move, and another one completes it. The old owner then gives away its other shards, and can
+    /// leave although it has none.</summary>
     /// <remarks>Usual bug: the controller doesn't store a configuration in which all shards have the same owners as before.</remarks>
     [Scenario(Part = "B", AddedIn = "1.5.0", ChangedIn = "1.10.0")]
     public async Task A_group_without_shards_can_leave(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 1);
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[0]);
+        cluster.World.Announce("all shards are given to group 1, one after the other");
         for (var shard = 0; shard < Shards.Count; shard++)
             await cluster.MoveAsync(controller, shard, cluster.Groups[0]);
+        cluster.World.Announce("group 2 leaves, although it has no shards");
         await cluster.LeaveAsync(controller, cluster.Groups[1]);
         await cluster.ConcludeAsync();
     }
@@ -60,21 +70,26 @@ public sealed class ControllerScenarios
     public async Task Another_controller_completes_an_interrupted_change(ShardCluster cluster)
     {
         cluster.LogLimit = 2000;
-        // Before the first change, the store is empty, and there is nothing to complete.
+        cluster.World.Announce("a controller recovers before the first change, while the store is empty");
         var early = cluster.AddController();
         await cluster.ChangedAsync($"{early}", early.RecoverAsync());
+        cluster.World.Announce("");
         await cluster.StartAsync(2, 4);
         cluster.Patience = null;
         var load = new KvWorkload(cluster);
         load.Start(cluster.Clients.Take(3));
-        for (var round = 0; round < 6; round++)
+        Crash[] crashes = [Crash.AtTheEnd, Crash.AtRandom, Crash.AtRandom];
+        foreach (var (round, crash) in crashes.Concat(crashes).Index())
         {
             var random = cluster.RandomFor(round);
             var (first, second, group) = (cluster.AddController(), cluster.AddController(), cluster.Groups[1]);
             var before = await second.QueryAsync();
             var next = before.Groups.Count == 2 ? before.Without(group.Id) : before.With(group.Contract);
             await cluster.PassAsync(1.Milliseconds());
-            if (round % 3 == 0)
+            using var story = cluster.World.Announce(crash == Crash.AtTheEnd
+                ? "a controller loses contact with the store during a change, and crashes; another one recovers"
+                : "a controller crashes at a random step of a change, or after it; another one recovers");
+            if (crash == Crash.AtTheEnd)
                 await CrashAtTheEndAsync(cluster, first, ChangeAsync);
             else
             {
@@ -84,7 +99,11 @@ public sealed class ControllerScenarios
 
             first.Crash();
             if (random.Next(2) == 0)
+            {
+                cluster.World.Announce("a controller that began a change has crashed; all servers restart, and another one recovers");
                 await RestartFromSnapshotsAsync(cluster);
+            }
+
             await cluster.ChangedAsync($"{second}", second.RecoverAsync());
             var after = await second.QueryAsync();
             Rules.RightConfiguration.Check(
@@ -102,6 +121,7 @@ public sealed class ControllerScenarios
             Task ChangeAsync() => before.Groups.Count == 2 ? first.LeaveAsync(group) : first.JoinAsync(group);
         }
 
+        cluster.World.Announce("a controller crashes at one call to the store after the other, and a second one takes over");
         await ControllerStops.CrashAtEachCallAsync(cluster);
         await cluster.ConcludeAsync(load.StopAsync());
     }
@@ -124,6 +144,8 @@ public sealed class ControllerScenarios
             var random = cluster.RandomFor(round);
             var (first, second) = (cluster.AddController(), cluster.AddController());
             var shard = random.Next(2);
+            using var story = cluster.World.Announce(
+                "a controller's orders to one group become seconds late; it crashes, and another one takes over");
             var change = UnlessItCrashesAsync(MoveOverAsync(cluster, first, shard));
             // The next order to one of the groups arrives late: freeze, install or delete. Each takes 1 ms, or longer while the controller
             // looks for the leader.
@@ -147,6 +169,7 @@ public sealed class ControllerScenarios
         // Above, a controller may have died after its move, or the next move may have hidden that the recovery did nothing.
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
         await cluster.FinishAsync("all clients", load.StopAsync());
+        cluster.World.Announce("two shards move, and one moves back; copies of a crashed controller's orders arrive late");
         await RepeatOrdersAsync(cluster, observer);
         await cluster.ConcludeAsync();
     }
@@ -161,6 +184,7 @@ public sealed class ControllerScenarios
         var first = await cluster.StartAsync(1, 1);
         var (old, joining, random) = (cluster.Groups[0], cluster.AddGroup(), cluster.RandomFor(0));
         await PutLongValuesAsync(version: 1);
+        cluster.World.Announce("a group is down when it is told to join; it restarts, and the controller crashes");
         // While the new owner is down, the controller can only freeze the shards.
         joining.CrashAll();
         var change = UnlessItCrashesAsync(first.JoinAsync(joining));
@@ -177,6 +201,9 @@ public sealed class ControllerScenarios
         first.Crash();
         await change;
 
+        cluster.World.Announce(isCutOff
+            ? "a controller lost contact with the old owner during a join, and crashed; another one recovers"
+            : "a controller has crashed at a random step of a join, or after it; another one recovers");
         var second = cluster.AddController();
         await cluster.ChangedAsync($"{second}", second.RecoverAsync());
         if ((await second.QueryAsync()).Groups.Count == 1)
@@ -186,6 +213,7 @@ public sealed class ControllerScenarios
             await cluster.JoinAsync(second, joining);
         }
 
+        cluster.World.Announce("after the recovery of a join, a client puts all keys twice, and the test measures the disks");
         // Each server takes a snapshot without the keys that have moved.
         await PutLongValuesAsync(version: 2);
         await PutLongValuesAsync(version: 3);
@@ -207,14 +235,16 @@ public sealed class ControllerScenarios
     [Scenario(Part = "C")]
     public async Task Controllers_with_different_plans_all_succeed(ShardCluster cluster)
     {
-        // Two groups join at the same time, before there is any configuration.
+        cluster.World.Announce("two controllers each let a group join at the same time, before there is any configuration");
         Group[] founders = [cluster.AddGroup(), cluster.AddGroup()];
         List<Task> joins = [.. founders.Select(group => cluster.RunAsync(() => JoinAsync(cluster.AddController(), group)))];
         await cluster.WithinAsync(Rules.SlowChange, "the first two joins", "at the same time", Task.WhenAll(joins));
+        cluster.World.Announce("");
         await cluster.StartAsync(0, 3);
         cluster.Patience = null;
         if (cluster.RandomFor(0).Next(2) == 0)
             cluster.Profile = cluster.Unreliable;
+        cluster.World.Announce("four controllers let different groups join and leave at the same time, while clients work");
         var load = new KvWorkload(cluster);
         load.Start(cluster.Clients);
         var groups = Enumerable.Range(0, 4).Select(_ => cluster.AddGroup()).ToList();
@@ -232,7 +262,9 @@ public sealed class ControllerScenarios
     {
         await cluster.StartAsync(2, 4);
         cluster.Patience = null;
+        cluster.World.Announce("a controller pauses while another begins a move and crashes; then it loses a request to the store");
         await ControllerStops.OvertakeAtEachCallAsync(cluster);
+        cluster.World.Announce("");
         var load = new KvWorkload(cluster) { PauseMax = 50.Milliseconds() };
         load.Start(cluster.Clients.Take(3));
         for (var round = 0; round < 5; round++)
@@ -247,7 +279,12 @@ public sealed class ControllerScenarios
                 await joining.LeaderAsync();
             var change = old.JoinAsync(joining);
             await cluster.PassAsync(isDown ? 1.Seconds() : random.Between(0.Milliseconds(), 12.Milliseconds()));
-            if (random.Next(2) == 0)
+            var isPaused = random.Next(2) == 0;
+            var stop = isPaused ? "paused" : "cut off";
+            using var story = cluster.World.Announce(isDown
+                ? $"a controller is {stop} during the join of a group that is down; another one takes over, and moves shards"
+                : $"a controller is {stop} just after it has begun a join; another one recovers, and moves shards");
+            if (isPaused)
                 old.Node.Pause();
             else
                 cluster.Network.Isolate(old.Node);
@@ -271,6 +308,7 @@ public sealed class ControllerScenarios
                 await cluster.ChangedAsync($"{successor}", successor.MoveAsync(random.Next(Shards.Count), to));
             }
 
+            cluster.World.Announce($"the controller that was {stop} goes on, after another one has moved shards");
             cluster.EndFaults();
             await cluster.FinishAsync($"{old}", change);
             var now = await successor.QueryAsync();
@@ -279,6 +317,7 @@ public sealed class ControllerScenarios
                 $"{old} says that {joining} has joined, but configuration {now.Number} doesn't have it");
         }
 
+        cluster.World.Announce("a controller is paused at one call to the store after the other, while a second one takes over");
         await ControllerStops.PauseAtEachCallAsync(cluster);
         await cluster.ConcludeAsync(load.StopAsync());
     }
@@ -291,10 +330,11 @@ public sealed class ControllerScenarios
     {
         var successor = await cluster.StartAsync(2, 1);
         var (leaving, staying) = (cluster.Groups[0], cluster.Groups[1]);
-        for (var round = 0; round < 2; round++)
+        // The old controller stops at its freeze in the first round, and at its install in the second.
+        foreach (var down in new[] { leaving, staying })
         {
-            // The old controller stops at its freeze in the first round, and at its install in the second.
-            var (old, down) = (cluster.AddController(), round == 0 ? leaving : staying);
+            cluster.World.Announce($"{leaving} is told to leave while {down} is down; the controller pauses, and another takes over");
+            var old = cluster.AddController();
             down.CrashAll();
             var change = old.LeaveAsync(leaving);
             await cluster.PassAsync(1.Seconds());
@@ -302,10 +342,12 @@ public sealed class ControllerScenarios
             down.RestartAll();
             await cluster.ChangedAsync($"{successor}", successor.RecoverAsync());
             await cluster.LeaveAsync(successor, leaving);
+            cluster.World.Announce($"{leaving} has left and is shut down; the paused controller that began this change resumes");
             leaving.CrashAll();
             old.Node.Resume();
             await cluster.WithinAsync(
                 Rules.AfterFaults.WithHints("no-change"), "a completed change to return", $"{old}; {leaving} has left", change);
+            cluster.World.Announce($"{leaving} restarts, and joins again");
             leaving.RestartAll();
             await cluster.JoinAsync(successor, leaving);
         }

@@ -7,7 +7,12 @@ namespace Labs.ShardKvLab.Tests;
 /// leader; the next leaders must have everything that the clients were told.</remarks>
 public sealed class MoveScenarios
 {
-    /// <summary>The first group that joins serves all shards, also after its leader has crashed.</summary>
+    private enum KnownLeader { SeesTheMove, MissesTheMove }
+
+    private enum Move { Prompt, Stalled }
+
+    /// <summary>The first group that joins serves all shards, also after its leader has crashed. A clerk remembers who leads, so its puts
+    /// with wrong versions are refused without a Maybe.</summary>
     /// <remarks>6.5840: TestInitQuery5A, TestStaticOneShardGroup5A. Usual bugs: the group's first shards exist only in the leader's
     /// memory; the clerk remembers the leader only after some results.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
@@ -16,11 +21,13 @@ public sealed class MoveScenarios
         var controller = cluster.AddController();
         cluster.Asked = [];
         cluster.AddClients(2);
+        cluster.World.Announce("the first group joins, and clients put and get keys of all shards");
         await cluster.JoinAsync(controller, cluster.AddGroup());
         cluster.PatienceRule = Rules.FirstOperation;
         foreach (var key in ShardCluster.Keys)
             await cluster.Clients[0].PutsAsync(key, "first", 0);
         await cluster.GetAllAsync();
+        cluster.World.Announce("a client puts with a wrong version after each kind of result, and after a crash of the leader");
         await LeaderMemory.CheckAfterEachResultAsync(cluster);
         await cluster.ConcludeAsync();
     }
@@ -36,6 +43,7 @@ public sealed class MoveScenarios
         {
             var joining = cluster.AddGroup();
             await joining.LeaderAsync();
+            using var story = cluster.World.Announce($"{joining} joins while clients work; then they get all keys");
             // Each operation has a limit, even if its shard is moving.
             var load = new KvWorkload(cluster) { PauseMax = 10.Milliseconds() };
             load.Start(cluster.Clients);
@@ -47,6 +55,7 @@ public sealed class MoveScenarios
         var configuration = await controller.QueryAsync();
         foreach (var group in cluster.Groups)
         {
+            cluster.World.Announce($"clients get a key of each shard while {group} is down for two seconds");
             group.CrashAll();
             cluster.Patience = null;
             var gets = cluster.Clients.Select(client => client.GetAsync(ShardCluster.Keys[2 * client.Id])).ToList();
@@ -97,15 +106,17 @@ public sealed class MoveScenarios
         cluster.LogLimit = 500;
         var controller = await cluster.StartAsync(1, 5);
         var (old, next) = (cluster.Groups[0], cluster.AddGroup());
-        for (var round = 0; round < 2; round++)
+        foreach (var (round, leader) in Enum.GetValues<KnownLeader>().Index())
         {
             // All clients know now which group has the keys.
             foreach (var client in cluster.Clients)
                 await client.GetAsync(ShardCluster.Keys[0]);
             foreach (var client in cluster.Clients.Skip(1))
                 client.ReachOnly([], [cluster.Store]);
-            // In the second round, the leader that the clients know misses the move.
-            var known = round == 1 ? await old.LeaderAsync() : null;
+            var known = leader == KnownLeader.MissesTheMove ? await old.LeaderAsync() : null;
+            using var story = cluster.World.Announce(known is null
+                ? "shards move and get newer values; then clients that can't reach the store ask for them"
+                : "the old owner's leader misses a move, and returns; then clients that can't reach the store ask for moved keys");
             if (known is not null)
             {
                 old.Isolate(known);
@@ -139,6 +150,7 @@ public sealed class MoveScenarios
             var random = cluster.RandomFor(round);
             List<Task> underWay = [.. cluster.Clients.Skip(1).Select(client => AskAsync(client, moved[random.Next(moved.Length)]))];
             await cluster.PassAsync(Limits.NoAnswer);
+            cluster.World.Announce("clients that have missed a move reach the store again; then the old owner leaves");
             cluster.EndFaults();
             await cluster.FinishAsync("clients with an old configuration", underWay);
             cluster.PatienceRule = Rules.Operation;
@@ -150,6 +162,7 @@ public sealed class MoveScenarios
                 : client.GetAsync(key);
         }
 
+        cluster.World.Announce("a shard moves away, and its move back stalls; clients that have missed a move use its key");
         await FrozenCopy.AskAsync(cluster, controller, old, next, sleeper: cluster.Clients[2]);
         await cluster.ConcludeAsync();
     }
@@ -162,20 +175,24 @@ public sealed class MoveScenarios
     public async Task A_put_whose_shard_moves_is_executed_once(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 2);
-        for (var round = 0; round < 6; round++)
+        Move[] moves = [Move.Prompt, Move.Stalled, Move.Prompt, Move.Stalled, Move.Prompt, Move.Stalled];
+        foreach (var (round, move) in moves.Index())
         {
             var random = cluster.RandomFor(round);
             var key = ShardCluster.Keys[random.Next(ShardCluster.Keys.Count)];
             var client = cluster.Clients[0];
             var found = await client.GetAsync(key);
             var owner = (await controller.QueryAsync()).Owners[Shards.Of(key)];
+            using var story = cluster.World.Announce(move == Move.Prompt
+                ? "the owner's replies to a put are lost, and the key's shard moves to another group"
+                : "the owner's replies to a put are lost; they get through again while the shard's move stalls");
             foreach (var server in cluster.Groups[owner - 1].Servers)
                 cluster.Network.Cut(server.Node, client.Node);
             cluster.Patience = null;
             var put = client.PutAsync(key, $"round {round}", found.Version);
             await cluster.PassAsync(random.Between(0.Milliseconds(), 50.Milliseconds()));
             var next = cluster.Groups[2 - owner];
-            if (round % 2 == 0)
+            if (move == Move.Prompt)
                 await cluster.MoveAsync(controller, Shards.Of(key), next);
             else
             {
@@ -275,10 +292,14 @@ public sealed class MoveScenarios
             var random = cluster.RandomFor(round);
             int shard = random.Next(4);
             int owner = (await controller.QueryAsync()).Owners[shard];
+            var isNewOwnerDown = round % 2 == 0;
+            using var story = cluster.World.Announce(isNewOwnerDown
+                ? "a shard moves to a group that is down at first; clients work, and other servers may crash"
+                : "a shard moves while clients work; leaders or a whole group may crash at any step");
             foreach (var group in cluster.Groups)
                 group.Leader?.CrashAt(null, random.Next(1, 60), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             // While the new owner is down, the shard stays frozen, and the old owner gets another leader.
-            if (round % 2 == 0)
+            if (isNewOwnerDown)
                 cluster.Groups[2 - owner].CrashAll();
             var change = controller.MoveAsync(shard, cluster.Groups[2 - owner]);
             await cluster.PassAsync(random.Between(20.Milliseconds(), 1000.Milliseconds()));
@@ -339,18 +360,20 @@ public sealed class MoveScenarios
         await PutAllAsync(1);
         var joining = cluster.AddGroup();
         await joining.LeaderAsync();
+        cluster.World.Announce("a second group joins, and takes over six shards with values of 1,000 bytes");
         var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
         await cluster.JoinAsync(controller, joining);
         Rules.CallsOfMove.Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards");
         Rules.BytesOfMove.Check(cluster.World, cluster.Network.Bytes - bytes, "bytes sent to move 12 values of 1,000 bytes");
 
+        cluster.World.Announce("after a move, a client puts all keys twice, and the test measures the disks");
         // Each server takes a snapshot without the keys that have moved. Gets might not be in the log.
         await PutAllAsync(2);
         await PutAllAsync(3);
         await cluster.PassAsync(Rules.DiskSeconds.Seconds());
         cluster.CheckDisks();
 
-        // Shard 0 can't arrive, because its new owner is down. So the clerk should pause before it asks again.
+        cluster.World.Announce("a client gets a key whose shard moves to a group that is down for two seconds");
         joining.CrashAll();
         var change = controller.MoveAsync(0, joining);
         await cluster.PassAsync(100.Milliseconds());
@@ -393,7 +416,7 @@ public sealed class MoveScenarios
     {
         // A snapshot every few commands.
         cluster.LogLimit = 500;
-        return ComeAndGoAsync(cluster, groups: 4, Worsen, controller => RepeatOrdersAsync(cluster, controller));
+        return ComeAndGoAsync(cluster, groups: 4, Worsen, controller => RepeatedOrders.MoveAwayAndBackAsync(cluster, controller));
 
         void Worsen(Random random, Controller controller) => cluster.Profile = random.Next(3) switch
         {
@@ -411,58 +434,6 @@ public sealed class MoveScenarios
             $"a get of shard {shard} has no answer after 2 s, but its owner is group {owner}, and only {down} is down");
     }
 
-    /// <summary>Moves a shard away and back. Each order arrives a second time when clients have already put newer values.</summary>
-    /// <remarks>The second copy goes to the same server, which must still lead. So only the others restart from their snapshots before it
-    /// arrives. Then the leader crashes, and one of them takes over.</remarks>
-    private static async Task RepeatOrdersAsync(ShardCluster cluster, Controller controller)
-    {
-        // The orders of the first move come again after those of the second.
-        var (late, later) = (Between(800, 1100), Between(1200, 1600));
-        for (var round = 0; round < 2; round++)
-        {
-            int shard = cluster.World.RandomFor("shards", round).Next(Shards.Count);
-            int owner = (await controller.QueryAsync()).Owners[shard];
-            var client = cluster.Clients[^1];
-            cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = later };
-            await cluster.ChangedAsync($"{controller}", controller.MoveAsync(shard, cluster.Groups[owner % cluster.Groups.Count]));
-            cluster.Profile = cluster.Reliable;
-            // Now this client knows the group that has the shard for a moment, and that group has a newer value than its install.
-            string[] keys = [.. ShardCluster.Keys.Where(key => Shards.Of(key) == shard)];
-            var found = client.GetAsync(keys[0]);
-            await cluster.FinishAsync($"{client}", found);
-            await cluster.FinishAsync($"{client}", client.PutAsync(keys[0], $"between two moves, {round}", (await found).Version));
-            // A clerk that reads the configuration before each request gets this one late. So it, too, asks that group after the copies.
-            cluster.Network.SetLatency(cluster.Store, client.Node, later.Most, later.Most);
-            var held = client.GetAsync(keys[0]);
-            await cluster.PassAsync(10.Milliseconds());
-            cluster.Network.Heal();
-
-            cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = late };
-            await cluster.ChangedAsync($"{controller}", controller.MoveAsync(shard, cluster.Groups[owner - 1]));
-            cluster.Profile = cluster.Reliable;
-            await cluster.PassAsync(500.Milliseconds());
-            foreach (var server in cluster.Groups.SelectMany(group => group.Servers).Where(server => !server.Leads))
-            {
-                server.Crash();
-                server.Restart();
-            }
-
-            await cluster.PassAsync(later.Most);
-            await cluster.FinishAsync($"{client}", held);
-            // This client still asks the group that had the shard between the two moves.
-            await cluster.FinishAsync($"{client}", client.GetAsync(keys[1]));
-            foreach (var group in cluster.Groups)
-                group.Leader?.Crash();
-            foreach (var key in keys)
-                await cluster.WithinAsync(Rules.Rerouted, "a key after a controller's delayed request", key, client.GetAsync(key));
-
-            foreach (var group in cluster.Groups)
-                group.RestartAll();
-        }
-
-        static NetworkProfile.Range Between(int least, int most) => new(least.Milliseconds(), most.Milliseconds());
-    }
-
     private static async Task ComeAndGoAsync(
         ShardCluster cluster, int groups, Action<Random, Controller> worsen, Func<Controller, Task>? between = null)
     {
@@ -470,6 +441,7 @@ public sealed class MoveScenarios
         cluster.Patience = null;
         var load = new KvWorkload(cluster);
         load.Start(cluster.Clients.SkipLast(1));
+        using var story = cluster.World.Announce("groups join, one after the other, while clients work and orders are delayed");
         while (cluster.Groups.Count < groups)
         {
             worsen(cluster.RandomFor(cluster.Groups.Count), controller);
@@ -478,6 +450,7 @@ public sealed class MoveScenarios
         }
 
         await (between?.Invoke(controller) ?? Task.CompletedTask);
+        cluster.World.Announce("groups leave and are shut down, one after the other, while clients work and orders are delayed");
         foreach (var group in cluster.Groups.SkipLast(1))
         {
             worsen(cluster.RandomFor(groups + group.Id), controller);
@@ -488,7 +461,7 @@ public sealed class MoveScenarios
 
         // On a bad network, it takes luck to get enough operations for the check of the history.
         await cluster.PassUntilAsync(Limits.Faults, () => load.Done >= 50);
-        // The groups that have left stay down, which is not a fault.
+        cluster.World.Announce("only the last group is up, because all others have left; clients get all keys");
         cluster.Profile = cluster.Reliable;
         await cluster.FinishAsync("all clients, while only the last group is up", load.StopAsync());
         await cluster.GetAllAsync();

@@ -6,7 +6,7 @@ public sealed class ThroughputScenarios
     private static readonly TimeSpan Length = 1.Seconds();
 
     /// <summary>The service does more operations with 2, 4 and 8 groups than with one, if each group can execute only 100 commands a
-    /// second.</summary>
+    /// second. Afterwards, a client's puts with wrong versions must be refused without a Maybe, even if their shards move.</summary>
     /// <remarks>Usual bugs: one group forwards requests to the others; the clerk tries one group after the other; it remembers one leader
     /// for all groups; after a refusal by the old owner, it treats its next request as a resend, or forgets who leads.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
@@ -16,6 +16,7 @@ public sealed class ThroughputScenarios
         cluster.Asked = [];
         var controller = await cluster.StartAsync(1, 24);
         cluster.Patience = null;
+        cluster.World.Announce("the service grows from 1 to 8 groups, and the test counts the gets of many clients");
         int first = 0, last = 0;
         foreach (int groups in new[] { 1, 2, 4, 8 })
         {
@@ -27,6 +28,7 @@ public sealed class ThroughputScenarios
         }
 
         Rules.Speedup.Times(Math.Max(1, first)).Check(cluster.World, last, "operations by 8 groups in 1 s");
+        cluster.World.Announce("a client puts with wrong versions, also when shards move; none of its messages is lost");
         await LeaderMemory.CheckAmongGroupsAsync(cluster, controller);
         await cluster.ConcludeAsync();
     }

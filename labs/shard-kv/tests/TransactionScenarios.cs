@@ -10,6 +10,8 @@ public sealed class TransactionScenarios
     /// <summary>One key of each shard would be many: conflicts are what the scenarios want.</summary>
     internal static readonly string[] Lists = [.. ShardCluster.Keys.Where((_, i) => i % 4 == 0).Select(key => $"list {key}")];
 
+    private enum Fault { None, LostReplies, LateJoin }
+
     /// <summary>Without other clients several puts are done if all versions are right. If one is wrong, nothing changes. It doesn't matter
     /// whether the keys live in one group or in three, or whether an answer gets lost. At the end, a second client reads two keys
     /// during their transaction, and never sees only one of its puts.</summary>
@@ -22,10 +24,17 @@ public sealed class TransactionScenarios
         var controller = await cluster.StartAsync(1, 2);
         var client = cluster.Clients[0];
         var held = Lists.ToDictionary(key => key, _ => new GetReply(GetStatus.NoKey, "", 0));
-        for (var round = 0; round < 12; round++)
+        Fault[] between = [Fault.LostReplies, Fault.None, Fault.LostReplies];
+        Fault[] faults = [Fault.None, .. between, Fault.LateJoin, .. between, Fault.LateJoin, .. between];
+        foreach (var (round, fault) in faults.Index())
         {
-            // The client begins while some of the shards have no owner.
-            bool isMoving = round is 4 or 8;
+            using var story = cluster.World.Announce(fault switch
+            {
+                Fault.LateJoin => "a client makes a transaction while shards move to a group that starts late; then it gets the keys",
+                Fault.LostReplies => "a client makes a transaction whose first replies are lost; then it gets the keys",
+                _ => "a client makes a transaction without faults; then it gets the keys",
+            });
+            bool isMoving = fault == Fault.LateJoin;
             var change = isMoving ? cluster.RunAsync(() => JoinLateAsync(cluster, controller)) : Task.CompletedTask;
             if (isMoving)
                 await cluster.PassAsync(100.Milliseconds());
@@ -37,10 +46,9 @@ public sealed class TransactionScenarios
                 random.Next(4) switch { 0 => null, 1 => "", _ => $"{round}" },
                 held[key].Version + (i == wrong ? random.Next(1, 3) : 0)))];
             var coming = client.PutAllAsync(puts);
-            bool isLossy = round % 2 == 1;
-            if (isLossy)
+            if (fault == Fault.LostReplies)
                 await LoseAnswersAsync(cluster, client);
-            var limit = isLossy || isMoving ? Rules.AfterFaults : Rules.Operation;
+            var limit = fault == Fault.None ? Rules.Operation : Rules.AfterFaults;
             await cluster.WithinAsync(limit, "PutAllAsync to return", $"{client}", coming);
             bool isDone = await coming;
             Rules.AllOrNothing.Check(
@@ -62,7 +70,7 @@ public sealed class TransactionScenarios
     }
 
     /// <summary>One of two groups is down. Transactions on the other group's keys go on; one that needs both has no result until the group
-    /// is up again.</summary>
+    /// is up again. At the end, a client reads two keys during their slow transaction, and never sees only one of its puts.</summary>
     /// <remarks>DSLabs: 'No progress when groups can't communicate'. Usual bugs: every transaction asks all groups; a group that doesn't
     /// answer counts as consent.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.11.0")]
@@ -79,6 +87,7 @@ public sealed class TransactionScenarios
                 await log.TransactAsync(client, Lists, _ => true);
             // A clerk may still be releasing its locks.
             await cluster.PassAsync(Rules.Operation.Limit);
+            using var story = cluster.World.Announce($"{down} is down; one transaction needs both groups, and ten need only the other one");
             down.CrashAll();
             string[] unused = [.. Enumerable.Range(0, 1000).Select(i => $"{down} {i}")];
             string[] both = [unused.First(IsDown), unused.First(key => !IsDown(key))];
@@ -92,6 +101,7 @@ public sealed class TransactionScenarios
             await cluster.PassAsync(Limits.NoAnswer);
             Rules.AllOrNothing.Check(
                 !common.IsCompleted || !await common, $"a transaction on keys of {down} was done, but the group is down");
+            cluster.World.Announce($"{down} restarts, after a transaction on both groups has begun; then a client gets its keys");
             down.RestartAll();
             await cluster.FinishAsync("a transaction on both groups", common);
             bool isDone = await common;
@@ -117,12 +127,15 @@ public sealed class TransactionScenarios
     public async Task Transactions_of_many_clients_have_one_order(ShardCluster cluster)
     {
         var log = await StartAsync(cluster);
+        cluster.World.Announce("two clients' transactions check the same list; one is slow, and a third client appends to that list");
         await CheckTogetherAsync(cluster, log);
+        cluster.World.Announce("two clients begin transactions on the same two lists, while two others read them");
         SlowDown(cluster);
         var start = cluster.World.Now;
         // With 6 s, one known bug shows in only 52 of 60 trials, and the scenario is hardly faster.
         for (var round = 0; cluster.World.Now - start < 10.Seconds(); round++)
             await MeetAsync(cluster, log, round);
+        cluster.World.Announce("five clients make transactions on shared lists, over slightly slow links");
         await WorkAsync(cluster, log, least: 15, _ => SlowDown(cluster));
     }
 
@@ -135,6 +148,7 @@ public sealed class TransactionScenarios
     {
         var log = await StartAsync(cluster);
         await SlowTransaction.CheckAsync(cluster, log);
+        cluster.World.Announce("five clients make transactions while messages are lost, or arrive twice or late");
         await WorkAsync(cluster, log, least: 5, random => cluster.Profile = random.Next(2) == 0
             ? cluster.Unreliable
             : cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(50, 300)));
@@ -147,9 +161,13 @@ public sealed class TransactionScenarios
     public async Task A_client_that_crashes_leaves_no_half_transaction(ShardCluster cluster)
     {
         var log = await StartAsync(cluster);
+        cluster.World.Announce("a client crashes early in a transaction, and a new client makes the same transaction");
         await LockedKeys.UseInTransactionAsync(cluster);
+        cluster.World.Announce("the replies to a put are lost until another client has crashed in a transaction on that key");
         await LockedKeys.AskAgainAsync(cluster);
+        cluster.World.Announce("a client crashes late in a transaction on two groups, and another client reads both keys");
         await AbandonedTransaction.ReadAsync(cluster, log);
+        cluster.World.Announce("five clients make transactions, and crash at random steps");
         await WorkAsync(cluster, log, least: 15, random => CrashClients(cluster, random));
     }
 
@@ -175,20 +193,21 @@ public sealed class TransactionScenarios
             var called = cluster.World.Now;
             var reads = await log.ReadAsync(slow, Lists);
             var time = cluster.World.Now - called;
+            using var story = cluster.World.Announce("a client pauses in a transaction; all shards move, and another client uses its keys");
             var transaction = log.TransactAsync(slow, reads, _ => true);
             // To lock the lists one after the other takes about as long as to read them.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, time));
             slow.Node.Pause();
             await MoveAllAsync();
             var used = reads[random.Next(reads.Count)];
-            await UseAsync(log.AppendAsync(other, used));
-            // The slow client's other keys mostly stay locked.
-            if (round % 4 == 0)
-                await UseAsync(log.TransactAsync(other, Lists, _ => true));
+            await UseLockedAsync(cluster, other, log.AppendAsync(other, used));
+            bool usesAllKeys = round % 4 == 0;
+            if (usesAllKeys)
+                await UseLockedAsync(cluster, other, log.TransactAsync(other, Lists, _ => true));
             await MoveAllAsync();
-            // The slow client goes on in the middle of another transaction.
+            cluster.World.Announce("a client that paused in a transaction resumes during another client's transaction");
             called = cluster.World.Now;
-            var free = await log.ReadAsync(other, round % 4 == 0 ? Lists : [used.Key]);
+            var free = await log.ReadAsync(other, usesAllKeys ? Lists : [used.Key]);
             time = cluster.World.Now - called;
             var next = log.TransactAsync(other, free, _ => true);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, time));
@@ -196,20 +215,21 @@ public sealed class TransactionScenarios
             await cluster.FinishAsync($"{slow} and {other}", transaction, next);
         }
 
-        // The last group takes a snapshot every few commands, and restarts before the slow client goes on.
+        // The last group takes a snapshot every few commands.
         cluster.LogLimit = 500;
         joining = cluster.AddGroup();
         await MoveAllAsync();
         var last = log.TransactAsync(slow, await log.ReadAsync(slow, Lists), _ => true);
+        cluster.World.Announce("a client pauses in a transaction; another one makes 100 more, and all servers of the owner restart");
         await cluster.PassAsync(30.Milliseconds());
         slow.Node.Pause();
-        await UseAsync(log.ReadAsync(other, Lists));
+        await UseLockedAsync(cluster, other, log.ReadAsync(other, Lists));
         // Meanwhile, the home's shard gets a hundred other decisions.
         string busy = NewKeyAtHome();
         for (var version = 0; version < 100; version++)
         {
             var put = other.PutAllAsync([new Put(busy, "", version)]);
-            await UseAsync(put);
+            await UseLockedAsync(cluster, other, put);
             // A later transaction may still meet the lock of the one before it.
             Rules.AllOrNothing.Check(version > 0 || await put, $"no client has used \"{busy}\", but a transaction that creates it failed");
         }
@@ -228,8 +248,6 @@ public sealed class TransactionScenarios
             await cluster.LeaveAsync(controller, serving);
             (serving, joining) = (joining, serving);
         }
-
-        Task UseAsync(Task use) => UseLockedAsync(cluster, other, use);
     }
 
     /// <summary>A leader crashes right after it has told a decision, and all servers restart between a transaction's two puts. Then
@@ -242,8 +260,11 @@ public sealed class TransactionScenarios
         // A snapshot every few commands.
         cluster.LogLimit = 500;
         var log = await StartAsync(cluster);
+        cluster.World.Announce("a leader is set to crash during a transaction, whose client pauses; another client reads the keys");
         await HomeFaults.CrashHomeAsync(cluster, log);
+        cluster.World.Announce("a client crashes late in a transaction; all servers restart, and another client reads both keys");
         await AbandonedTransaction.RestartAndReadAsync(cluster, log);
+        cluster.World.Announce("five clients make transactions while leaders crash at random steps");
         await WorkAsync(cluster, log, least: 10, random =>
         {
             foreach (var group in cluster.Groups)
@@ -263,9 +284,13 @@ public sealed class TransactionScenarios
     {
         var controller = cluster.AddController();
         var log = await StartAsync(cluster);
+        cluster.World.Announce("a client pauses in a transaction, one of whose shards moves to a group that is down at first");
         await HomeFaults.FreezeHomeAsync(cluster, log, controller);
+        cluster.World.Announce("a client crashes in a transaction; one key's move stalls while another client reads the other key");
         await HomeFaults.FreezeDecisionAsync(cluster, log, controller);
+        cluster.World.Announce("a client crashes late in a transaction; both shards move, and another client reads both keys");
         await AbandonedTransaction.MoveAndReadAsync(cluster, log, controller);
+        cluster.World.Announce("five clients make transactions, and crash at random steps, while shards keep moving");
         var (moves, isOver) = (Task.CompletedTask, false);
         await WorkAsync(
             cluster,
@@ -426,12 +451,14 @@ public sealed class TransactionScenarios
             await cluster.PassAsync(random.Between(100.Milliseconds(), 600.Milliseconds()));
         }
 
+        using var story = cluster.World.Announce("all faults end, and five clients must complete their transactions", line: 0);
         cluster.EndFaults();
         await cluster.PassUntilAsync(Limits.SlowWork, () => log.Committed - before >= least);
         Rules.Transactions.Times(least / Rules.Transactions.Limit)
             .Check(cluster.World, log.Committed - before, "transactions while the clients worked");
         await cluster.FinishAsync("all clients", load.StopAsync(), stop?.Invoke() ?? Task.CompletedTask);
         await cluster.ConcludeAsync();
+        cluster.World.Announce("after the leader of each group has crashed, a client reads all lists twice", line: 0);
         // The second reads show half a transaction, whichever half is missing.
         foreach (var key in Lists.Concat(Lists))
             await log.ReadAsync(cluster.Clients[0], key);

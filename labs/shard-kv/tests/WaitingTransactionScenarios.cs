@@ -4,24 +4,29 @@ namespace Labs.ShardKvLab.Tests;
 public sealed class WaitingTransactionScenarios
 {
     /// <summary>A transaction on three groups finds one key locked, and loses contact with the group of another key. Its client pauses, and
-    /// another client uses that other key. The transaction is still done as a whole, or not at all.</summary>
-    /// <remarks>Before that, puts with old versions meet locks. Usual bugs: the transaction begins again with the same name but another
-    /// home, and one of its old locks remains; it begins again with the same name, and a late release frees its new lock; a clerk that
-    /// finds a lock forgets who leads, or treats its next put as a resend.</remarks>
+    /// another client uses that other key. The transaction is still done as a whole, or not at all. Before that, puts with old versions
+    /// meet locks, and must be refused. Afterwards, a waiting transaction has a late request, and a client reads during a slow
+    /// one.</summary>
+    /// <remarks>Usual bugs: the transaction begins again with the same name but another home, and one of its old locks remains; it begins
+    /// again with the same name, and a late release frees its new lock; a clerk that finds a lock forgets who leads, or treats its next put
+    /// as a resend.</remarks>
     [Scenario(Part = "D", AddedIn = "1.4.0", ChangedIn = "1.13.0")]
     public async Task A_transaction_that_waits_for_a_lock_stays_whole(ShardCluster cluster)
     {
         cluster.Asked = [];
         var controller = await cluster.StartAsync(3, 3);
         cluster.Patience = null;
+        cluster.World.Announce("a client puts with old versions while another client's slow transactions use the same keys");
         await LeaderMemory.CheckAtLocksAsync(cluster, controller);
         var log = new TransactionLog(cluster);
+        cluster.World.Announce("a transaction needs a crashed client's key, loses contact with another group, and pauses");
         for (var locked = 0; locked < 3; locked++)
         {
             await WaitAndLoseContactAsync(cluster, log, locked, unreachable: (locked + 1) % 3);
             await WaitAndLoseContactAsync(cluster, log, locked, unreachable: (locked + 2) % 3);
         }
 
+        cluster.World.Announce("a transaction needs a crashed client's key, and its next request to another group is seconds late");
         await LateRelease.CheckAsync(cluster, log);
         await SlowTransaction.CheckAsync(cluster, log);
         await cluster.ConcludeAsync();

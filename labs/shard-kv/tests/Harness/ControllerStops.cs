@@ -73,8 +73,7 @@ internal sealed class ControllerStops
             await prepare();
             _breakpoint.Set(_stopped.Node, place);
             var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(begin()));
-            await _cluster.UntilAsync(
-                Rules.Change, "a change of the configuration", $"{_stopped}", () => _breakpoint.IsHit || work.IsCompleted);
+            await _cluster.UntilAsync(Rules.Change, "a change of the configuration", $"{_stopped}", () => IsStoppedOrDone(work));
             if (!_breakpoint.IsHit)
                 break;
             _cluster.World.Tell($"{_stopped} is stopped {(place % 2 == 1 ? "before" : "after")} its call {_breakpoint.Calls} to the store");
@@ -87,6 +86,14 @@ internal sealed class ControllerStops
         }
 
         _breakpoint.Clear();
+    }
+
+    private bool IsStoppedOrDone(Task work)
+    {
+        if (_breakpoint.IsHit || work.IsCompleted)
+            return true;
+        _cluster.World.NoteLate(work);
+        return false;
     }
 
     // If each stop costs a wait for a lease, a trial visits only some places, and other trials visit the others. On average, a second

@@ -12,6 +12,7 @@ internal static class InterruptedMove
         var (first, second, observer) = (cluster.AddController(), cluster.AddController(), cluster.AddController());
         var before = await observer.QueryAsync();
         string key = ShardCluster.Keys.First(key => before.Owners[Shards.Of(key)] != target.Id);
+        using var story = cluster.World.Announce("a controller crashes during a move to a group that is down; another one recovers");
         target.CrashAll();
         var change = ControllerScenarios.UnlessItCrashesAsync(first.MoveAsync(Shards.Of(key), target));
         await cluster.PassAsync(500.Milliseconds());
@@ -23,6 +24,7 @@ internal static class InterruptedMove
         var now = await observer.QueryAsync();
         Rules.RightConfiguration.Check(
             now.Number == before.Number, $"a controller returns configuration {now.Number}, but the change to it is not complete");
+        cluster.World.Announce("the new owner restarts after an interrupted move; when the recovery returns, a client gets a key");
         target.RestartAll();
         await cluster.ChangedAsync($"{second}", recovery);
 

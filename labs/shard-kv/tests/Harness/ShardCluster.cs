@@ -200,9 +200,11 @@ public sealed class ShardCluster : Cluster
     /// <summary>Ends all faults, crashes each group's leader, gets all keys, and checks that all operations are linearizable.</summary>
     public async Task ConcludeAsync(params IReadOnlyList<Task> underWay)
     {
+        using var story = World.Announce("all faults end, and the pending operations must return", line: 0);
         EndFaults();
         Patience = null;
         await FinishAsync("all clients", underWay);
+        World.Announce("the leader of each group crashes, and clients get all keys", line: 0);
         PatienceRule = Rules.AfterFaults;
         foreach (var group in _groups)
             (await group.LeaderAsync()).Crash();

@@ -9,6 +9,8 @@ internal static class SlowTransaction
     /// <param name="log">The operations of all clients.</param>
     public static async Task CheckAsync(ShardCluster cluster, TransactionLog log)
     {
+        using var story = cluster.World.Announce(
+            "a client makes a transaction on new keys of two groups, and then another client reads them");
         cluster.Patience = null;
         var (writer, reader) = (cluster.Clients[^1], cluster.Clients[^2]);
         string[] keys = (await LockedKeys.KeysAsync(cluster, "pair"))[..2];
@@ -18,6 +20,7 @@ internal static class SlowTransaction
 
         var reads = log.ReadAsync(reader, keys);
         await cluster.FinishAsync($"{reader}", reads);
+        cluster.World.Announce("a client keeps reading two keys while another client's transaction changes them over slow links");
         // With different delays, even requests that are sent together arrive apart.
         await SlowDownAsync(keys[0], 20.Milliseconds());
         await SlowDownAsync(keys[1], 50.Milliseconds());
