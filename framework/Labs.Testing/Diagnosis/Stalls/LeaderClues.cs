@@ -15,7 +15,7 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
     {
         if (Upset.In(run) is not [.., var last])
             return [];
-        if (run.End - last.Change.At <= TimeSpan.FromSeconds(1))
+        if (run.End - last.LastChange.At <= TimeSpan.FromSeconds(1))
             return Describe(last);
         // A check that counts elections fails long after the last one, but so does a check that has seen something else.
         return run.Index.Operations.Count == 0 ? Describe(last).Select(StalledRun.AsCircumstance) : [];
@@ -25,8 +25,8 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
     public IEnumerable<Evidence>? Elections(string[] late)
     {
         var upsets = Upset.In(run)
-            .FindAll(upset => upset.HasEnded && upset.Change.At >= run.Begin && run.GroupOf(late[0]).Contains(upset.Leader));
-        if (upsets.Count < UpsetsMin || !run.IsRecent(upsets[^1].Change))
+            .FindAll(upset => upset.HasEnded && upset.LastChange.At >= run.Begin && run.GroupOf(late[0]).Contains(upset.Leader));
+        if (upsets.Count < UpsetsMin || !run.IsRecent(upsets[^1].LastChange))
             return null;
         return Describe(upsets[^1], $"; a leadership has ended {words.Times(upsets.Count)}");
     }

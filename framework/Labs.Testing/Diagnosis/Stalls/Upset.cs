@@ -8,6 +8,9 @@ namespace Labs.Testing;
 /// <param name="HasEnded">Whether the leadership has ended. A check may fail as soon as the election begins.</param>
 internal sealed record Upset(TraceEvent Change, string Leader, bool HasEnded)
 {
+    /// <summary>The last event of its kind. Servers may begin more elections before the leader hears of the first.</summary>
+    public TraceEvent LastChange { get; private init; } = Change;
+
     /// <summary>Lists the upsets of a run, oldest first. A candidacy that is given up without deposing the leader is none.</summary>
     public static List<Upset> In(StalledRun run) =>
     [
@@ -41,26 +44,40 @@ internal sealed record Upset(TraceEvent Change, string Leader, bool HasEnded)
             if (role == StateRole.Leads)
             {
                 if (leader is not null && challenges.Count > 0)
-                    yield return new Upset(challenges[0], leader, HasEnded: true);
+                    yield return Of(challenges, leader, hasEnded: true);
                 leader = happened.Node;
                 challenges.Clear();
             }
             else if (happened.Node != leader)
             {
-                challenges.RemoveAll(challenge => challenge.Node == happened.Node);
-                if (stands && leader is not null && IsChallenge(run, happened, leader))
+                if (leader is null)
+                    continue;
+                if (stands && IsChallenge(run, happened, leader))
                     challenges.Add(happened);
+                else
+                    challenges.RemoveAll(challenge => challenge.Node == happened.Node && !Outlasts(run, challenge, happened, leader));
             }
             else if (role is not null || hasCrashed)
             {
                 if (!hasCrashed)
-                    yield return new Upset(challenges.FirstOrDefault(happened), leader, HasEnded: true);
+                    yield return Of(challenges.Count > 0 ? challenges : [happened], leader, hasEnded: true);
                 leader = null;
             }
         }
 
         if (leader is not null && challenges.Count > 0)
-            yield return new Upset(challenges[0], leader, HasEnded: false);
+            yield return Of(challenges, leader, hasEnded: false);
+    }
+
+    private static Upset Of(List<TraceEvent> changes, string leader, bool hasEnded) =>
+        new(changes[0], leader, hasEnded) { LastChange = changes[^1] };
+
+    // A candidate that yields to a later one keeps its higher term, which still deposes the leader.
+    private static bool Outlasts(StalledRun run, TraceEvent candidacy, TraceEvent change, string leader)
+    {
+        long? led = run.Index.ConditionAt(leader, change.Id)?.EpochNumber;
+        bool yields = RoleIn(change) == StateRole.Follows && run.Index.ConditionAfter(change)?.EpochNumber > led;
+        return yields && run.Index.ConditionAfter(candidacy)?.EpochNumber > led;
     }
 
     private static StateRole? RoleIn(TraceEvent happened) =>

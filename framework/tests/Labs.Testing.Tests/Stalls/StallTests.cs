@@ -189,6 +189,44 @@ public sealed class StallTests
         Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Some.EndsWith("after its crash at 1.000 s"));
     }
 
+    [TestCase(2, StateRole.Stands, 4, "At 0.100 s on server 1")]
+    [TestCase(2, StateRole.Follows, 3, "At 0.100 s on server 1")]
+    [TestCase(1, StateRole.Follows, 3, "At 1.600 s on server 2")]
+    public void Of_several_elections_the_first_with_a_higher_term_is_shown(int firstTerm, StateRole nextRole, int nextTerm, string shown)
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
+        int[] terms = [1, 1, 1];
+        StateRole[] roles = [StateRole.Leads, StateRole.Follows, StateRole.Follows];
+        world.ShowState(node => [new("role", $"{roles[node.Id]}", roles[node.Id]), new("term", $"{terms[node.Id]}", StateRole.Epoch)]);
+        var servers = world.AddGroup("toy", 3, (node, _) =>
+        {
+            node.Handle((Rumor rumor) => new Heard(rumor.Number));
+            node.Start(() => node.Others[0].CallAsync(new Rumor(1)));
+            return node;
+        });
+
+        var run = world.Run(async () =>
+        {
+            await ChangeAsync(100, server: 1, StateRole.Stands, firstTerm);
+            await ChangeAsync(1500, server: 2, StateRole.Stands, term: 3);
+            await ChangeAsync(100, server: 1, nextRole, nextTerm);
+            await ChangeAsync(100, server: 0, StateRole.Follows, term: 3);
+            throw new FailureException(FailureKind.Liveness, "the leader was replaced");
+        });
+
+        Assert.That(Stall.In(run)!.Clues[0].Text, Is.EqualTo($"{shown}: begins an election while server 0 leads"));
+
+        async Task ChangeAsync(int afterMilliseconds, int server, StateRole role, int term)
+        {
+            await world.Tester.Delay(afterMilliseconds.Milliseconds());
+            await servers[server].InvokeAsync<INode>(_ =>
+            {
+                roles[server] = role;
+                terms[server] = term;
+            });
+        }
+    }
+
     [Test]
     public void A_timeout_names_a_jump_of_a_clock_that_the_code_reads([Values] bool hasJump, [Values] bool isRead)
     {
