@@ -40,18 +40,28 @@ internal sealed class Wording(RunIndex index)
     public static string Message(TraceEvent happened) => ShortText.Of(happened.Value ?? happened.Type ?? "");
 
     /// <summary>Says what a method returns and how soon, such as <c>returns null after 500 ms</c>.</summary>
-    public static string Returns(TraceEvent exit)
+    public string Returns(TraceEvent exit)
     {
         string value = exit.Value is null ? "" : $" {Message(exit)}";
         var time = exit.Wait?.Lasted ?? TimeSpan.Zero;
         if (time == TimeSpan.Zero)
             return $"returns{value} at once";
-        return time < TimeSpan.FromMilliseconds(1) ? $"returns{value}" : $"returns{value} after {Span(time)}";
+        if (time < TimeSpan.FromMilliseconds(1))
+            return $"returns{value}";
+        return $"returns{value} after {Span(time)}{PauseIn(exit.Node, exit.At - time, time)}";
+    }
+
+    /// <summary>Says that a node was paused within a period, which would otherwise look like its own timeout or delay.</summary>
+    /// <returns>A remark such as <c> (client 0 is paused for 3 s of that time)</c>; empty if there was no pause.</returns>
+    public string PauseIn(string node, TimeSpan begin, TimeSpan length)
+    {
+        var paused = index.PausedTime(node, begin, length);
+        return paused < TimeSpan.FromMilliseconds(1) ? "" : $" ({Name(node)} is paused for {Span(paused)} of that time)";
     }
 
     /// <summary>Describes a wait of a node's code.</summary>
     public string Waits(TraceEvent wait) => wait.Wait?.Lasted is { } time
-        ? $"waits {Span(time)} for {What(wait)}"
+        ? $"waits {Span(time)} for {What(wait)}{PauseIn(wait.Node, wait.At, time)}"
         : $"waits from now on for {What(wait)}";
 
     /// <summary>Gives the nodes and records in a text of the suite the same notation as in evidence.</summary>

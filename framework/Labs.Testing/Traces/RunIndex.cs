@@ -103,6 +103,21 @@ public sealed class RunIndex
     internal NodeCondition? ConditionAt(string node, int number) =>
         _conditions.GetValueOrDefault(node)?.FindLast(condition => condition.Since.Id <= number);
 
+    /// <summary>Returns for how long a node was paused within a period.</summary>
+    internal TimeSpan PausedTime(string node, TimeSpan begin, TimeSpan length)
+    {
+        var conditions = ConditionsOf(node);
+        long end = (begin + length).Ticks;
+        long paused = 0;
+        foreach (var (place, condition) in conditions.Index().Where(one => one.Item.IsPaused))
+        {
+            long until = conditions.ElementAtOrDefault(place + 1)?.Since.At.Ticks ?? end;
+            paused += Math.Max(0, Math.Min(until, end) - Math.Max(condition.Since.At.Ticks, begin.Ticks));
+        }
+
+        return TimeSpan.FromTicks(paused);
+    }
+
     /// <summary>Returns the events of an activity, from one of them up to a later event.</summary>
     internal List<TraceEvent> StepsBetween(TraceEvent first, TraceEvent last) =>
         [.. ActivityOf(first.Activity, first.Node).Where(step => step.Id >= first.Id && step.Id <= last.Id)];

@@ -20,6 +20,9 @@ internal sealed record OperationStep(TraceEvent Event)
     /// <summary>The time from the end of the call to the next step; null if there is none, or if another call is open.</summary>
     public TimeSpan? Pause { get; init; }
 
+    /// <summary>The time at which that pause begins.</summary>
+    public TimeSpan IdleFrom { get; init; }
+
     /// <summary>The events that have made what it reads, latest first: any renames, and then a write or a request.</summary>
     public IReadOnlyList<TraceEvent> Writes { get; init; } = [];
 

@@ -72,7 +72,7 @@ internal sealed class OperationSteps(RunIndex index)
             idleFrom = ended > idleFrom ? ended : idleFrom;
             // The time of calls that the trace has dropped is not a pause.
             if (steps[i + 1] is { Call: not null, Event: var next } && next.At >= idleFrom && !index.HasGapBetween(call.Send, next))
-                steps[i] = steps[i] with { Pause = next.At - idleFrom };
+                steps[i] = steps[i] with { Pause = next.At - idleFrom, IdleFrom = idleFrom };
         }
 
         return steps;

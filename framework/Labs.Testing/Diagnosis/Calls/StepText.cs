@@ -58,10 +58,13 @@ internal sealed class StepText(Wording words, Folding folding)
         return $"{steps[0].Event.Kind}s {files}{times}{(steps[0].IsOfPart ? ", with only a part of the text" : "")}";
     }
 
-    private static string Pauses(List<OperationStep> steps)
+    private string Pauses(List<OperationStep> steps)
     {
         List<TimeSpan> pauses = [.. steps.Select(step => step.Pause).OfType<TimeSpan>()];
-        return pauses.Exists(pause => pause >= Noticeable) ? $"; pauses {Range(pauses)}" : "";
+        if (!pauses.Exists(pause => pause >= Noticeable))
+            return "";
+        var longest = steps.MaxBy(step => step.Pause)!;
+        return $"; pauses {Range(pauses)}{words.PauseIn(longest.Event.Node, longest.IdleFrom, pauses.Max())}";
     }
 
     private static string Range(List<TimeSpan> times)
@@ -87,11 +90,12 @@ internal sealed class StepText(Wording words, Folding folding)
 
     private static bool IsLate(TraceEvent arrival, TracedCall call) => arrival.Variant == EventVariant.Delayed && arrival.Id > call.End?.Id;
 
-    private static string Patience(List<OperationStep> steps)
+    private string Patience(List<OperationStep> steps)
     {
         List<TimeSpan> times = [.. steps.Where(step => step.Call!.End is not null).Select(step => step.Call!.Duration)];
+        var longest = steps.Select(step => step.Call!).MaxBy(call => call.Duration)!;
         if (times.Count > 0)
-            return $" after {Range(times)}";
+            return $" after {Range(times)}{words.PauseIn(longest.Caller, longest.Send.At, longest.Duration)}";
         return steps[0].Event.Wait?.Timeout is { } timeout ? $" yet (timeout: {Span(timeout)})" : " yet";
     }
 
@@ -140,7 +144,7 @@ internal sealed class StepText(Wording words, Folding folding)
 
     private string Targets(List<OperationStep> steps) => words.NamesInOrder(steps.Select(step => step.Event.Peer!));
 
-    private static string Fate(List<OperationStep> steps)
+    private string Fate(List<OperationStep> steps)
     {
         if (steps[0].Result is { } result)
             return $"{result.Type} returns {MessageSeries.Text(steps.Select(step => step.Result!))}".TrimEnd();

@@ -59,7 +59,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         var events = _steps.EventsOf(operation);
         if (events.FindLast(IsOwnExit) is { } exit)
         {
-            var result = new Evidence($"{exit.Type} {Returns(exit)}", exit) { Kind = FactKind.Result, IsCited = !IsRead(operation) };
+            var result = new Evidence($"{exit.Type} {scene.Words.Returns(exit)}", exit) { Kind = FactKind.Result, IsCited = !IsRead(operation) };
             // A clerk only passes on the value that it reads.
             rows.Add(IsRead(operation) && last is not null ? result with { Relevance = Relevance.Background, Source = null } : result);
         }
@@ -117,7 +117,7 @@ internal sealed class AnswerFinder(FailureScene scene)
 
     private static bool IsSuiteExit(TraceEvent happened) => happened is { Event: EventKind.Exit, Variant: EventVariant.FromSuite };
 
-    private static Evidence OfSuiteExit(TraceEvent exit) => new($"its call of {exit.Type} {Returns(exit)}", exit);
+    private Evidence OfSuiteExit(TraceEvent exit) => new($"its call of {exit.Type} {scene.Words.Returns(exit)}", exit);
 
     // A write with an unknown result need not have happened, unless the read has got its value.
     private static bool HasWritten(TracedOperation operation, TracedOperation read)

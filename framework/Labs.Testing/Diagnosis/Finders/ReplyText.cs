@@ -42,7 +42,7 @@ internal sealed class ReplyText(FailureScene scene)
     private string Handling(TracedCall call)
     {
         if (LastExitIn(_index, call) is { } exit)
-            return exit.Value == ValueText.Null ? $", when its {exit.Type} {Returns(exit)}" : "";
+            return exit.Value == ValueText.Null ? $", when its {exit.Type} {scene.Words.Returns(exit)}" : "";
         bool isAlone = !HasAsked(call) && call.Reply!.At == call.Receive!.At && HasReplica(call.Reply);
         return isAlone ? ", without asking another server" : "";
     }

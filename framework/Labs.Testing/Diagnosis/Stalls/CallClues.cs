@@ -209,7 +209,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         var exit = ReplyText.LastExitIn(run.Index, call);
         if (exit is not { Value: ValueText.Null } || !IsToLeader(call) || run.Index.ConditionAfter(exit)?.Role != StateRole.Leads)
             return [];
-        return [new($"{exit.Type} {Returns(exit)}", exit), .. new NodeClues(run, words).Obstacle(exit.Node, exit) ?? []];
+        return [new($"{exit.Type} {words.Returns(exit)}", exit), .. new NodeClues(run, words).Obstacle(exit.Node, exit) ?? []];
     }
 
     // A leader that is cut off doesn't know that it has been replaced.
