@@ -237,6 +237,16 @@ public sealed partial class World
         Kernel.Waits?.NoteLate(operation);
     }
 
+    /// <summary>Says that a task stands for an operation, so that the report of a wait for that task shows the operation's calls.</summary>
+    /// <param name="promised">The task of a <see cref="TaskCompletionSource"/>, which is completed after the operation.</param>
+    /// <param name="operation">The operation's task, or any task that awaits it.</param>
+    public void NotePromise(Task promised, Task operation)
+    {
+        ArgumentNullException.ThrowIfNull(promised);
+        ArgumentNullException.ThrowIfNull(operation);
+        Kernel.Waits?.Waiters.Promise(operation, promised);
+    }
+
     /// <summary>Adds a line about the scenario to the trace.</summary>
     public void Note(string text) => Kernel.Trace.Note(Kernel.Now, "tester", EventKind.Note, text);
 
@@ -340,7 +350,9 @@ public sealed partial class World
         ArgumentNullException.ThrowIfNull(scenario);
         Tester.Start(async () =>
         {
-            await scenario();
+            var running = scenario();
+            Kernel.Waits?.Scenario = running;
+            await running;
             Kernel.Judge.Stop(new RunEnd.Completed());
         });
         Kernel.RunToEnd();

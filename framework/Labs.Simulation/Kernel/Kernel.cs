@@ -337,6 +337,7 @@ internal sealed partial class Kernel
         {
             if (!_queue.TryDequeue(out var work, out var time))
             {
+                Waits?.NoteStuck();
                 Judge.FailScenario(new(FailureKind.Liveness, $"deadlock: no event is left, but the scenario is still waiting{Awaited()}{Before()}"));
                 return;
             }
@@ -383,6 +384,7 @@ internal sealed partial class Kernel
         if (time > TimeLimit)
         {
             Now = TimeLimit;
+            Waits?.NoteStuck();
             Judge.FailScenario(new(FailureKind.Liveness, $"the scenario was still waiting{Awaited()} after {TimeSpan.FromTicks(Now).TotalSeconds} s, the limit of a run{Before()}"));
             return;
         }

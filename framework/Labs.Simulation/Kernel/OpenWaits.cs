@@ -34,6 +34,9 @@ internal sealed class OpenWaits(Kernel kernel)
     /// <summary>The event of the wait that the scenario has begun last; null if it has ended.</summary>
     public TraceEvent? Current { get; private set; }
 
+    /// <summary>The task of the scenario itself; null until it first waits.</summary>
+    public Task? Scenario { get; set; }
+
     private WaitDetail? Lacking => _lacking.At == kernel.Now ? _lacking.Detail : null;
 
     /// <summary>Records that the scenario begins to wait for something; null if its wait has ended.</summary>
@@ -56,6 +59,23 @@ internal sealed class OpenWaits(Kernel kernel)
     /// <summary>Records that a failure at this instant is about the operation that an event has begun.</summary>
     public void NoteLate(int begin) => _late = (kernel.Now, call => _shownCalls.GetValueOrDefault(call) == begin);
 
+    /// <summary>Records that a failure at this instant is about too little progress in the whole run, so each open call is late.</summary>
+    public void NoteAllLate()
+    {
+        if (_late.At != kernel.Now)
+            _late = (kernel.Now, _ => true);
+    }
+
+    /// <summary>Records that a limit of the run ends it, and not a check. The late calls are those for which the scenario waits.</summary>
+    public void NoteStuck()
+    {
+        _overdue ??= Current is null ? null : Current with { Wait = Lacking };
+        // A wait for a condition has named its call when it last looked.
+        var named = _late.At >= _overdue?.At.Ticks ? _late.Has : null;
+        var waiter = _awaited.GetValueOrDefault(_overdue?.Id ?? 0) ?? Scenario;
+        _late = (kernel.Now, call => named?.Invoke(call) == true || (waiter is not null && Waiters.WaitsFor(waiter, call)));
+    }
+
     /// <summary>Records which of the scenario's waits has taken too long.</summary>
     public void TimeOut(string what) => _overdue = _expected.TryGetValue(what, out var wait) ? wait with { Wait = Lacking } : null;
 
@@ -64,13 +84,7 @@ internal sealed class OpenWaits(Kernel kernel)
     public void TimeOut(TraceEvent wait, Exception error) => _thrown[error] = wait with { Wait = Lacking };
 
     /// <summary>Records the exception that ends the run.</summary>
-    public void EndBy(FailureException error)
-    {
-        _overdue = _thrown.GetValueOrDefault(error) ?? _overdue;
-        // Such a check has found too little progress in the whole run, so each open call is late.
-        if (error is { Kind: FailureKind.Liveness, DependsOnEarlierFaults: true } && _overdue is null && _late.At != kernel.Now)
-            _late = (kernel.Now, _ => true);
-    }
+    public void EndBy(FailureException error) => _overdue = _thrown.GetValueOrDefault(error) ?? _overdue;
 
     /// <summary>Records which nodes lack what the scenario waits for. It counts only if the wait ends at this instant.</summary>
     /// <param name="nodes">The nodes.</param>
@@ -145,7 +159,8 @@ internal sealed class OpenWaits(Kernel kernel)
         var late = _late.At == kernel.Now ? _late.Has : null;
         // A check that names its operation has nothing to do with what the scenario is waiting for.
         var expected = _overdue ?? (Current is null || late is not null ? null : Current with { Wait = Lacking });
-        if (late is null && _awaited.TryGetValue(expected?.Id ?? 0, out var awaited))
+        // A wait that has not run out makes no call late.
+        if (late is null && _awaited.TryGetValue(_overdue?.Id ?? 0, out var awaited))
             late = call => Waiters.WaitsFor(awaited, call);
         TraceEvent[] calls = [.. OpenCalls(late).Take(CallsMax)];
         var waits = Code.Events(expected?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));

@@ -11,10 +11,10 @@ internal sealed class TaskWaiters
 
     private static readonly FieldInfo? Continuations = typeof(Task).GetField("m_continuationObject", OwnFields);
 
-    private readonly ConditionalWeakTable<Task, Task> _promised = [];
+    private readonly ConditionalWeakTable<Task, List<object?>> _promised = [];
 
     /// <summary>Records that code will complete the task of a <see cref="TaskCompletionSource"/> when another task ends.</summary>
-    public void Promise(Task awaited, Task promised) => _promised.AddOrUpdate(awaited, promised);
+    public void Promise(Task awaited, Task promised) => _promised.GetOrCreateValue(awaited).Add(promised);
 
     /// <summary>Whether a task is an open task, or waits for it.</summary>
     public bool WaitsFor(Task waiter, Task open)

@@ -115,7 +115,7 @@ public abstract partial class Cluster
         World.Tester.Start(async () =>
         {
             var running = work();
-            World.Kernel.Waits?.Waiters.Promise(running, done.Task);
+            World.NotePromise(done.Task, running);
             await running;
             done.SetResult();
         });

@@ -49,6 +49,7 @@ public sealed record AmountRule : Rule
             if (amount < Limit)
             {
                 string seen = $"only {amount:N0} {what}, but at least {Limit:N0} are required{End()}";
+                world.Kernel.Waits?.NoteAllLate();
                 world.Kernel.Judge.ThrowIfCounts(new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true });
             }
 

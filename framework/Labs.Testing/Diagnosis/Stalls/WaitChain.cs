@@ -62,24 +62,13 @@ internal sealed class WaitChain
         return _servers.FromServers(expected);
     }
 
-    // If the scenario waits for several calls, or for a condition, it waits for the oldest. A client that can reach no server is excused.
-    private TraceEvent? AwaitedCall() => Candidates()
-        .OrderByDescending(call => call.Variant == EventVariant.Awaited)
-        .ThenByDescending(call => Run.End - call.At >= Run.Long)
+    // Any other open call may be right to wait. Of several late calls, the oldest is shown. A client that can reach no server is excused.
+    private TraceEvent? AwaitedCall() => Run.Events
+        .Where(call => call is { Event: EventKind.Pending, Variant: EventVariant.Awaited } && Run.IsRunning(call.Node))
+        .OrderByDescending(call => Run.End - call.At >= Run.Long)
         .ThenByDescending(call => call.At >= Run.Expected?.At)
         .ThenByDescending(call => Run.Calls.Any(any => any.Target != call.Node && Run.AreConnected(call.Node, any.Target)))
         .FirstOrDefault();
-
-    // A check without a wait may be about any of several open calls, so the suite must name the one that it means.
-    private List<TraceEvent> Candidates()
-    {
-        var pending = Run.Events.Where(call => call.Event == EventKind.Pending).ToList();
-        var named = pending.FindAll(call => call.Variant == EventVariant.Awaited);
-        if (named.Count > 0)
-            return named.FindAll(call => Run.IsRunning(call.Node));
-        var open = pending.FindAll(call => Run.IsRunning(call.Node));
-        return Run.Expected is null && open.Count > 1 ? [] : open;
-    }
 
     private TracedOperation OperationOf(TraceEvent call) =>
         Run.Index.Operations.FirstOrDefault(operation => operation.Activity == call.Activity) ?? new TracedOperation(call);

@@ -135,6 +135,7 @@ internal sealed class AnswerWatch(SearchParts search)
         var timeout = search.Cluster.OpenWait?.TimedOut?.Invoke() as FailureException;
         var violation = timeout?.Violation ?? new Violation("");
         search.World.NoteTimeout(Awaited);
+        _kernel.Waits?.NoteStuck();
         _kernel.Judge.Fail(FailureKind.Liveness, violation with { Text = $"no answer after the faults: {text}" });
     }
 }

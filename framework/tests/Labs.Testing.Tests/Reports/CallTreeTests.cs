@@ -12,7 +12,7 @@ public sealed class CallTreeTests
     private static readonly Subject NoCode = Submissions.Load(Submissions.Compile("Labs.Toy", OptimizationLevel.Release, [""]));
 
     [Test]
-    public void A_wait_follows_the_operation_that_its_task_awaits([Values("itself", "all", "method", "activity")] string way)
+    public void A_wait_follows_the_operation_that_its_task_awaits([Values("itself", "all", "method", "activity", "promise")] string way)
     {
         var rows = Rows(async toy =>
         {
@@ -24,6 +24,7 @@ public sealed class CallTreeTests
                 "all" => Task.WhenAll(late, toy.PassAsync(Patience)),
                 "method" => ThenAsync(late),
                 "activity" => toy.RunAsync(() => ThenAsync(late)),
+                "promise" => PromiseOf(toy.World, late),
                 _ => late,
             });
         });
@@ -31,6 +32,74 @@ public sealed class CallTreeTests
         Assert.That(rows, Has.Some.StartsWith("client/1 sends Ask(Key=\"late\"").And.None.Contains("other"));
 
         static async Task ThenAsync(Task first) => await first;
+
+        static Task PromiseOf(World world, Task operation)
+        {
+            var promised = new TaskCompletionSource().Task;
+            world.NotePromise(promised, operation);
+            return promised;
+        }
+    }
+
+    [Test]
+    public void An_open_call_that_is_not_known_to_be_late_is_not_blamed([Values("task", "condition", "check", "other check")] string way)
+    {
+        var run = Run(async toy =>
+        {
+            var open = toy.Begin(0, node => RepeatAsync(node, "other"));
+            await (way switch
+            {
+                "task" => toy.LateAsync(new TaskCompletionSource().Task),
+                "condition" => toy.UntilAsync(1.Seconds(), "a leader", "all", () => false, "see the handout"),
+                "check" => CheckAsync(toy),
+                _ => toy.LateAsync(Task.WhenAll(open, toy.RunAsync(() => CheckAsync(toy)))),
+            });
+        });
+
+        Assert.That(run.Failure?.Kind, Is.EqualTo(FailureKind.Liveness));
+        Assert.That(Diagnosis.Of(run)!.Scene.Followed, Is.Null);
+
+        static async Task CheckAsync(ToyCluster toy)
+        {
+            await toy.PassAsync(1.Seconds());
+            throw new FailureException(FailureKind.Liveness, "the leader has changed") { DependsOnEarlierFaults = true };
+        }
+    }
+
+    [Test]
+    public void The_end_of_a_run_follows_the_call_that_the_scenario_awaits([Values] bool isDeadlock)
+    {
+        var run = Run(async toy =>
+        {
+            _ = toy.Begin(0, _ => new TaskCompletionSource().Task);
+            await toy.PassAsync(10.Milliseconds());
+            await toy.Begin(1, node => isDeadlock ? new TaskCompletionSource().Task : node.Delay(100_000.Seconds()));
+        });
+
+        Assert.That(Diagnosis.Of(run)!.Scene.Followed?.Begin.Node, Is.EqualTo("client/1"));
+    }
+
+    [TestCase(50, "no reply after 3.05 s (client 0 is paused for 3 s of that time): the target is down; pauses 200 ms")]
+    [TestCase(150, "no reply after 100 ms: the target is down; pauses 3.05 s (client 0 is paused for 3 s of that time)")]
+    public void A_time_in_which_the_caller_was_paused_says_so(int pausedAtMilliseconds, string fate)
+    {
+        var rows = Rows(async toy =>
+        {
+            toy.Servers[0].Crash();
+            var wrong = toy.WrongAsync(async node =>
+            {
+                await node.Connect("server/0").CallAsync(new Ask("k", 0), Patience);
+                await node.Delay(200.Milliseconds());
+                await node.Connect("server/1").CallAsync(new Read(), Patience);
+            });
+            await toy.PassAsync(pausedAtMilliseconds.Milliseconds());
+            toy.Clients[0].Pause();
+            await toy.PassAsync(3.Seconds());
+            toy.Clients[0].Resume();
+            await wrong;
+        });
+
+        Assert.That(rows, Has.Some.EndsWith(fate));
     }
 
     [Test]

@@ -66,7 +66,8 @@ public sealed class MachineCluster : ServiceCluster
     /// <summary>Waits until one of these servers has answered a new command, within the time of a rule.</summary>
     public async Task<Command> AnswerAsync(TimeRule rule, IReadOnlyList<Server> among)
     {
-        World.WaitingFor = $"an answer ({Name(among)})";
+        string awaited = $"an answer ({Name(among)})";
+        World.WaitingFor = awaited;
         var start = World.Now;
         var limit = rule.ApplyIn(World);
         List<Command> attempts = [];
@@ -87,8 +88,10 @@ public sealed class MachineCluster : ServiceCluster
                 await PassAsync(PollInterval);
         }
 
+        var timeout = TimedOut(rule, $"an answer to a command ({Name(among)})", among);
+        World.NoteTimeout(awaited);
         NoteLate(attempts);
-        throw TimedOut(rule, $"an answer to a command ({Name(among)})", among);
+        throw timeout;
     }
 
     /// <summary>Waits for the answer to a command that was submitted to the leader without faults.</summary>
@@ -225,6 +228,7 @@ public sealed class MachineCluster : ServiceCluster
             var call = server.Node.InvokeAsync<IReplicatedStateMachine, string?>(
                 async machine => await machine.SubmitAsync(bytes) is { } told ? Machine.Text(told) : null);
             command.Call = call;
+            World.NotePromise(command.Over, call);
             answer = await call;
         }
         catch (NodeDownException)

@@ -235,7 +235,9 @@ internal sealed class LockSearch : ClientSearch
             // The client may have crashed and restarted in this instant.
             if (!_holders.Contains(holder))
                 return;
-            await client.AcquireAsync(name, number);
+            var acquire = client.AcquireAsync(name, number);
+            World.NotePromise(holder.Acquired.Task, acquire);
+            await acquire;
             holder.Phase = Phase.Holding;
             holder.Acquired.SetResult();
         });
@@ -258,7 +260,9 @@ internal sealed class LockSearch : ClientSearch
 
     private async Task ReleaseAsync(Holder holder)
     {
-        await holder.Client.ReleaseAsync(holder.Name, holder.Number);
+        var release = holder.Client.ReleaseAsync(holder.Name, holder.Number);
+        World.NotePromise(holder.Done.Task, release);
+        await release;
         _holders.Remove(holder);
         holder.Done.SetResult();
     }

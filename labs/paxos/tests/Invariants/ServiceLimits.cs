@@ -14,8 +14,12 @@ internal static class ServiceLimits
         var load = new KvWorkload(cluster) { Keys = 3, PauseMax = TimeSpan.Zero };
         var before = cluster.Network.Calls;
         load.Start(clients);
-        await cluster.UntilAsync(
-            Rules.Throughput, "operations to return under continuous load", "10 clients", () => load.Done >= operations);
+        await cluster.UntilAsync(Rules.Throughput, "operations to return under continuous load", "10 clients", () =>
+        {
+            if (cluster.History.Operations.FirstOrDefault(operation => operation.Returned is null) is { } oldest)
+                cluster.History.NoteLate(oldest);
+            return load.Done >= operations;
+        });
         Rules.ConcurrentOperationCalls.Times(cluster.Servers.Count).Check(
             cluster.World, (cluster.Network.Calls - before) / load.Done, "calls per operation under continuous load");
         return load;

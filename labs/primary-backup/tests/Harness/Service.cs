@@ -115,7 +115,8 @@ public sealed partial class Service
         var settled = new TaskCompletionSource<View>();
         var (patience, rule) = (Cluster.Patience, Cluster.PatienceRule);
         Cluster.Patience = null;
-        _ = Cluster.RunAsync(async () => settled.SetResult(await FindSettledAsync(hasBackup)));
+        var finding = Cluster.RunAsync(async () => settled.SetResult(await FindSettledAsync(hasBackup)));
+        Cluster.World.NotePromise(settled.Task, finding);
         await Cluster.WithinAsync(
             Rules.Settled,
             hasBackup ? "a primary and a backup that answer requests" : "a primary that answers requests",

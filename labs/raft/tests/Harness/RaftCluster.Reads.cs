@@ -90,7 +90,12 @@ public sealed partial class RaftCluster
     {
         // Reads that were begun in this instant count, too.
         await PassAsync(1.Milliseconds());
-        await UntilAsync(Rules.ReadAfterFaults, "the answers to all reads", "after the end of all faults", () => PendingReads == 0);
+        await UntilAsync(Rules.ReadAfterFaults, "the answers to all reads", "after the end of all faults", () =>
+        {
+            if (_reads?.Oldest is { } read)
+                World.NoteLate(read);
+            return PendingReads == 0;
+        });
     }
 
     /// <summary>Lets the successor of a leader commit a command as early as possible, and then begins a read at the old leader.</summary>

@@ -3,6 +3,8 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Asks servers for read indexes, and checks that each one is committed and new enough (the dissertation's section 6.4).</summary>
 internal sealed class ReadWatch(RaftCluster? cluster, CommittedLog committedLog)
 {
+    private readonly List<Task> _calls = [];
+
     // The answers whose entries no server has applied yet, each with its server's term at that time.
     private readonly List<(RaftServer Server, int Index, int Term)> _unapplied = [];
 
@@ -18,6 +20,9 @@ internal sealed class ReadWatch(RaftCluster? cluster, CommittedLog committedLog)
     /// <summary>The number of reads that have neither returned nor ended by a crash.</summary>
     public int Pending { get; private set; }
 
+    /// <summary>The oldest of those reads; <see langword="null"/> if there is none.</summary>
+    public Task? Oldest => _calls.Find(read => !read.IsCompleted);
+
     /// <summary>Asks a server for a read index. A paused server is asked when it resumes.</summary>
     /// <returns>The index; <see langword="null"/> if the server has none, is down, or crashes before it answers.</returns>
     public async Task<int?> ReadAsync(RaftServer server, bool isNeeded)
@@ -30,7 +35,7 @@ internal sealed class ReadWatch(RaftCluster? cluster, CommittedLog committedLog)
         Pending++;
         try
         {
-            return await node.InvokeAsync<IRaftReads, int?>(async raft =>
+            var read = node.InvokeAsync<IRaftReads, int?>(async raft =>
             {
                 var group = cluster?.Servers ?? [server];
                 var call = new Call(
@@ -44,6 +49,8 @@ internal sealed class ReadWatch(RaftCluster? cluster, CommittedLog committedLog)
 
                 return answer;
             });
+            _calls.Add(read);
+            return await read;
         }
         catch (NodeDownException)
         {

@@ -19,6 +19,7 @@ internal abstract class ShardSteps : PlanSearch
     private readonly KeyHistory _history;
     private readonly HashSet<Group> _shutDown = [];
     private readonly HashSet<Client> _hindered = [];
+    private readonly Dictionary<NodeHandle, Task> _lastOperations = [];
 
     // It rises whenever a fault begins or ends, and with each change.
     private int _disturbances;
@@ -40,8 +41,8 @@ internal abstract class ShardSteps : PlanSearch
 
         var (client, controller) = (StepWord.OneOf(Clients), StepWord.OneOf(Controllers));
         var (group, shard) = (StepWord.Choice("GROUP", Groups, one => $"{one}"), StepWord.Number(0, Shards.Count - 1));
-        GetStep = Steps.Define("{} gets {}", client, StepWord.Text, (one, key) => Operate(one, () => _history.GetAsync(one, key)));
-        PutStep = Steps.Define("{} puts {}", client, PlannedPut.Word, (one, put) => Operate(one, () => PutAsync(one, put)));
+        GetStep = Steps.Define("{} gets {}", client, StepWord.Text, (one, key) => Begin(one, () => _history.GetAsync(one, key)));
+        PutStep = Steps.Define("{} puts {}", client, PlannedPut.Word, (one, put) => Begin(one, () => PutAsync(one, put)));
         PutAllStep = Steps.Define("{} puts at one instant {}", client, StepWord.ListOf(PlannedPut.Word), PutAll);
         JoinStep = Steps.Define("{} lets {} join", controller, group, (one, joining) => Make(one, new Change.Join(joining)));
         LeaveStep = Steps.Define("{} lets {} leave", controller, group, (one, leaving) => Make(one, new Change.Leave(leaving)));
@@ -122,7 +123,7 @@ internal abstract class ShardSteps : PlanSearch
             Has.Rivals ? Rules.SlowChange : Rules.AfterFaults.WithHints("no-change"),
             $"the pending change{(Has.Rivals ? "s" : "")} after all faults",
             string.Join(", ", Controllers.Where(controller => !IsReady(controller))),
-            () => Controllers.All(IsReady));
+            () => Controllers.All(HasReturned));
         var last = Controllers[0];
         await Cluster.ChangedAsync($"{last}", Changes.NeedsRecovery ? Changes.RecoverAsync(last) : Changes.QueryAsync(last));
         if (Changes.Known.Groups.Count == 0)
@@ -193,7 +194,7 @@ internal abstract class ShardSteps : PlanSearch
     private void PutAll(Client client, IReadOnlyList<PlannedPut> puts)
     {
         if (Has.Transactions && puts.Count > 0)
-            Operate(client, () => PutAllAsync(client, puts));
+            Begin(client, () => PutAllAsync(client, puts));
     }
 
     private Task<bool> PutAllAsync(Client client, IReadOnlyList<PlannedPut> puts)
@@ -227,7 +228,22 @@ internal abstract class ShardSteps : PlanSearch
 
     // ---- Operators -----------------------------------------------------------------------------------------------------------
 
-    private void Make(Controller controller, Change change) => Operate(controller, () => MakeAsync(controller, change));
+    private void Begin(NodeHandle caller, Func<Task> operation) => Operate(caller, () =>
+    {
+        _lastOperations[caller] = operation();
+        return _lastOperations[caller];
+    });
+
+    // If a wait for this takes too long, its report shows the caller's operation.
+    private bool HasReturned(NodeHandle caller)
+    {
+        if (IsReady(caller))
+            return true;
+        World.NoteLate(_lastOperations.GetValueOrDefault(caller, Task.CompletedTask));
+        return false;
+    }
+
+    private void Make(Controller controller, Change change) => Begin(controller, () => MakeAsync(controller, change));
 
     private Task MakeAsync(Controller controller, Change change)
     {
@@ -246,13 +262,13 @@ internal abstract class ShardSteps : PlanSearch
     private void Recover(Controller controller)
     {
         if (Has.Recovery)
-            Operate(controller, () => Changes.RecoverAsync(controller));
+            Begin(controller, () => Changes.RecoverAsync(controller));
     }
 
     private void Query()
     {
         if (_observer is not null)
-            Operate(_observer, () => Changes.QueryAsync(_observer));
+            Begin(_observer, () => Changes.QueryAsync(_observer));
     }
 
     private void RestartServers(Group group)
@@ -300,7 +316,7 @@ internal abstract class ShardSteps : PlanSearch
         {
             _hindered.UnionWith(Clients);
             await CompleteChangesAsync(rule, when);
-            await Cluster.UntilAsync(rule.WithHints("no-answer"), $"the pending operation {when}", $"{client}", () => IsReady(client));
+            await Cluster.UntilAsync(rule.WithHints("no-answer"), $"the pending operation {when}", $"{client}", () => HasReturned(client));
             await endings.GetAsync(rule.WithHints("no-answer"), $"a get {when}", client);
         }
     }
@@ -323,7 +339,7 @@ internal abstract class ShardSteps : PlanSearch
         var last = Controllers[0];
         _disturbances++;
         _history.Check();
-        await Cluster.UntilAsync(rule, $"the pending changes {when}", "all controllers", () => Controllers.All(IsReady));
+        await Cluster.UntilAsync(rule, $"the pending changes {when}", "all controllers", () => Controllers.All(HasReturned));
         await Cluster.WithinAsync(
             rule, $"a last change {when}", $"{last}", Changes.NeedsRecovery ? Changes.RecoverAsync(last) : Changes.QueryAsync(last));
         if (Changes.Known.Groups.Count == 0)
