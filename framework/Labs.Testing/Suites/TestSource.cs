@@ -13,12 +13,18 @@ internal sealed record TestSource(string Lab, SourceLine Begin)
     public static TestSource? Of(string lab, Scenario? scenario) =>
         scenario is { IsHidden: false, Plan: null } ? new TestSource(lab, scenario.Source) : null;
 
-    /// <summary>Returns the line of a story, or else that of the scenario, as <c>labs/LAB/tests/FILE.cs:LINE</c>.</summary>
-    /// <returns>The place; null if neither is in a file of the lab that students get.</returns>
-    public string? PlaceOf(Announcement? story) => InRepository(story?.Source) ?? InRepository(Begin);
+    /// <summary>Returns the line of a story, or else that of the scenario; null if neither is in a file that students get.</summary>
+    public SourceLine? LineOf(Announcement? story) => InRepository(story?.Source) ?? InRepository(Begin);
+
+    /// <summary>Returns that line as <c>labs/LAB/tests/FILE.cs:LINE</c>, or only its file if its number is unknown.</summary>
+    public string? PlaceOf(Announcement? story)
+    {
+        var line = LineOf(story);
+        return line?.Line > 0 ? $"{line.File}:{line.Line}" : line?.File;
+    }
 
     // The suite may have been built in any folder, and on another machine.
-    private string? InRepository(SourceLine? line)
+    private SourceLine? InRepository(SourceLine? line)
     {
         if (line is null)
             return null;
@@ -29,6 +35,6 @@ internal sealed record TestSource(string Lab, SourceLine Begin)
         string inLab = path[(start + $"/{Lab}/".Length)..];
         if (inLab.StartsWith($"{Testing.Lab.HiddenFolder}/", StringComparison.Ordinal))
             return null;
-        return line.Line > 0 ? $"labs/{Lab}/{inLab}:{line.Line}" : $"labs/{Lab}/{inLab}";
+        return line with { File = $"labs/{Lab}/{inLab}" };
     }
 }

@@ -82,7 +82,7 @@ internal sealed class RunData(RunPage page)
         {
             ["title"] = page.Title,
             ["during"] = during?.Text ?? "",
-            ["test"] = page.Source?.PlaceOf(during) ?? "",
+            ["test"] = page.Source?.LineOf(during) is { } test ? _code.LinkTo(test) : new JsonObject { ["file"] = "" },
             ["verdict"] = verdict,
             ["reason"] = (advice is null ? "" : AdviceLayout.Title) + (violation.Cause ?? violation).Text,
             ["rule"] = violation.RuleText(),

@@ -33,6 +33,18 @@ internal sealed partial class SourceExcerpts(RunPage page)
     /// <summary>Returns all lines that have got a number.</summary>
     public JsonArray All() => new([.. _numbers.Keys.Select(Excerpt)]);
 
+    /// <summary>Returns a line of the suite without its text, because the comments there are hints.</summary>
+    public JsonObject LinkTo(SourceLine line)
+    {
+        string? path = Locate(page.PathFor(line.File)).Path;
+        return new JsonObject
+        {
+            ["file"] = line.File,
+            ["line"] = Math.Max(1, line.Line),
+            ["path"] = File.Exists(path) ? path.Replace('\\', '/') : "",
+        };
+    }
+
     private JsonObject Excerpt(SourceLine line)
     {
         var (shown, path) = Locate(page.PathFor(line.File));

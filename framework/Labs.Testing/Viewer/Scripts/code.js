@@ -10,6 +10,8 @@
  * @property {string[]} text The lines around it; none if the file is on another machine.
  */
 
+/** @typedef {Pick<CodeLine, 'file' | 'line' | 'path'>} CodeLink */
+
 /**
  * Returns a title for each line of an event, and quotes the most important one. A change of state has no line, so it gets the line of what
  * its node did next.
@@ -50,7 +52,7 @@ function linesOfEvent(run, event) {
 
 /**
  * Returns the file and number of a line, as a link to the editor if the file is on this machine.
- * @param {CodeLine} code
+ * @param {CodeLink} code
  */
 function placeElement(code) {
   const place = document.createElement('a');

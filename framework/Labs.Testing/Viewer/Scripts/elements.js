@@ -11,6 +11,8 @@
  * @typedef {object} ShownRun The data that RunData.cs writes, with the look-ups of run.js. An event is its place in the columns.
  * @property {string[]} texts
  * @property {string} title
+ * @property {string} during What the scenario was doing when the run went wrong; empty if that is unknown.
+ * @property {CodeLink} test The line of that story, or else of the scenario. Its file is empty if reports don't name it.
  * @property {string} verdict
  * @property {string} reason
  * @property {string} after A sentence on what went wrong after the reason; empty if the reason is the failure itself.

@@ -1,9 +1,9 @@
 // The failure at the top of the page, and the story beside the events.
 /* exported headElement, storyElement, followStory */
-/* global element, hintLink, styled, timeText */
+/* global element, hintLink, placeElement, styled, timeText */
 
 /**
- * The header has room for two lines of the reason, the rule, and one line of facts. The details of the failure have the rest.
+ * The header has room for two lines of the reason, the rule, the test, and one line of facts. The details of the failure have the rest.
  * @param {ShownPage} page
  */
 function headElement(page) {
@@ -18,6 +18,7 @@ function headElement(page) {
     element('h1', { title: run.reason }, run.reason || 'Nothing failed.'),
     // After a wrong state, the rule is about what has followed it.
     run.after ? element('div', { class: 'after', title: run.after }, run.after) : ruleElement(run),
+    testElement(run),
     element('p', {},
       element('span', { class: 'title', title: run.title }, run.title),
       element('span', {}, ` · ${run.hasFailed ? `failed (${run.verdict})` : run.verdict} at ${timeText(run.end)} s${wrong} · `,
@@ -30,6 +31,12 @@ function headElement(page) {
 /** @param {ShownRun} run */
 function ruleElement(run) {
   return run.rule ? element('div', { class: 'rule' }, 'The rule ', ...styled(run.rule)) : null;
+}
+
+/** @param {ShownRun} run */
+function testElement({ during, test }) {
+  if (!during && !test.file) return null;
+  return element('div', { class: 'test' }, during ? `During: ${during} ` : 'Test: ', test.file ? placeElement(test) : null);
 }
 
 /** @param {ShownPage} page */

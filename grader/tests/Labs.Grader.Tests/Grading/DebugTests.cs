@@ -158,8 +158,9 @@ public sealed class DebugTests
 
         string report = LabsProcess.RunWith([("LABS_ROOT", course.Root)], here, "grade", "keeper", "--trials", "1", "--jobs", "1").Output;
 
-        var paths = Regex.Matches(report, @"(?m)^  (?:read|picture|run) +([^\s#]+)").Select(match => match.Groups[1].Value).ToList();
-        Assert.That(paths, Has.Count.EqualTo(3), report);
+        var paths = Regex.Matches(report, @"(?m)^  (?:test|read|picture|run) +([^\s#:]+)")
+            .Select(match => match.Groups[1].Value).ToList();
+        Assert.That(paths, Has.Count.EqualTo(4), report);
         Assert.That(paths.Select(path => Path.Combine(here, path)), Has.All.Exist);
     }
 

@@ -49,6 +49,10 @@ public sealed class EvidenceRouteTests
 
         AssertAllHave(outputs, ["throws ArgumentException", @"adds _entries\["]);
         Assert.That(outputs["annotation"], Does.Contain("kv-server/src/KeyValueServer.cs:").And.Contain("%0A  rule  "));
+        var test = PictureIn(folder)["test"]!;
+        Assert.That(File.ReadAllLines($"{test["path"]}")[(int)test["line"]!], Does.Contain(Put));
+        outputs.Remove("picture");
+        AssertAllHave(outputs, [$" test .*{test["file"]}:{test["line"]} "]);
     }
 
     [Test]

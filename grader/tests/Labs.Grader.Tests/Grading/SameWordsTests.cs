@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Checks that each route to a trial gives the same reason, timeline, rule, link, line of code and advice.</summary>
+/// <summary>Checks that each route to a trial gives the same reason, story, timeline, rule, links, line of code and advice.</summary>
 /// <remarks>The facts are taken from <c>grade</c>. Each case names a part of them, which shows that its situation has happened.</remarks>
 [Category("Thorough")]
 public sealed partial class SameWordsTests
@@ -17,7 +17,8 @@ public sealed partial class SameWordsTests
         "^safety: .* only for entries of its own term. After that: ", "#old-terms")]
     [TestCase("raft", "mutants/truncates-on-every-append", "Immediate_duplicates_append_nothing_twice",
         @"^server \d removed index .*\. After that, liveness: timed out", "FAILURES.md#")]
-    [TestCase("kv-server", "mutants/lock-is-watched-forever", "Waiting_clients_send_few_requests", "^budget: ", "FAILURES.md#")]
+    [TestCase("kv-server", "mutants/lock-is-watched-forever", "Waiting_clients_send_few_requests", "^budget: ", "FAILURES.md#",
+        "^one client .* a lock", @"^labs/kv-server/tests/\w+\.cs:\d+$")]
     [TestCase("kv-raft", "mutants/released-but-not-removed", "A_deposed_leader_answers_its_waiting_callers",
         @"^exception: server \d threw", @"Waiter\.cs:\d+ in ")]
     public void A_mutants_failure_reads_the_same(string lab, string mutant, string scenario, params string[] expected)
@@ -119,7 +120,7 @@ public sealed partial class SameWordsTests
     private static partial Regex Advice();
 
     // A path begins at the working directory, so only its end is compared.
-    [GeneratedRegex(@"^  (?:rule +(?<fact>.*)|(?:read|code) .*?(?<fact>labs/[\w-]+/(?:src/)?\w+\.(?:md|cs).*))",
+    [GeneratedRegex(@"^  (?:(?:rule|during) +(?<fact>.*)|(?:read|code|test) .*?(?<fact>labs/[\w-]+/(?:src/|tests/[\w/]*)?\w+\.(?:md|cs).*))",
         RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Row();
 

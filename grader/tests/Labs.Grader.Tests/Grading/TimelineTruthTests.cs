@@ -131,6 +131,17 @@ public sealed class TimelineTruthTests
     }
 
     [Test]
+    public void A_release_that_a_search_waits_for_is_not_blamed_on_a_waiting_client()
+    {
+        const string Put = "await _clerk.PutAsync(_name, Free, seen.Version)";
+        var bug = new Edit("kv-server", "Lock.cs", Put, $"if ({Put} == PutResult.Maybe) await new TaskCompletionSource().Task");
+
+        var run = FailureOf(bug, "Search_in_locks", seed: 0x566c2f271a147110);
+
+        Assert.That(TextOf(run), Does.Contain("begins ReleaseAsync").And.Not.Contain("begins AcquireAsync"));
+    }
+
+    [Test]
     public void A_value_that_has_arrived_is_not_blamed_on_a_timer()
     {
         var bug = new Edit("broadcast", "BroadcastServer.cs", "relay.Holder", "relay.Post.Sender");
@@ -201,7 +212,7 @@ public sealed class TimelineTruthTests
     private static RunResult FailureOf(string lab, string name) =>
         FailureOf(lab, MutantBank.Open(Catalog, Catalog.LabOf(lab)).All().Single(one => one.Name == name))!;
 
-    private static RunResult FailureOf(Edit bug, string scenario, int seed)
+    private static RunResult FailureOf(Edit bug, string scenario, ulong seed)
     {
         var files = MutantBank.Open(Catalog, Catalog.LabOf(bug.Lab)).Reference.Select(file => Path.GetFileName(file.Path) == bug.File
             ? file with { Content = Encoding.UTF8.GetBytes(file.Text().Replace(bug.Old, bug.New, StringComparison.Ordinal)) }
@@ -210,16 +221,16 @@ public sealed class TimelineTruthTests
     }
 
     private static RunResult? FailureOf(string lab, Mutant mutant) =>
-        FailureOf(lab, mutant, mutant.ShownIn!, Enumerable.Range(1, TrialsMax));
+        FailureOf(lab, mutant, mutant.ShownIn!, Enumerable.Range(1, TrialsMax).Select(seed => (ulong)seed));
 
     // Few students write the optional probe, so the mutant has none.
-    private static RunResult? FailureOf(string lab, Mutant mutant, string name, IEnumerable<int> seeds)
+    private static RunResult? FailureOf(string lab, Mutant mutant, string name, IEnumerable<ulong> seeds)
     {
         var suite = Catalog.Open(lab);
         var files = mutant.Files.Where(file => !file.Path.EndsWith(".Probe.cs", StringComparison.Ordinal));
         var subject = new MutantCompiler(suite, Catalog, hasRules: false).Load(mutant with { Files = [.. files] });
         var scenario = suite.Suite.Find(name)!;
-        var trials = seeds.Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed));
+        var trials = seeds.Select(seed => TrialRunner.Run(scenario, subject, seed));
         if (trials.FirstOrDefault(trial => trial.Verdict == Verdict.Failed) is not { } failed)
             return null;
         return TrialRunner.Run(scenario, subject, failed.Seed, new TrialOptions { KeepTrace = true, KeepFields = true }).Run;
