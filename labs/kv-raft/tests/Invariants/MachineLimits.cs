@@ -21,7 +21,7 @@ internal sealed class MachineLimits(MachineCluster cluster)
         {
             var commands = cluster.Submit(leader, CommandsAtOnce);
             await cluster.UntilAsync(
-                Rules.Answer, "the answers to fifty commands", "the leader", () => commands.All(command => command.IsOver));
+                Rules.Answer, "the answers to fifty commands", "the leader", () => cluster.AreOver(commands));
             foreach (var command in commands)
                 await cluster.AnsweredAsync(command, "an answer without faults");
             await cluster.ExecutedAsync(cluster.Servers);
