@@ -380,14 +380,14 @@ public sealed class ElectionFaultScenarios
     {
         var voter = await cluster.LeaderAsync(Rules.Election);
         var (term, candidate, late) = (voter.Term, cluster.Except(voter)[0], cluster.Except(voter)[1]);
-        using var story = cluster.World.Announce(
-            "one follower is down while the other stops hearing the leader; then all restart, and the first meets the old leader");
         late.Crash();
         cluster.CutOneWay(voter, candidate);
         cluster.SlowDown(candidate, 200.Milliseconds(), 200.Milliseconds());
         await cluster.PassUntilAsync(2.Seconds(), () => candidate.Term > term);
         cluster.ConnectOnly(voter, candidate);
         await cluster.PassUntilAsync(1.Seconds(), () => candidate.Leads);
+        // Until here, a slow vote of the previous round may still arrive.
+        using var story = cluster.World.Announce("all servers restart, and a follower that has been down meets only its old leader");
         await StandAfterCrashAsync(cluster, late, term, [voter]);
     }
 
