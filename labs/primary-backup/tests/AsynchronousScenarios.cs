@@ -15,6 +15,7 @@ public sealed class AsynchronousScenarios
         var waits = new List<TimeSpan>();
         foreach (var mode in new[] { ReplicationMode.Synchronous, ReplicationMode.Asynchronous })
         {
+            using var story = cluster.World.Announce($"{In(mode)}, a client appends while the link to the backup is slow");
             var service = cluster.NewService(mode);
             var client = (await service.StartAsync(servers: 2, clients: 1))[0];
             var view = await service.SettleAsync();
@@ -51,6 +52,7 @@ public sealed class AsynchronousScenarios
     {
         foreach (var mode in new[] { ReplicationMode.Asynchronous, ReplicationMode.Synchronous })
         {
+            cluster.World.Announce($"{In(mode)}, a client appends while the primary has a backup");
             var random = cluster.RandomFor(0);
             var service = cluster.NewService(mode);
             var clients = await service.StartAsync(servers: 3, clients: 2);
@@ -61,6 +63,7 @@ public sealed class AsynchronousScenarios
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             var before = await writer.GetAsync("before");
             await cluster.PassAsync(Durations.Lag + random.Between(TimeSpan.Zero, 200.Milliseconds()));
+            cluster.World.Announce($"{In(mode)}, a client appends while the primary can't reach its backup");
             cluster.Network.Cut(primary, backup);
             var isAsynchronous = mode == ReplicationMode.Asynchronous;
             cluster.PatienceRule = isAsynchronous ? Rules.Operation : null;
@@ -69,6 +72,7 @@ public sealed class AsynchronousScenarios
                 await write;
             else
                 await service.StaysOpenAsync(write, "the backup does not have the data", writer);
+            cluster.World.Announce($"{In(mode)}, the primary crashes after an append that couldn't reach its backup");
             primary.Crash();
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             cluster.Patience = null;
@@ -97,6 +101,7 @@ public sealed class AsynchronousScenarios
     {
         foreach (var mode in new[] { ReplicationMode.Asynchronous, ReplicationMode.Synchronous })
         {
+            cluster.World.Announce($"{In(mode)}, one client puts a value, and another gets it");
             var random = cluster.RandomFor(0);
             var service = cluster.NewService(mode);
             var clients = await service.StartAsync(servers: 3, clients: 2);
@@ -106,6 +111,7 @@ public sealed class AsynchronousScenarios
             await asker.GetsAsync("k", "old");
             await cluster.PassAsync(Durations.Lag);
             var old = service.Node(view.Primary);
+            cluster.World.Announce($"{In(mode)}, the primary loses the view service, and one client reaches only that server");
             service.Cut(old, service.ViewService);
             asker.ReachOnly(old);
             cluster.Network.Cut(service.ViewService, asker.Node);
@@ -129,6 +135,7 @@ public sealed class AsynchronousScenarios
                 Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                     value == "old" && !service.IsLinearizable(),
                     $"a deposed primary returned \"{value}\", but it can only have \"old\"");
+                cluster.World.Announce("in asynchronous mode, all links are repaired, and the old primary's client asks again");
                 cluster.EndFaults();
                 // Now it learns that it is idle, and refuses.
                 await cluster.PassAsync(3 * Pace.Ping);
@@ -140,6 +147,7 @@ public sealed class AsynchronousScenarios
             cluster.Patience = null;
             var get = asker.GetAsync("k");
             await service.StaysOpenAsync(get, "its client could reach only an old primary", asker);
+            cluster.World.Announce("in synchronous mode, all links are repaired while the old primary's client waits for a get");
             cluster.EndFaults();
             await service.FinishAsync(get);
             service.CheckHistory();
@@ -167,6 +175,9 @@ public sealed class AsynchronousScenarios
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             cluster.Network.SetLatency(primary, backup, 1.Milliseconds(), 60.Milliseconds());
             var isUnreliable = random.Next(2) == 0;
+            using var story = cluster.World.Announce(isUnreliable
+                ? "a client appends on an unreliable network, and messages to the backup can overtake each other"
+                : "a client appends while messages to the backup can overtake each other");
             if (isUnreliable)
                 cluster.Profile = cluster.Unreliable;
             cluster.PatienceRule = Rules.UnreliableOperation;
@@ -176,6 +187,7 @@ public sealed class AsynchronousScenarios
                 await client.AppendAsync(key, Appends.Text(client.Id, ++number));
             if (isUnreliable)
             {
+                cluster.World.Announce("after a client's appends, the losses end, and the primary is cut off from its backup");
                 var afterLosses = await EndLossesAsync(service, view);
                 // The view service may have missed so many pings that it has replaced a server.
                 if (afterLosses != view)
@@ -185,6 +197,7 @@ public sealed class AsynchronousScenarios
             // Sometimes the last appends have not arrived, and sometimes another server has become the backup.
             if (random.Next(3) == 0)
             {
+                cluster.World.Announce("the backup crashes after a client's appends, so that the idle server can replace it");
                 backup.Crash();
                 await cluster.PassAsync(random.Between(700.Milliseconds(), 1.Seconds()));
                 // The primary must have acknowledged the view with the next backup, or no server could succeed it.
@@ -197,6 +210,7 @@ public sealed class AsynchronousScenarios
                 continue;
             isShown = true;
             await service.AcknowledgedAsync(last);
+            cluster.World.Announce("the primary crashes after a client's appends, and the client reads them at its successor");
             primary.Crash();
             await service.ViewAsync("the backup to become the primary", now => now.Primary == last.Backup);
             cluster.PatienceRule = Rules.Failover;
@@ -209,9 +223,11 @@ public sealed class AsynchronousScenarios
 
         if (!isShown)
             throw new InconclusiveException("an unexpected server was the primary in every round");
-        await RepeatAtTheNextPrimaryAsync(cluster);
-        await CrashBeforeTransferAsync(cluster);
-        await CrashUnderLoadAsync(cluster);
+        cluster.World.Announce("the answer to an append is lost, and its client can ask again only after the primary's crash");
+        await AsynchronousFailovers.RepeatAtTheNextPrimaryAsync(cluster);
+        cluster.World.Announce("a client appends while the primary is cut off from its first backup; then the primary crashes");
+        await AsynchronousFailovers.CrashBeforeTransferAsync(cluster);
+        await AsynchronousFailovers.CrashUnderLoadAsync(cluster);
     }
 
     // Before one server crashes, the view service must hear from the other. Otherwise it could remove the only server with the data.
@@ -222,70 +238,6 @@ public sealed class AsynchronousScenarios
         service.Cluster.Profile = service.Cluster.Reliable;
         await service.Cluster.PassAsync(3 * Pace.Ping);
         return await service.ViewAsync();
-    }
-
-    // The client never pauses for long, but the backup has each append after a second. And what it has is the beginning of all operations,
-    // even if they use two keys.
-    private static async Task CrashUnderLoadAsync(PbCluster cluster)
-    {
-        cluster.EndFaults();
-        var service = cluster.NewService(ReplicationMode.Asynchronous);
-        var client = (await service.StartAsync(servers: 2, clients: 1))[0];
-        var view = await service.SettleAsync();
-        for (var number = 1; number <= 60; number++)
-        {
-            await client.AppendAsync("k", Appends.Text(client.Id, number));
-            await cluster.PassAsync(cluster.RandomFor(number).Between(20.Milliseconds(), 30.Milliseconds()));
-        }
-
-        await SucceedAsync(service, view);
-        cluster.PatienceRule = Rules.Failover;
-        var told = await client.GetAsync("k");
-        var due = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
-        Rules.OnlyLatestLost.Check(
-            told.StartsWith(due, StringComparison.Ordinal),
-            $"the new primary has only \"{told}\", although the appends {due} were answered over a second before the crash");
-
-        cluster.EndFaults();
-        view = await service.SettleAsync();
-        var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
-        cluster.Network.SetLatency(primary, backup, 10.Milliseconds(), 11.Milliseconds());
-        cluster.Network.SetLatency(backup, primary, 10.Milliseconds(), 11.Milliseconds());
-        for (var number = 1; number <= 5; number++)
-        {
-            await client.PutAsync("x", new string('|', number));
-            await client.PutAsync("y", new string('|', number));
-        }
-
-        // By now, a primary that sends one operation after the other has sent the second one, but not the third.
-        await cluster.PassAsync(25.Milliseconds());
-        await SucceedAsync(service, view);
-        var (x, y) = (await client.GetAsync("x"), await client.GetAsync("y"));
-        Rules.OnlyLatestLost.Check(
-            x.Length - y.Length is 0 or 1,
-            $"a client wrote \"x\" and \"y\" in turn, but after a failover \"x\" has write {x.Length} and \"y\" has write {y.Length}");
-    }
-
-    // The backup has an append whose client got no answer. When it is the primary, and the client repeats the append, it must recognize it.
-    private static async Task RepeatAtTheNextPrimaryAsync(PbCluster cluster)
-    {
-        cluster.EndFaults();
-        var service = cluster.NewService(ReplicationMode.Asynchronous);
-        var client = (await service.StartAsync(servers: 2, clients: 1))[0];
-        var view = await service.SettleAsync();
-        await client.GetAsync("k");
-        // The request arrives, but no reply does.
-        cluster.Network.Cut(service.Node(view.Primary), client.Node);
-        cluster.Patience = null;
-        var append = client.AppendAsync("k", Appends.Text(client.Id, 1));
-        await cluster.PassAsync(10.Milliseconds());
-        client.ReachOnly();
-        await cluster.PassAsync(Durations.Lag);
-        await SucceedAsync(service, view);
-        cluster.EndFaults();
-        await service.FinishAsync(append);
-        cluster.PatienceRule = Rules.Failover;
-        service.CheckAppends("k", await client.GetAsync("k"));
     }
 
     /// <summary>Appends that only a replaced primary had are lost, and don't come back when that server becomes the backup and then the
@@ -303,6 +255,7 @@ public sealed class AsynchronousScenarios
         cluster.PatienceRule = Rules.Failover;
         for (var round = 0; round < 2; round++)
         {
+            cluster.World.Announce("both servers are up and connected, and a client appends to a new key");
             var key = $"key {round}";
             var view = await service.SettleAsync();
             var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
@@ -311,6 +264,7 @@ public sealed class AsynchronousScenarios
             await waiting.GetAsync(key);
             await cluster.PassAsync(Durations.Lag);
 
+            cluster.World.Announce("clients write at a primary that is cut off from its backup and the view service");
             service.Cut(old, [service.ViewService, successor]);
             writer.ReachOnly(old);
             service.Cut(writer.Node, service.ViewService);
@@ -328,21 +282,25 @@ public sealed class AsynchronousScenarios
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // A backup that doesn't know the new view yet would rightly accept the remaining messages of the old primary.
             await cluster.PassAsync(3 * Pace.Ping);
+            cluster.World.Announce("a replaced primary, whose last writes reached no backup, is connected again");
             cluster.EndFaults();
             service.Cut(waiting.Node, [service.ViewService, .. service.Servers]);
             await service.SettleAsync();
             await reader.GetsAsync(key, kept, "hole");
 
+            cluster.World.Announce("the second primary crashes and restarts, so the first takes over again, and a client reads");
             successor.Crash();
             await service.ViewAsync("the first primary to take over again", now => now.Primary == view.Primary);
             successor.Start();
             await service.SettleAsync();
             await reader.GetsAsync(key, kept, "hole");
             await reader.GetsAsync($"lost {round}", "", "hole");
+            cluster.World.Announce("a client whose append reached the primary while that was cut off can now ask again");
             // The first primary has executed this append before, but without the backup, so the effect is lost.
             cluster.EndFaults();
             await service.FinishAsync(repeated);
             await reader.GetsAsync($"repeated {round}", "once", "lost");
+            cluster.World.Announce("the primary crashes and restarts at once, and a client reads");
             // The reader asks the restarted server first, which is empty.
             old.Crash();
             old.Start();
@@ -350,11 +308,12 @@ public sealed class AsynchronousScenarios
             cluster.EndFaults();
         }
 
+        cluster.World.Announce("a cut-off primary gets an append, and returns as the backup; then two primaries crash in turn");
         await ReturningPrimary.RunAsync(cluster);
     }
 
-    /// <summary>As long as the primary stays in office, operations are linearizable in asynchronous mode, too, and the backup soon has all
-    /// data.</summary>
+    /// <summary>As long as the primary stays in office, operations are linearizable in asynchronous mode, too. The backup soon has all
+    /// data, even after a long cut or a large transfer, so a later failover loses nothing.</summary>
     /// <remarks>Usual bugs: the backup executes a repeated message again; it is not brought up to date; operations during the transfer
     /// never reach a new backup; the primary keeps waiting for a dead backup; it drops operations if too many of them wait for its backup;
     /// a server doesn't wait long enough for the answer to a ping.</remarks>
@@ -368,6 +327,7 @@ public sealed class AsynchronousScenarios
             var service = cluster.NewService(ReplicationMode.Asynchronous);
             var clients = await service.StartAsync(servers: 3, clients: 3);
             var view = await service.SettleAsync();
+            cluster.World.Announce("three clients work, and the backup crashes while a third server is idle");
             cluster.Patience = null;
             var load = new KvWorkload(service, "a", "b") { PauseMax = 30.Milliseconds() };
             // This key gets only appends, because a put would hide missing ones.
@@ -381,14 +341,17 @@ public sealed class AsynchronousScenarios
             if (random.Next(2) == 0)
             {
                 await service.RemovedAsync(view.Backup);
+                cluster.World.Announce("clients work on an unreliable network after the backup has crashed");
                 cluster.Profile = cluster.Unreliable;
             }
             else
             {
+                cluster.World.Announce("the backup has crashed, and clients work while the link to the next one is slow");
                 cluster.Network.SetLatency(primary, service.Except(primary, backup)[0], Way, Way + 1.Milliseconds());
             }
 
             await cluster.PassAsync(random.Between(1.Seconds(), 2.Seconds()));
+            cluster.World.Announce("the crashed backup restarts, the network is repaired, and the clients finish");
             cluster.EndFaults();
             await load.FinishAsync();
             await appends.FinishAsync();
@@ -403,84 +366,15 @@ public sealed class AsynchronousScenarios
 
         if (!isShown)
             throw new InconclusiveException("the primary was replaced in every round");
-        await AppendWithoutTheBackupAsync(cluster);
-        await AppendBeforeTheBackupAsync(cluster);
+        cluster.World.Announce("a client appends 600 times while the backup is cut off; after the repair, the primary crashes");
+        await AsynchronousFailovers.AppendWithoutTheBackupAsync(cluster);
+        cluster.World.Announce("after 300 appends, a first backup joins, and the servers' links are slow; then the primary crashes");
+        await AsynchronousFailovers.AppendBeforeTheBackupAsync(cluster);
+        cluster.World.Announce("a client appends while a new backup gets 300 keys; then the primary crashes");
         await LargeTransfer.RunAsync(cluster, ReplicationMode.Asynchronous);
     }
 
-    // Both servers ping the view service, so the backup stays the backup. It must get everything when the link is repaired.
-    private static async Task AppendWithoutTheBackupAsync(PbCluster cluster)
-    {
-        cluster.EndFaults();
-        var service = cluster.NewService(ReplicationMode.Asynchronous);
-        var client = (await service.StartAsync(servers: 2, clients: 1))[0];
-        var view = await service.SettleAsync();
-        service.Cut(service.Node(view.Primary), service.Node(view.Backup));
-        for (var number = 1; number <= 600; number++)
-        {
-            // However long it takes, the primary doesn't give an operation up.
-            if (number == 4)
-                await cluster.PassAsync(50.Seconds());
-            await client.AppendAsync("k", Appends.Text(client.Id, number));
-        }
-        cluster.EndFaults();
-        await cluster.PassAsync(Rules.Settled.Limit);
-        await SucceedAsync(service, view);
-        cluster.PatienceRule = Rules.Failover;
-        service.CheckAppends("k", await client.GetAsync("k"));
-    }
-
-    // The first backup gets all data, so it must not wait for the operations before them. On this link they would take 27 s.
-    private static async Task AppendBeforeTheBackupAsync(PbCluster cluster)
-    {
-        cluster.EndFaults();
-        var service = cluster.NewService(ReplicationMode.Asynchronous);
-        var client = (await service.StartAsync(servers: 1, clients: 1))[0];
-        for (var number = 1; number <= 300; number++)
-            await client.AppendAsync("k", Appends.Text(client.Id, number));
-        await cluster.PassAsync(Durations.Lag);
-        service.AddServers(1);
-        var (primary, backup) = (service.Servers[0], service.Servers[1]);
-        cluster.Network.SetLatency(primary, backup, Way, Way + 1.Milliseconds());
-        cluster.Network.SetLatency(backup, primary, Way, Way + 1.Milliseconds());
-        // The view service is even farther away, so its answer takes longer than the time between two pings.
-        foreach (var server in service.Servers)
-        {
-            cluster.Network.SetLatency(server, service.ViewService, 52.Milliseconds(), 55.Milliseconds());
-            cluster.Network.SetLatency(service.ViewService, server, 52.Milliseconds(), 55.Milliseconds());
-        }
-
-        var view = await service.SettleAsync();
-        await client.AppendAsync("k", Appends.Text(client.Id, 301));
-        await cluster.PassAsync(Durations.Lag);
-        await SucceedAsync(service, view);
-        cluster.PatienceRule = Rules.Failover;
-        service.CheckAppends("k", await client.GetAsync("k"));
-    }
-
-    private static async Task SucceedAsync(Service service, View view)
-    {
-        service.Node(view.Primary).Crash();
-        await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
-    }
-
-    // An asynchronous primary, too, acknowledges a view only when its backup has the data. Otherwise an empty server would succeed it.
-    private static async Task CrashBeforeTransferAsync(PbCluster cluster)
-    {
-        cluster.EndFaults();
-        var service = cluster.NewService(ReplicationMode.Asynchronous);
-        var client = (await service.StartAsync(servers: 1, clients: 1))[0];
-        var primary = service.Servers[0];
-        service.AddServers(1);
-        service.Cut(primary, service.Servers[1]);
-        await service.ViewAsync("a new backup", now => now.Backup is not null);
-        await cluster.PassAsync(5 * Pace.Ping);
-        // Clients don't wait for the transfer.
-        await client.AppendAsync("greeting", ", and more");
-        primary.Crash();
-        cluster.Patience = null;
-        await service.StaysOpenAsync(client.GetAsync("greeting"), "the only server with the data has crashed", client);
-    }
+    private static string In(ReplicationMode mode) => mode == ReplicationMode.Synchronous ? "in synchronous mode" : "in asynchronous mode";
 
     // A view service that looks for dead servers only now and then needs more time, but not more than the limit.
     private static async Task WaitForAnotherBackupAsync(Service service, ServerId? backup)

@@ -53,6 +53,7 @@ public sealed class FailoverScenarios
         await service.SettleAsync();
         var random = cluster.RandomFor(0);
         var nodes = service.Servers.ToArray();
+        cluster.World.Announce("primary and backup both crash and restart, and a third server starts");
         nodes[0].Crash();
         await cluster.PassAsync(random.Next(2) == 0 ? TimeSpan.Zero : random.Between(TimeSpan.Zero, 50.Milliseconds()));
         nodes[1].Crash();
@@ -60,7 +61,7 @@ public sealed class FailoverScenarios
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 1.Seconds()));
         foreach (var node in nodes)
             node.Start();
-        // Another service has a client, but its first server never comes.
+        cluster.World.Announce("clients ask two services: one has lost both servers with its data, and one never had a server");
         var empty = cluster.NewService();
         empty.AddClients(1);
         cluster.Patience = null;
@@ -119,7 +120,8 @@ public sealed class FailoverScenarios
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task The_service_survives_repeated_crashes(PbCluster cluster) => CrashRepeatedlyAsync(cluster, isUnreliable: false);
 
-    /// <summary>The service recovers from repeated crashes of the primary or the backup, while messages are lost.</summary>
+    /// <summary>The service recovers from repeated crashes of the primary or the backup. After each, messages are lost once the crashed
+    /// server has left the view.</summary>
     /// <remarks>Usual bugs: all those of this part.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public Task The_service_survives_crashes_on_an_unreliable_network(PbCluster cluster) =>

@@ -7,6 +7,12 @@ public sealed class OldPrimaryScenarios
     // In this time, even the slowest server that the README allows asks 25 times.
     private static readonly TimeSpan LongSilence = 15.Seconds();
 
+    private enum Writer
+    {
+        AvoidsOldPrimary,
+        KeepsOldPrimaryBusy,
+    }
+
     /// <summary>A primary that is cut off from the view service answers no client, not even a get, once its backup has become the
     /// primary.</summary>
     /// <remarks>The former backup must refuse its operations. Usual bugs: the primary answers gets from its own copy; the backup accepts
@@ -18,20 +24,24 @@ public sealed class OldPrimaryScenarios
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 2);
         var (asker, writer) = (clients[0], clients[1]);
-        for (var round = 0; round < 4; round++)
+        Writer[] writers = [Writer.AvoidsOldPrimary, Writer.KeepsOldPrimaryBusy, Writer.AvoidsOldPrimary, Writer.KeepsOldPrimaryBusy];
+        foreach (var (round, kind) in writers.Index())
         {
             var view = await service.SettleAsync();
             var old = service.Node(view.Primary);
             await asker.GetAsync("k");
             await writer.PutAsync("k", $"old {round}");
+            using var story = cluster.World.Announce("the primary is cut off from the view service, but not from its backup");
             service.Cut(old, service.ViewService);
             asker.ReachOnly(old);
             cluster.Network.Cut(service.ViewService, asker.Node);
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // A backup that doesn't know the new view yet still accepts operations of the old primary, which does no harm.
             await cluster.PassAsync(3 * Pace.Ping);
-            // In the other rounds, the old primary is busy with this client's request.
-            if (round % 2 == 0)
+            cluster.World.Announce(kind == Writer.AvoidsOldPrimary
+                ? "one client reaches only the replaced primary; another, which can't reach that server, puts a value"
+                : "one client reaches only the replaced primary; another, which reaches all servers, puts a value");
+            if (kind == Writer.AvoidsOldPrimary)
                 service.Cut(writer.Node, old);
             cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", $"new {round}");
@@ -49,6 +59,7 @@ public sealed class OldPrimaryScenarios
             Rules.ReplacedPrimaryRequests.Check(
                 cluster.World, old.Calls - before, "requests from a replaced primary in 3 s, while its former backup refuses them");
             await writer.GetsAsync("k", $"new {round}", "old-primary");
+            cluster.World.Announce("all links are repaired while a client waits for the replaced primary");
             cluster.EndFaults();
             await service.FinishAsync(asked);
             cluster.PatienceRule = Rules.Operation;
@@ -71,6 +82,7 @@ public sealed class OldPrimaryScenarios
             var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             await asker.GetAsync("k");
             await writer.PutAsync("k", $"old {round}");
+            using var story = cluster.World.Announce("a get takes seconds to reach the primary, which loses the view service meanwhile");
             // The clerk's first request takes two or three seconds, and the clerk can reach no other server.
             cluster.Network.SetLatency(asker.Node, old, 2.Seconds(), 3.Seconds());
             service.Cut(asker.Node, successor, service.ViewService);
@@ -87,6 +99,7 @@ public sealed class OldPrimaryScenarios
             await writer.PutAsync("k", $"new {round}");
             cluster.Patience = null;
             await service.StaysOpenAsync(get, "its client could reach only an old primary", asker);
+            cluster.World.Announce("all links are repaired while a get waits for the replaced primary");
             cluster.EndFaults();
             await service.FinishAsync(get);
             cluster.PatienceRule = Rules.Operation;
@@ -107,6 +120,7 @@ public sealed class OldPrimaryScenarios
             var view = await service.SettleAsync();
             var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             await asker.PutAsync("k", $"before {round}");
+            using var story = cluster.World.Announce("a busy primary, whose backup replies slowly, is cut off from the view service");
             cluster.Network.SetLatency(successor, old, 80.Milliseconds(), 90.Milliseconds());
             service.Cut(old, service.ViewService);
             asker.ReachOnly(old);
@@ -129,8 +143,10 @@ public sealed class OldPrimaryScenarios
             await writer.PutAsync("k", $"after {round}");
             isOver = true;
             cluster.Patience = null;
+            cluster.World.Announce("right after a put at the new primary, a client asks the old one, whose backup replies slowly");
             var late = asker.GetAsync("k");
             await service.StaysOpenAsync(late, "its client could reach only an old primary", asker);
+            cluster.World.Announce("all links are repaired while a get waits for the replaced primary");
             cluster.EndFaults();
             await service.FinishAsync(late, load);
             cluster.PatienceRule = Rules.Operation;
@@ -148,12 +164,14 @@ public sealed class OldPrimaryScenarios
         var clients = await service.StartAsync(servers: 3, clients: 3);
         var (asker, writer, latecomer) = (clients[0], clients[1], clients[2]);
         var offset = cluster.RandomFor(0).Next(2);
-        for (var round = 0; round < 3; round++)
+        OperationKind[] firstOperations = [OperationKind.Get, OperationKind.Append, OperationKind.Get];
+        foreach (var (round, firstOperation) in firstOperations.Index())
         {
             var view = await service.SettleAsync();
             var (first, second) = (service.Node(view.Primary), service.Node(view.Backup));
             await asker.AppendAsync("k", $"[a{round}]");
             await latecomer.GetAsync("k");
+            using var story = cluster.World.Announce("a client asks a primary that is cut off from all servers and the view service");
             service.Cut(first, [service.ViewService, .. service.Except(first)]);
             foreach (var client in new[] { asker, latecomer })
             {
@@ -162,27 +180,32 @@ public sealed class OldPrimaryScenarios
             }
 
             cluster.Patience = null;
-            var asked = round % 2 == 0 ? asker.GetAsync("k") : asker.AppendAsync("k", $"[late{round}]");
+            var asked = firstOperation == OperationKind.Get ? asker.GetAsync("k") : asker.AppendAsync("k", $"[late{round}]");
             var next = await service.ViewAsync(
                 "the second server as primary, and the third as backup",
                 now => now.Primary == view.Backup && now.Backup is { } backup && service.Node(backup) != first);
             cluster.PatienceRule = Rules.Failover;
             await writer.AppendAsync("k", $"[b{round}]");
             await cluster.PassAsync(3 * Pace.Ping);
+            cluster.World.Announce("the first primary is still cut off, and its former backup, now the primary, crashes");
             second.Crash();
             await service.ViewAsync("the third server to become the primary", now => now.Primary == next.Backup);
             await writer.AppendAsync("k", $"[c{round}]");
-            // The former backup is empty. In every second round, it can't learn that there are newer views.
-            if ((round + offset) % 2 == 0)
+            var missesViews = (round + offset) % 2 == 0;
+            cluster.World.Announce(missesViews
+                ? "clients ask a replaced primary whose former backup has restarted, and can't reach the view service"
+                : "clients ask a replaced primary whose former backup has restarted, and can be reached again");
+            if (missesViews)
                 service.Cut(second, service.ViewService);
             second.Start();
             cluster.Network.Join(first, second);
             cluster.Network.Join(second, first);
             await cluster.PassAsync(10.Milliseconds());
             cluster.Patience = null;
-            var last = round % 2 == 0 ? latecomer.AppendAsync("k", $"[last{round}]") : latecomer.GetAsync("k");
+            var last = firstOperation == OperationKind.Get ? latecomer.AppendAsync("k", $"[last{round}]") : latecomer.GetAsync("k");
             await service.StaysOpenAsync(
                 Task.WhenAny(asked, last), "its client could reach only a primary that was cut off and replaced", asker, latecomer);
+            cluster.World.Announce("all links are repaired while two clients wait for the replaced primary");
             cluster.EndFaults();
             await service.FinishAsync(asked, last);
             cluster.PatienceRule = Rules.Operation;
@@ -205,10 +228,12 @@ public sealed class OldPrimaryScenarios
             var view = await service.SettleAsync();
             var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             await asker.AppendAsync("k", $"[a{round}]");
+            using var story = cluster.World.Announce("the primary is cut off from the view service, and returns once it is replaced");
             service.Cut(old, service.ViewService);
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             cluster.EndFaults();
             await service.SettleAsync();
+            cluster.World.Announce("the former primary, now the backup, is cut off, and one client reaches only that server");
             // The server is the backup now and knows it, but doesn't learn that it is removed from the view.
             service.Cut(old, [service.ViewService, successor]);
             asker.ReachOnly(old);
@@ -219,6 +244,7 @@ public sealed class OldPrimaryScenarios
             cluster.Patience = null;
             var asked = cluster.RandomFor(round).Next(3) == 0 ? asker.AppendAsync("k", $"[late{round}]") : asker.GetAsync("k");
             await service.StaysOpenAsync(asked, "its client could reach only a backup that was removed from the view", asker);
+            cluster.World.Announce("all links are repaired while a client waits for the removed backup");
             cluster.EndFaults();
             await service.FinishAsync(asked);
             cluster.PatienceRule = Rules.Operation;
@@ -228,7 +254,7 @@ public sealed class OldPrimaryScenarios
     }
 
     /// <summary>A primary that can't reach its backup answers no client until the link is repaired, although the view doesn't
-    /// change.</summary>
+    /// change. After the repair, both servers have the waiting appends in the same order.</summary>
     /// <remarks>Both servers can reach the view service. Usual bugs: the primary takes a missing reply for a confirmation; it decides by
     /// itself to continue without a backup; it gives up on an operation that the backup may have executed.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
@@ -241,6 +267,7 @@ public sealed class OldPrimaryScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
+            using var story = cluster.World.Announce("three clients ask while the link between primary and backup is cut");
             switch (random.Next(3))
             {
                 case 0:
@@ -260,13 +287,18 @@ public sealed class OldPrimaryScenarios
             if (round == 0)
                 await cluster.PassAsync(LongSilence);
             await service.StaysOpenAsync(Task.WhenAny(asked), "the primary can't know whether its backup has it", clients);
-            if (random.Next(2) == 0)
+            var crashes = random.Next(2) == 0;
+            cluster.World.Announce(crashes
+                ? "while three clients wait, the primary crashes and restarts, and its link to the backup is repaired"
+                : "while three clients wait, the link between primary and backup is repaired");
+            if (crashes)
                 primary.Crash();
             cluster.EndFaults();
             await service.FinishAsync(asked);
             cluster.PatienceRule = Rules.Operation;
         }
 
+        cluster.World.Announce("the backup's replies to an append are lost; after the repair, another client appends first");
         await OvertakeUnconfirmedAppendAsync(cluster, service, clients[1], clients[2]);
         await service.ConcludeAsync();
     }
@@ -281,6 +313,7 @@ public sealed class OldPrimaryScenarios
         var clients = await service.StartAsync(servers: 3, clients: 4);
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
+        cluster.World.Announce("the primary is paused and resumed, six times, while four clients work");
         load.Start(clients);
         for (var round = 0; round < 6; round++)
         {
@@ -294,6 +327,7 @@ public sealed class OldPrimaryScenarios
         }
 
         await load.FinishAsync();
+        cluster.World.Announce("a paused primary is replaced, and resumes with a waiting get, cut off from the view service");
         await AskDuringAPauseAsync(cluster, service, asker: clients[0], writer: clients[1]);
         await service.ConcludeAsync();
     }
@@ -317,6 +351,7 @@ public sealed class OldPrimaryScenarios
         await cluster.PassAsync(10.Milliseconds());
         old.Resume();
         await service.StaysOpenAsync(get, "its client could reach only a primary that was paused and replaced", asker);
+        cluster.World.Announce("all links are repaired while a get waits for the replaced primary");
         cluster.EndFaults();
         await service.FinishAsync(get);
     }

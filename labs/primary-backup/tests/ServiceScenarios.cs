@@ -62,6 +62,7 @@ public sealed class ServiceScenarios
     {
         var service = cluster.NewService();
         var client = (await service.StartAsync(servers: 1, clients: 1))[0];
+        cluster.World.Announce("in each of three rounds, a client writes, a new backup joins, and the primary crashes");
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
@@ -79,7 +80,7 @@ public sealed class ServiceScenarios
             cluster.PatienceRule = Rules.Operation;
         }
 
-        // The data must reach a new backup even if no client sends anything.
+        cluster.World.Announce("a new backup joins while no client sends anything; then the primary crashes");
         service.AddServers(1);
         var last = await service.ViewAsync("a new backup", now => now.Backup is not null);
         await cluster.PassAsync(2.Seconds());
@@ -88,6 +89,7 @@ public sealed class ServiceScenarios
         cluster.PatienceRule = Rules.Failover;
         await client.GetsAsync("while it comes", "2", "lost");
 
+        cluster.World.Announce("a new backup is cut off from the primary for 50 s; after the repair, the primary crashes");
         await CutOffNewBackupAsync(cluster, service);
         await client.GetsAsync("while it comes", "2", "lost");
 
@@ -115,6 +117,7 @@ public sealed class ServiceScenarios
     {
         var service = cluster.NewService();
         var client = (await service.StartAsync(servers: 3, clients: 1))[0];
+        cluster.World.Announce("in each of five rounds, the backup crashes, and so does the next before the primary can reach it");
         // What a server does for a view must end with it, even if the view's backup dies before it has the data.
         for (var round = 0; round < 5; round++)
         {
@@ -128,6 +131,7 @@ public sealed class ServiceScenarios
             cluster.EndFaults();
         }
 
+        cluster.World.Announce("requests are counted without faults: first while no client asks, then during 100 operations");
         await ServiceLimits.CheckRequestsAsync(service, client);
         service.CheckHistory();
     }
@@ -188,6 +192,9 @@ public sealed class ServiceScenarios
         cluster.PatienceRule = isUnreliable ? Rules.UnreliableOperation : Rules.Operation;
         if (isUnreliable)
             cluster.Profile = cluster.Unreliable;
+        cluster.World.Announce(isUnreliable
+            ? "three clients append to one key at the same time, on an unreliable network"
+            : "three clients append to one key at the same time");
         var appends = new Appends(service, "k");
         await Task.WhenAll(clients.Select(client => cluster.RunAsync(async () =>
         {
@@ -197,6 +204,7 @@ public sealed class ServiceScenarios
         var value = await clients[0].GetAsync("k");
         service.CheckAppends("k", value);
 
+        cluster.World.Announce("after 90 concurrent appends, the primary crashes on a reliable network, and a client reads the key");
         cluster.EndFaults();
         var view = await service.SettleAsync();
         service.Node(view.Primary).Crash();

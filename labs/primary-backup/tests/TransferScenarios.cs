@@ -4,6 +4,20 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
 public sealed class TransferScenarios
 {
+    private enum Retry
+    {
+        AtOnce,
+        AfterLongCut,
+        AfterManyClients,
+    }
+
+    private enum BackupLink
+    {
+        Cut,
+        Slow,
+        Fast,
+    }
+
     /// <summary>An append whose answer was lost is not executed again by a new backup that has since become the primary.</summary>
     /// <remarks>A get whose answer was lost is repeated, too. Usual bugs: a new backup gets the data, but not the numbers of the clients'
     /// last operations, or not the answers that belong to them; the servers forget a client after some time, or if many others come; two
@@ -13,13 +27,13 @@ public sealed class TransferScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 3);
-        for (var round = 1; round <= 3; round++)
+        foreach (var (round, retry) in new[] { (1, Retry.AtOnce), (2, Retry.AfterLongCut), (3, Retry.AfterManyClients) })
         {
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             await clients[0].GetAsync("k");
             await clients[2].GetAsync("k");
-            // The requests of two clients arrive, but no reply does.
+            using var story = cluster.World.Announce("two clients begin an append and a get, and the servers' replies are lost");
             foreach (var node in service.Servers)
             {
                 cluster.Network.Cut(node, clients[0].Node);
@@ -36,6 +50,7 @@ public sealed class TransferScenarios
                 value => value.Contains(Appends.Text(clients[0].Id, round), StringComparison.Ordinal));
             // By now the get has been executed, too. Neither client can reach the new server.
             await cluster.PassAsync(10.Milliseconds());
+            cluster.World.Announce("while two clients lack their answers, the backup crashes and is replaced; then the primary crashes");
             service.AddServers(1);
             clients[0].ReachOnly();
             clients[2].ReachOnly();
@@ -43,11 +58,12 @@ public sealed class TransferScenarios
             var next = await service.SettleAsync();
             primary.Crash();
             await service.ViewAsync("the new backup to become the primary", now => now.Primary == next.Backup);
+            cluster.World.Announce(StoryOf(retry));
             // Even after this time, a clerk must not pause for long.
-            if (round == 2)
+            if (retry == Retry.AfterLongCut)
                 await cluster.PassAsync(45.Seconds());
             // An operation stays the same, however long its client was cut off, and however many clients came meanwhile.
-            if (round == 3)
+            if (retry == Retry.AfterManyClients)
             {
                 await RestartOftenAsync(clients[1], new Appends(service, "k"));
                 await cluster.PassAsync(25.Seconds());
@@ -132,6 +148,7 @@ public sealed class TransferScenarios
     {
         for (var round = 0; round < 5; round++)
         {
+            using var story = cluster.World.Announce("a client appends three times, and another server starts");
             var random = cluster.RandomFor(round);
             var service = cluster.NewService();
             // In every second round, the primary is promoted first, and gets its backup in the same view.
@@ -145,12 +162,15 @@ public sealed class TransferScenarios
             {
                 var before = await service.SettleAsync();
                 primary = service.Node(before.Backup);
+                cluster.World.Announce("the primary crashes, so its backup takes over, with the idle server as the new backup");
                 service.Node(before.Primary).Crash();
                 await service.ViewAsync("the backup to become the primary", now => now.Primary == before.Backup);
             }
 
             cluster.Patience = null;
-            var crash = CrashInTransfer(cluster, service, primary, random);
+            var link = (BackupLink)random.Next(3);
+            cluster.World.Announce(StoryOf(link, isPromoted ? "a promoted primary" : "the first primary"));
+            var crash = CrashInTransfer(cluster, service, primary, link, random);
             var underWay = cluster.RunAsync(async () =>
             {
                 // The transfer begins with this view. A slow view service may never get there, because the primary crashes first.
@@ -258,18 +278,22 @@ public sealed class TransferScenarios
     }
 
     /// <summary>Operations that clients do during a slow or large transfer, or while another server replaces the backup, are not lost when
-    /// the primary crashes.</summary>
+    /// the primary crashes. Nor is any key, if a transfer without operations loses a chunk or the reply to it.</summary>
     /// <remarks>Usual bugs: an operation during the transfer is neither part of the data nor sent after them; the primary counts the
     /// confirmation of a former backup, although the new one got the data without the operation; a lost chunk of the data is not
     /// sent again, or a repeated one counts twice.</remarks>
     [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.13.0")]
     public async Task Operations_during_the_transfer_are_not_lost(PbCluster cluster)
     {
+        cluster.World.Announce("clients append while the backup leaves, and returns over a slow link; then the primary crashes");
         await TakeInUnderLoadAsync(
             cluster,
             (view, primary, backup) => cluster.Network.SetLatency(primary, backup, 10.Milliseconds(), 90.Milliseconds()));
+        cluster.World.Announce("clients append while another server replaces the backup; then the primary crashes");
         await ChangeUnderLoadAsync(cluster, servers: 3, ReplaceAsync);
+        cluster.World.Announce("a client appends while a new backup gets 300 keys; then the primary crashes");
         await LargeTransfer.RunAsync(cluster, ReplicationMode.Synchronous);
+        cluster.World.Announce("300 keys pass through two transfers: one loses its first chunk, and the other the reply to it");
         await LargeTransfer.LoseMessagesAsync(cluster);
     }
 
@@ -280,6 +304,20 @@ public sealed class TransferScenarios
     public Task A_primary_does_not_return_to_an_older_view(PbCluster cluster) => TakeInUnderLoadAsync(
         cluster,
         (view, primary, backup) => cluster.Network.SetLatency(view, primary, 1.Milliseconds(), 450.Milliseconds()));
+
+    private static string StoryOf(Retry retry) => retry switch
+    {
+        Retry.AtOnce => "two clients whose answers were lost can ask again, now that a new backup has taken over",
+        Retry.AfterLongCut => "two clients whose answers were lost stay cut off for 45 s, and then reach the new primary",
+        _ => "a client restarts and appends 400 times; then two whose answers were lost reach the new primary",
+    };
+
+    private static string StoryOf(BackupLink link, string primary) => link switch
+    {
+        BackupLink.Cut => $"{primary} is cut off from its new backup, and then crashes",
+        BackupLink.Slow => $"a new backup joins over a slow link, and {primary} crashes at one of its next requests",
+        _ => $"a new backup joins, and {primary} crashes at one of its next requests",
+    };
 
     // After each restart, the client counts as a new one, and its number must differ from all others.
     private static async Task RestartOftenAsync(KvClient client, Appends appends)
@@ -369,11 +407,10 @@ public sealed class TransferScenarios
     }
 
     // The data arrive quickly, slowly, or never, however long the primary keeps pinging.
-    private static async Task CrashInTransfer(PbCluster cluster, Service service, SimulatedNode primary, Random random)
+    private static async Task CrashInTransfer(PbCluster cluster, Service service, SimulatedNode primary, BackupLink link, Random random)
     {
         var added = service.Servers[service.Servers.Count - 1];
-        var way = random.Next(3);
-        if (way == 0)
+        if (link == BackupLink.Cut)
         {
             service.Cut(primary, added);
             await cluster.PassAsync(random.Between(200.Milliseconds(), 1500.Milliseconds()));
@@ -381,7 +418,7 @@ public sealed class TransferScenarios
             return;
         }
 
-        if (way == 1)
+        if (link == BackupLink.Slow)
             cluster.Network.SetLatency(primary, added, 50.Milliseconds(), 300.Milliseconds());
         await primary.CrashAtEffect(EffectKind.Send, random.Next(1, 9), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
     }

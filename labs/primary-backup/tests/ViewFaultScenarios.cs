@@ -18,18 +18,22 @@ public sealed class ViewFaultScenarios
     public async Task A_primary_stays_while_its_pings_arrive(ViewCluster cluster)
     {
         var (primary, backup, idle) = (cluster.Servers[0], cluster.Servers[1], cluster.Servers[2]);
+        cluster.World.Announce("two servers start, and their first pings, with view 0, arrive seconds after later ones");
         await DeliverFirstPingsLateAsync(cluster, primary, backup);
+        cluster.World.Announce("the backup stops pinging");
         backup.IsPinging = false;
         await cluster.BecomesAsync(primary, null);
         await cluster.AcknowledgedAsync();
         for (var round = 0; round < 3; round++)
         {
+            cluster.World.Announce("the primary's pings arrive, but get no replies; then two other servers begin to ping");
             cluster.Network.Cut(cluster.ViewService, primary.Node);
             await cluster.StaysAsync(1.Seconds(), "the primary's pings arrive", Rules.Reason);
             backup.IsPinging = idle.IsPinging = true;
             var view = await cluster.UntilAsync(
                 Rules.NextViewAfterStep, "a view with a backup", cluster.ViewAsync, view => view.Backup is not null);
             await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the view", Rules.Acknowledged);
+            cluster.World.Announce("the primary gets replies again; then the other two servers stop pinging");
             cluster.Network.Join(cluster.ViewService, primary.Node);
             await cluster.AcknowledgedAsync();
             backup.IsPinging = idle.IsPinging = false;
@@ -37,7 +41,7 @@ public sealed class ViewFaultScenarios
             await cluster.AcknowledgedAsync();
         }
 
-        // The primary is silent while it can't be replaced. When its acknowledgement arrives, it has long been pinging again.
+        cluster.World.Announce("the primary doesn't acknowledge the view with a new backup, falls silent, and pings again");
         primary.Freeze((await cluster.ViewAsync()).Number);
         backup.IsPinging = true;
         await cluster.BecomesAsync(primary, backup);
@@ -45,11 +49,12 @@ public sealed class ViewFaultScenarios
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has not acknowledged the view", Rules.Acknowledged);
         primary.IsPinging = true;
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has not acknowledged the view", Rules.Acknowledged);
+        cluster.World.Announce("the primary, which was silent earlier, acknowledges its view while two older pings are delayed");
         var arrival = await DelayPingsAsync(cluster, primary, Rules.NextView.Limit + 1.Seconds());
         primary.Thaw();
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has been pinging again for seconds", Rules.Reason);
 
-        // The primary falls silent, and its last pings to arrive are those from before its acknowledgement.
+        cluster.World.Announce("the primary falls silent, and its last pings to arrive are from before its acknowledgement");
         await cluster.PassUntilAsync(1.Seconds(), () => cluster.World.Now >= arrival - Pace.Ping);
         primary.IsPinging = false;
         await cluster.PassAsync(3 * Pace.Ping);
@@ -88,10 +93,12 @@ public sealed class ViewFaultScenarios
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
+            cluster.World.Announce("a server restarts while messages arrive twice or late");
             cluster.Profile = Networks.TwiceAndLate;
             await cluster.PassAsync(random.Between(100.Milliseconds(), 1.Seconds()));
             order[random.Next(3)].Restart();
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
+            cluster.World.Announce("the network is reliable again after a server's restart, but late pings can still arrive");
             cluster.Profile = cluster.Reliable;
             // All late pings have arrived, and the service knows which servers are dead.
             await cluster.PassAsync(Durations.LateMessages);
@@ -104,7 +111,7 @@ public sealed class ViewFaultScenarios
             order = [primary, backup, cluster.Servers.Single(server => server != primary && server != backup)];
         }
 
-        // Pings of the backup's earlier life arrive when the new one is the backup.
+        cluster.World.Announce("the idle server falls silent; then the backup restarts, and its earlier pings arrive seconds late");
         order[2].IsPinging = false;
         await cluster.PassAsync(1.Seconds());
         cluster.Network.SetLatency(order[1].Node, cluster.ViewService, 4.Seconds(), 5.Seconds());
@@ -122,6 +129,7 @@ public sealed class ViewFaultScenarios
     {
         await cluster.StartAsync(cluster.Servers[0], cluster.Servers[1]);
         cluster.Servers[2].IsPinging = cluster.Servers[3].IsPinging = true;
+        cluster.World.Announce("servers, links and the view service suffer a random mix of faults");
         for (var round = 0; round < 40; round++)
         {
             var random = cluster.RandomFor(round);
@@ -154,12 +162,14 @@ public sealed class ViewFaultScenarios
             await cluster.PassAsync(random.Between(10.Milliseconds(), 900.Milliseconds()));
         }
 
+        cluster.World.Announce("the faults end, and all servers ping");
         Calm(cluster);
         await cluster.PassAsync(Durations.LateMessages);
         var last = await FinalViewAsync(cluster);
         await cluster.StaysAsync(2.Seconds(), "all servers ping", Rules.Reason);
         if (IsStuck(cluster, last))
             return;
+        cluster.World.Announce("the primary crashes after the end of all other faults");
         cluster.Servers.Single(server => server.Id == last.Primary).Node.Crash();
         await cluster.UntilAsync(
             Rules.NextViewAfterStep, "the backup to become the primary", cluster.ViewAsync, view => view.Primary == last.Backup);

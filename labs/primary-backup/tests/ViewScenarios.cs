@@ -12,11 +12,13 @@ public sealed class ViewScenarios
     [Scenario(Part = "A")]
     public async Task The_first_server_that_pings_is_the_primary(ViewCluster cluster)
     {
+        cluster.World.Announce("the test asks for the view before any server has pinged");
         await cluster.StaysAsync(1.Seconds(), "no server has pinged", Rules.Reason);
         var view = await cluster.ViewAsync();
         Rules.ViewNumbers.WithHints("wrong-view").Check(
             view == View.None, $"before the first ping the view is {view} instead of {View.None}");
 
+        cluster.World.Announce("one server pings, but acknowledges no view");
         var first = cluster.Servers[cluster.RandomFor(0).Next(3)];
         first.Freeze(0);
         first.IsPinging = true;
@@ -25,6 +27,7 @@ public sealed class ViewScenarios
             view.Number == 1, $"the first view with a primary is {view}, but its number must be 1");
         await cluster.StaysAsync(2.Seconds(), "the primary pings, and no other server does", Rules.Reason);
 
+        cluster.World.Announce("the first primary crashes without having acknowledged its view, and the other servers ping");
         first.Node.Crash();
         foreach (var server in cluster.Servers)
             server.IsPinging = true;
@@ -165,26 +168,31 @@ public sealed class ViewScenarios
     public async Task A_view_changes_only_after_its_primary_has_acknowledged_it(ViewCluster cluster)
     {
         var (primary, backup, idle) = (cluster.Servers[0], cluster.Servers[1], cluster.Servers[2]);
+        cluster.World.Announce("the first server pings, but acknowledges no view; then a second server pings");
         primary.Freeze(0);
         primary.IsPinging = true;
         await cluster.BecomesAsync(primary, null);
         backup.IsPinging = true;
         await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the first view", Rules.Acknowledged);
+        cluster.World.Announce("the primary acknowledges view 1, but no later one, while other servers ping");
         primary.Freeze(1);
         await cluster.BecomesAsync(primary, backup);
 
         idle.IsPinging = true;
         await cluster.PassAsync(1.Seconds());
+        cluster.World.Announce("the primary crashes without having acknowledged the view with its backup");
         primary.Node.Crash();
         await cluster.StaysAsync(
             3.Seconds(), "the primary crashed before it acknowledged the view, so its backup may have no data", Rules.Acknowledged);
         // Time doesn't change that.
         await cluster.PassAsync(70.Seconds());
+        cluster.World.Announce("the primary, which crashed before it acknowledged the view, restarts after more than a minute");
         // After its restart, the primary counts as another server, so its pings acknowledge nothing.
         primary.Thaw();
         primary.Node.Start();
         await cluster.StaysAsync(
             2.Seconds(), "the primary has restarted without data, and can't acknowledge the view of its earlier life", Rules.Acknowledged);
+        cluster.World.Announce("the backup crashes, too, in a view that its primary never acknowledged");
         // The only exception requires a living primary.
         backup.Node.Crash();
         await cluster.StaysAsync(2.Seconds(), "primary and backup have both crashed", Rules.Reason);
@@ -201,6 +209,7 @@ public sealed class ViewScenarios
         var view = await cluster.StartAsync(primary);
         for (var round = 0; round < 3; round++)
         {
+            cluster.World.Announce("a backup joins and falls silent again, while the primary acknowledges no new view");
             primary.Freeze(view.Number);
             backup.IsPinging = true;
             view = await cluster.BecomesAsync(primary, backup);
@@ -209,20 +218,24 @@ public sealed class ViewScenarios
                 backup.Restart();
             backup.IsPinging = false;
             view = await cluster.BecomesAsync(primary, null);
+            cluster.World.Announce("only the primary pings, and it acknowledges views again");
             primary.Thaw();
             await cluster.AcknowledgedAsync();
             await cluster.StaysAsync(500.Milliseconds(), "only the primary pings", Rules.Reason);
         }
 
+        cluster.World.Announce("another server begins to ping, and the primary acknowledges views");
         idle.IsPinging = true;
         view = await cluster.BecomesAsync(primary, idle);
         await cluster.AcknowledgedAsync();
+        cluster.World.Announce("the backup falls silent; then another server pings, while the primary acknowledges no new view");
         // The acknowledgement of this view must not count for the next one.
         primary.Freeze(view.Number);
         idle.IsPinging = false;
         await cluster.BecomesAsync(primary, null);
         backup.IsPinging = true;
         await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the view without a backup", Rules.Acknowledged);
+        cluster.World.Announce("the primary acknowledges the view without a backup, while another server pings");
         primary.Thaw();
         await cluster.BecomesAsync(primary, backup);
     }
@@ -236,6 +249,7 @@ public sealed class ViewScenarios
         var (primary, backup) = (cluster.Servers[0], cluster.Servers[1]);
         await cluster.StartAsync(primary, backup);
         var random = cluster.RandomFor(0);
+        cluster.World.Announce("primary and backup both fall silent; then two empty servers begin to ping");
         primary.IsPinging = false;
         backup.IsPinging = false;
         await cluster.PassAsync(Rules.NextView.Limit);
@@ -246,13 +260,14 @@ public sealed class ViewScenarios
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
         cluster.Servers[3].IsPinging = true;
         await cluster.StaysAsync(3.Seconds(), "no running server has the data", Rules.PrimaryHasData, mayAddBackup: true);
+        cluster.World.Announce("one of the two silent servers, which still has the data, pings again");
         last.IsPinging = true;
         await cluster.UntilAsync(
             Rules.NextViewAfterStep, "the server that pings again to be the primary", cluster.ViewAsync, view => view.Primary == last.Id);
 
-        // The same, but none of the servers can return with its data.
         await cluster.AcknowledgedAsync();
         await cluster.PassAsync(1.Seconds());
+        cluster.World.Announce("all four servers crash, and restart without data");
         foreach (var server in cluster.Servers)
             server.Node.Crash();
         await cluster.PassAsync(2.Seconds());
@@ -274,6 +289,7 @@ public sealed class ViewScenarios
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
+            cluster.World.Announce("the idle server pings and crashes; a second or two later, the backup crashes");
             idle.IsPinging = true;
             await cluster.PassAsync(random.Between(1.Seconds(), 2.Seconds()));
             idle.Node.Crash();
@@ -281,18 +297,20 @@ public sealed class ViewScenarios
             backup.Node.Crash();
             await cluster.BecomesAsync(primary, null);
             await cluster.StaysAsync(1.Seconds(), "only the primary is running", Rules.Reason);
+            cluster.World.Announce("the crashed backup restarts, and then the idle server does");
             backup.Node.Start();
             await cluster.BecomesAsync(primary, backup);
             await cluster.AcknowledgedAsync();
             idle.Node.Start();
         }
 
-        // The idle server comes and dies while no server may be added, because the primary has not acknowledged the view.
+        cluster.World.Announce("the idle server falls silent; then the backup crashes, and the primary acknowledges no new view");
         idle.IsPinging = false;
         await cluster.PassAsync(Rules.NextView.Limit);
         primary.Freeze((await cluster.ViewAsync()).Number);
         backup.Node.Crash();
         await cluster.BecomesAsync(primary, null);
+        cluster.World.Announce("an idle server pings and crashes; only then does the primary acknowledge its view without a backup");
         idle.IsPinging = true;
         await cluster.PassAsync(Rules.NextView.Limit);
         idle.Node.Crash();
@@ -310,6 +328,7 @@ public sealed class ViewScenarios
         var (primary, backup) = (cluster.Servers[0], cluster.Servers[1]);
         await cluster.StartAsync(primary, backup);
         cluster.Servers[2].IsPinging = true;
+        cluster.World.Announce("primary and backup miss up to three pings in a row, and the view service's clock jumps");
         var steady = cluster.RunAsync(() => cluster.StaysAsync(
             10.Seconds(), "every server pinged at least every half second", Rules.Reason));
         for (var round = 0; round < 12; round++)
@@ -327,6 +346,7 @@ public sealed class ViewScenarios
         }
 
         await steady;
+        cluster.World.Announce("the primary stops pinging for good, while a third server is idle");
         primary.IsPinging = false;
         await cluster.BecomesAsync(backup, cluster.Servers[2]);
     }

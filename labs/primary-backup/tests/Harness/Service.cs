@@ -72,6 +72,7 @@ public sealed partial class Service
     /// <returns>The clients, without the operator's.</returns>
     public async Task<IReadOnlyList<KvClient>> StartAsync(int servers, int clients, bool asksEarly = false)
     {
+        using var story = World.Announce("a new service starts, and its clients get the value of a first put", line: 0);
         AddClients(clients + 1);
         Cluster.Patience = null;
         var early = asksEarly ? _clients[1].GetAsync("greeting") : Task.CompletedTask;
@@ -196,6 +197,7 @@ public sealed partial class Service
     /// told.</summary>
     public async Task ConcludeAsync()
     {
+        using var story = World.Announce("all faults end; then two primaries crash in turn, and all keys are read after each", line: 0);
         Cluster.Patience = null;
         for (var turn = 0; turn < 2; turn++)
         {
