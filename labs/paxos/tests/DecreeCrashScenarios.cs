@@ -16,6 +16,7 @@ public sealed class DecreeCrashScenarios
         cluster.DemandSaves();
         for (var round = 0; round < 10; round++)
         {
+            cluster.World.Announce("a proposer reaches only one other acceptor, which is set to crash at a save or a reply");
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
             await cluster.PassAsync(10.Milliseconds());
@@ -28,6 +29,7 @@ public sealed class DecreeCrashScenarios
             await cluster.PassAsync(Durations.InFlight);
             servers[1].Crash();
             servers[1].Restart();
+            cluster.World.Announce("an acceptor has restarted after one proposal, and reaches only the third server, which proposes");
             cluster.ConnectOnly(servers[1], servers[2]);
             await cluster.PassAsync(1.Milliseconds());
             await cluster.StartAsync([servers[2]]);
@@ -36,6 +38,7 @@ public sealed class DecreeCrashScenarios
             cluster.Renew();
         }
 
+        cluster.World.Announce("two proposers share an acceptor, which restarts after its second reply; their phase 2 arrives late");
         await CrashAfterAPromiseAsync(cluster, cluster.RandomFor(10));
         await cluster.ConvergeAsync();
     }

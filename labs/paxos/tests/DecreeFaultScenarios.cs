@@ -3,6 +3,12 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Part A: one value, while links fail, messages are late, and proposers compete (2.2, 2.4).</summary>
 public sealed class DecreeFaultScenarios
 {
+    private enum Outage
+    {
+        Long,
+        Short,
+    }
+
     /// <summary>No value is chosen while a proposer reaches only half of the servers, but one is chosen soon after the links are repaired,
     /// even if that takes a minute.</summary>
     /// <remarks>Usual bugs: half of the servers count as a majority; a proposer gives up, or its pauses grow without end, or they end at a
@@ -10,15 +16,20 @@ public sealed class DecreeFaultScenarios
     [Scenario(Part = "A", Servers = 4)]
     public async Task A_minority_chooses_nothing(PaxosCluster cluster)
     {
-        for (var round = 0; round < 4; round++)
+        Outage[] outages = [Outage.Long, Outage.Short, Outage.Short, Outage.Short];
+        foreach (var (round, outage) in outages.Index())
         {
             var random = cluster.RandomFor(round);
             var minority = cluster.Draw(random, 2);
             await cluster.PassAsync(10.Milliseconds());
+            using var story = cluster.World.Announce("only two of four servers are connected, and one or both of them propose");
             cluster.ConnectOnly(minority);
             // After a long fault, a second proposer could hide that the first one sleeps too long.
-            await cluster.StartAsync(minority.Take(round == 0 ? 1 : random.Next(1, 3)));
-            await cluster.StaysUndecidedAsync(round == 0 ? 2 * Durations.LongFault : Durations.NoDecision);
+            await cluster.StartAsync(minority.Take(outage == Outage.Long ? 1 : random.Next(1, 3)));
+            await cluster.StaysUndecidedAsync(outage == Outage.Long ? 2 * Durations.LongFault : Durations.NoDecision);
+            cluster.World.Announce(outage == Outage.Long
+                ? "after a minute without a majority, the proposer's clock goes back an hour, and all links are repaired"
+                : "after a short time without a majority, two clocks go back an hour, and all links are repaired");
             // This changes the time of day, but not the length of a pause.
             foreach (var server in minority)
                 server.Node.JumpClock(-3600.Seconds());
@@ -67,6 +78,7 @@ public sealed class DecreeFaultScenarios
     {
         for (var round = 0; round < 8; round++)
         {
+            cluster.World.Announce("a server proposes in a bare majority, one of which is set to crash after its second reply");
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
             await cluster.PassAsync(10.Milliseconds());
@@ -77,6 +89,7 @@ public sealed class DecreeFaultScenarios
             await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
             servers[2].Node.CancelPlannedCrash();
             servers[2].Restart();
+            cluster.World.Announce("another value is proposed in a second majority, which shares only one server with the first");
             cluster.ConnectOnly(servers[2], servers[3], servers[4]);
             await cluster.PassAsync(Durations.InFlight);
             var (failing, second) = random.Next(2) == 0 ? (servers[3], servers[4]) : (servers[4], servers[3]);
@@ -89,6 +102,7 @@ public sealed class DecreeFaultScenarios
             cluster.Renew();
         }
 
+        cluster.World.Announce("four servers propose in changing majorities; in the first three, a server is set to crash");
         await ChooseAgainstTwoVotesAsync(cluster, cluster.RandomFor(8));
         await cluster.ConvergeAsync();
     }
@@ -143,6 +157,7 @@ public sealed class DecreeFaultScenarios
     {
         for (var round = 0; round < 5; round++)
         {
+            cluster.World.Announce("four majorities take turns, each with a proposal; in the first three, a server is set to crash");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             await cluster.PassAsync(10.Milliseconds());
             cluster.ConnectOnly(servers[0], servers[1], servers[2]);
@@ -158,6 +173,7 @@ public sealed class DecreeFaultScenarios
             await cluster.DecidesAsync([servers[1]]);
             await cluster.ConvergeAsync();
             cluster.Renew();
+            cluster.World.Announce("six proposals in changing majorities; in the first five, the proposer is set to crash at a save");
             await AcceptOneByOneAsync(cluster, cluster.Shuffled(cluster.RandomFor(round)));
             await cluster.ConvergeAsync();
             cluster.Renew();
@@ -271,6 +287,7 @@ public sealed class DecreeFaultScenarios
     {
         for (var round = 0; round < 4; round++)
         {
+            cluster.World.Announce("random servers propose and restart while messages arrive twice or late");
             await cluster.PassAsync(10.Milliseconds());
             var random = cluster.RandomFor(1000 * round);
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
@@ -290,20 +307,25 @@ public sealed class DecreeFaultScenarios
 
             await cluster.ConvergeAsync();
             cluster.Renew();
+            cluster.World.Announce("each message arrives twice; a phase 2 reaches two of five servers, and then another server proposes");
             await VoteTwiceAsync(cluster, cluster.Shuffled(cluster.RandomFor(1000 * round)));
             await cluster.ConvergeAsync();
             cluster.Renew();
+            cluster.World.Announce("two servers propose, and one reply to the first one's phase 2 is over 100 ms late");
             await VoteLateAsync(cluster, cluster.RandomFor((1000 * round) + 9));
             await cluster.ConvergeAsync();
             cluster.Renew();
+            cluster.World.Announce("two servers propose, and the first one's reply to the second one's phase 1 is late; a third follows");
             await PromiseLateAsync(cluster, cluster.RandomFor((1000 * round) + 10));
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
 
+        cluster.World.Announce("two replies to a proposer's phase 1 are a little late, and a rival proposes meanwhile");
         await LatePromises.DeliverAsync(cluster, cluster.RandomFor(11), LatePromises.BeforeAnyTimeout);
         await cluster.ConvergeAsync();
         cluster.Renew();
+        cluster.World.Announce("two replies to a proposer's phase 1 are very late, and a rival proposes meanwhile");
         await LatePromises.DeliverAsync(cluster, cluster.RandomFor(12), LatePromises.AfterAnyPause);
         await cluster.ConvergeAsync();
         cluster.Renew();

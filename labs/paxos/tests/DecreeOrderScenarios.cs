@@ -39,6 +39,7 @@ public sealed class DecreeOrderScenarios
     {
         for (var round = 0; round < 5; round++)
         {
+            cluster.World.Announce("two servers propose, and one acceptor gets the first one's phase 2 after the second one's");
             var (older, newer, others) = Proposers(cluster, cluster.RandomFor(round));
             var (shared, early, late) = (others[0], others[1], others[2]);
             await cluster.PassAsync(10.Milliseconds());
@@ -47,10 +48,12 @@ public sealed class DecreeOrderScenarios
             await ballot.ProposeAsync(newer, promising: [early, late], voting: [shared, late], 1.Milliseconds());
             await cluster.PassAsync(Late);
             cluster.EndFaults();
+            cluster.World.Announce("after two competing proposals, a third server proposes, and reaches only the first proposer");
             // The server with the older vote promises a new ballot, which fails.
             cluster.ConnectOnly(older, early);
             await cluster.StartAsync([early]);
             await cluster.PassAsync(Late);
+            cluster.World.Announce("the first of three proposers restarts, and joins the third and the acceptor of its late phase 2");
             // After a restart, it still knows that its vote is older than this promise.
             older.Crash();
             older.Restart();
@@ -60,6 +63,7 @@ public sealed class DecreeOrderScenarios
             cluster.Renew();
         }
 
+        cluster.World.Announce("three servers propose in turn; the first restarts twice, and gets the second one's phase 2 late");
         await PromiseAfterAVoteAsync(cluster, cluster.RandomFor(5));
         await cluster.ConvergeAsync();
     }

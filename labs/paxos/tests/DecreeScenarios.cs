@@ -5,6 +5,12 @@ namespace Labs.PaxosLab.Tests;
 /// checks promises and accepted values, too. Each round has a new group.</remarks>
 public sealed class DecreeScenarios
 {
+    private enum Links
+    {
+        Fast,
+        Slow,
+    }
+
     /// <summary>One server proposes a value, and all servers learn it with few messages.</summary>
     /// <remarks>Usual bugs: only the proposer learns the decision; an acceptor handles its own server's proposal as if another server had
     /// sent it.</remarks>
@@ -68,7 +74,11 @@ public sealed class DecreeScenarios
         {
             await cluster.PassAsync(10.Milliseconds());
             var before = cluster.Network.Calls;
-            if (round % 2 == 0)
+            var valuesDiffer = round % 2 == 0;
+            using var story = cluster.World.Announce(valuesDiffer
+                ? "all three servers propose different values at the same time"
+                : "all three servers propose the same value at the same time");
+            if (valuesDiffer)
             {
                 await cluster.StartAsync(cluster.Servers);
             }
@@ -112,12 +122,14 @@ public sealed class DecreeScenarios
     [Scenario(Part = "A", Servers = 5)]
     public async Task A_majority_needs_no_other_server(PaxosCluster cluster)
     {
-        for (var round = 0; round < 5; round++)
+        Links[] rounds = [Links.Fast, Links.Fast, Links.Fast, Links.Fast, Links.Slow];
+        foreach (var (round, links) in rounds.Index())
         {
             var random = cluster.RandomFor(round);
             var majority = cluster.Draw(random, 3);
             await cluster.PassAsync(10.Milliseconds());
-            if (random.Next(2) == 0)
+            var isCutOff = random.Next(2) == 0;
+            if (isCutOff)
             {
                 cluster.ConnectOnly(majority);
             }
@@ -127,11 +139,13 @@ public sealed class DecreeScenarios
                     server.Crash();
             }
 
-            // On slow links, a reply takes nearly a tenth of a second.
-            var isSlow = round == 4;
-            if (isSlow)
+            var absent = isCutOff ? "cut off" : "down";
+            using var story = cluster.World.Announce(links == Links.Slow
+                ? $"two of five servers are {absent}, and one of the others proposes; each reply takes 80 ms"
+                : $"two of five servers are {absent}, and up to three of the others propose");
+            if (links == Links.Slow)
                 cluster.SlowDown(40.Milliseconds(), 41.Milliseconds());
-            await cluster.StartAsync(majority.Take(isSlow ? 1 : random.Next(1, 4)));
+            await cluster.StartAsync(majority.Take(links == Links.Slow ? 1 : random.Next(1, 4)));
             await cluster.DecidesAsync(majority);
             await cluster.ConvergeAsync();
             cluster.Renew();

@@ -3,6 +3,13 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Part B: all servers forget an instance, forever, when every service is done with it.</summary>
 public sealed class ForgettingScenarios
 {
+    private enum Absence
+    {
+        ManyInstances,
+        LongTime,
+        Brief,
+    }
+
     /// <summary>Min is exactly one more than the lowest Done of all servers.</summary>
     /// <remarks>Usual bugs: a server uses only its own service's Done; Min is the lowest Done, and not one more; a server ignores the Done
     /// in messages from others.</remarks>
@@ -41,7 +48,8 @@ public sealed class ForgettingScenarios
     public async Task Min_waits_for_a_server_that_cannot_be_reached(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
-        for (var round = 0; round < 3; round++)
+        Absence[] absences = [Absence.ManyInstances, Absence.LongTime, Absence.Brief];
+        foreach (var (round, absence) in absences.Index())
         {
             var random = cluster.RandomFor(round);
             var absent = cluster.Draw(random, 1)[0];
@@ -52,14 +60,15 @@ public sealed class ForgettingScenarios
             else
                 absent.Crash();
 
+            cluster.World.Announce(StoryOf(absence));
             var last = 0;
             // However many they are, none may be lost.
-            for (var i = 0; i < (round == 0 ? 120 : 5); i++)
+            for (var i = 0; i < (absence == Absence.ManyInstances ? 120 : 5); i++)
                 last = await cluster.AgreeAsync(random, others);
             foreach (var server in others)
                 await server.DoneAsync(last);
             // However long the server is away, it may return.
-            if (round == 1)
+            if (absence == Absence.LongTime)
                 await cluster.PassAsync(70.Seconds());
             var newest = last;
             for (var i = 0; i < 4; i++)
@@ -74,6 +83,7 @@ public sealed class ForgettingScenarios
             foreach (var server in others)
                 await server.DoneAsync(newest);
             await cluster.ConvergeAllAsync();
+            cluster.World.Announce("the server that was away calls Done, too; then each server proposes in a new instance");
             // No instance is left on this server, but it has heard of them.
             await absent.DoneAsync(newest);
             foreach (var server in cluster.Servers)
@@ -121,6 +131,7 @@ public sealed class ForgettingScenarios
     public async Task A_forgotten_instance_does_not_start_again(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
+        cluster.World.Announce("a server proposes in fifty instances while it can reach no other");
         // The first server still proposes in these instances when they are forgotten.
         cluster.ConnectOnly();
         foreach (var open in cluster.Next(50))
@@ -129,12 +140,14 @@ public sealed class ForgettingScenarios
         cluster.EndFaults();
         for (var round = 0; round < 4; round++)
         {
+            cluster.World.Announce("all servers are connected, agree on eight instances, call Done, and propose in new ones");
             var random = cluster.RandomFor(round);
             var last = 0;
             for (var i = 0; i < 8; i++)
                 last = await cluster.AgreeAsync(random, cluster.Servers);
             await cluster.ForgetAsync(last);
             await cluster.PassAsync(1.Seconds());
+            cluster.World.Announce("all servers get a call of Start for eight instances that they have forgotten");
             var before = cluster.Network.Calls;
             for (var sequence = last - 7; sequence <= last; sequence++)
             {
@@ -159,7 +172,9 @@ public sealed class ForgettingScenarios
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
+            cluster.World.Announce("all servers call Done, the last just before it replies to a proposer, which then restarts");
             await CrashAfterTheLastAnswerAsync(cluster, cluster.Shuffled(random), random);
+            cluster.World.Announce("the servers agree on four instances, call Done and propose again; then some or all crash");
             var last = 0;
             for (var i = 0; i < 4; i++)
                 last = await cluster.AgreeAsync(random, cluster.Servers);
@@ -174,15 +189,18 @@ public sealed class ForgettingScenarios
                 server.Crash();
 
             await cluster.PassAsync(10.Milliseconds());
+            cluster.World.Announce("servers that crashed around a call of Done restart, and old instances are started again");
             cluster.RestartAll();
             await cluster.PassAsync(1.Milliseconds());
             for (var sequence = Math.Max(0, last - 6); sequence <= last; sequence++)
                 await cluster.StartAsync(cluster.Draw(random, 1), sequence, isNeeded: false);
             await cluster.ConvergeAllAsync();
+            cluster.World.Announce("after the restarts, all servers call Done again, and propose in new instances");
             // A crash may have come before Done was saved, so the services repeat it.
             await cluster.ForgetAsync(last);
         }
 
+        cluster.World.Announce("after one more instance, two servers call Done; then all restart, and the third calls Done");
         await cluster.ForgetAsync(await cluster.AgreeAsync(cluster.RandomFor(4), cluster.Servers), restarts: true);
     }
 
@@ -220,6 +238,13 @@ public sealed class ForgettingScenarios
         await cluster.PassAsync(Durations.LateMessages);
         cluster.CheckMemory();
     }
+
+    private static string StoryOf(Absence absence) => absence switch
+    {
+        Absence.ManyInstances => "one server is away while the others agree on over a hundred instances, and call Done",
+        Absence.LongTime => "one server is away for over a minute, while the others agree on instances, and call Done",
+        _ => "one server is away while the others agree on a few instances, and call Done",
+    };
 
     // A proposer learns the last Done from the last reply that it gets, and then has no other reason to save.
     private static async Task CrashAfterTheLastAnswerAsync(SequenceCluster cluster, PaxosServer[] servers, Random random)

@@ -55,16 +55,19 @@ public sealed class SequenceFaultScenarios
     public async Task Only_a_majority_decides(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
+        cluster.World.Announce("the proposer of two instances is cut off during the third, and then proposes there, too");
         await MissOneAsync(cluster);
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
             var sequence = cluster.Next();
+            cluster.World.Announce("five servers are split into three minorities, and two servers propose");
             cluster.Partition([servers[0], servers[1]], [servers[2], servers[3]], [servers[4]]);
             await cluster.StartAsync([servers[0], servers[2]], sequence);
             await cluster.StaysUndecidedAsync(Durations.NoDecision, sequence);
 
+            cluster.World.Announce("the partition changes: three servers form a majority, and the other two are each alone");
             cluster.Partition([servers[0]], [servers[1], servers[2], servers[3]], [servers[4]]);
             await cluster.DecidesAsync([servers[2]], sequence);
             var later = await cluster.AgreeAsync(random, [servers[1], servers[2], servers[3]]);
@@ -121,9 +124,11 @@ public sealed class SequenceFaultScenarios
     public async Task Servers_that_crash_at_any_step_keep_every_instance(SequenceCluster cluster)
     {
         cluster.DemandSaves();
+        cluster.World.Announce("two proposers share an acceptor, which restarts after its second reply; their phase 2 arrives late");
         // Random crashes hardly ever hit a promise that matters. Part A has checked those of instance 0.
         await DecreeCrashScenarios.CrashAfterAPromiseAsync(cluster, cluster.RandomFor(-1), cluster.Next(2)[1]);
         await cluster.ConvergeAllAsync();
+        cluster.World.Announce("servers propose in many instances, while some crash at a random step and restart");
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);

@@ -13,6 +13,7 @@ public sealed class SequenceScenarios
     public async Task Instances_are_decided_in_any_order(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
+        cluster.World.Announce("twelve instances, with gaps between their numbers, are started in a random order");
         var random = cluster.RandomFor(0);
         int[] sequences = [.. Enumerable.Range(0, 12).Select(i => (i * 200) + random.Next(2))];
         random.Shuffle(sequences);
@@ -30,6 +31,7 @@ public sealed class SequenceScenarios
             }
         }
 
+        cluster.World.Announce("a server proposes in two further instances, and gets no replies in the second");
         await SequenceLimits.CheckMaxAsync(cluster, cluster.Draw(random, 1)[0], max + 1);
         await cluster.ConvergeAllAsync();
     }

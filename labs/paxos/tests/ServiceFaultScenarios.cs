@@ -12,6 +12,7 @@ public sealed class ServiceFaultScenarios
         await clients[0].PutAsync("k", "before");
         var minority = cluster.Draw(cluster.RandomFor(0), 2);
         var majority = cluster.Except(minority);
+        cluster.World.Announce("the servers are split: two clients ask the minority, and one asks the majority");
         cluster.Partition(minority, majority);
         cluster.RequireMinority(minority);
         clients[0].ReachOnly(minority);
@@ -27,6 +28,7 @@ public sealed class ServiceFaultScenarios
         await clients[2].AppendAsync("k", ", and more");
         await clients[2].GetAsync("k");
         await cluster.PassAsync(Durations.NoDecision);
+        cluster.World.Announce("two clients that have asked a minority can reach no server for half a minute or more");
         // Even a clerk that can't reach any server continues.
         clients[0].ReachOnly();
         clients[1].ReachOnly();
@@ -35,6 +37,7 @@ public sealed class ServiceFaultScenarios
         Rules.Minority.Check(
             (!get.IsCompleted && !put.IsCompleted) || cluster.World.IsFaultSuppressed,
             $"an operation returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0], clients[1])}");
+        cluster.World.Announce("all links are repaired while two clients still wait for their answers");
         cluster.EndFaults();
         await cluster.ReturnAsync(get, put);
         await cluster.ConcludeAsync();
@@ -44,34 +47,42 @@ public sealed class ServiceFaultScenarios
     /// <remarks>2015: TestUnreliable. Usual bugs: a repeated request is executed again; the clerk gives it a new number; its answer differs
     /// from the lost one.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
-    public Task Clients_append_concurrently_on_an_unreliable_network(KvCluster cluster) => new StressRun(cluster)
+    public Task Clients_append_concurrently_on_an_unreliable_network(KvCluster cluster)
     {
-        ForcesRetry = true,
-        Clients = 6,
-        PauseMax = 20.Milliseconds(),
-        Rounds = 4,
-        Least = 3 * (int)Rules.WorkDuringFaults.Limit,
-        Round = _ =>
+        cluster.World.Announce("six clients share two keys on an unreliable network");
+        return new StressRun(cluster)
         {
-            cluster.Profile = cluster.Unreliable;
-            return cluster.PassAsync(200.Milliseconds());
-        },
-    }.RunAsync();
+            ForcesRetry = true,
+            Clients = 6,
+            PauseMax = 20.Milliseconds(),
+            Rounds = 4,
+            Least = 3 * (int)Rules.WorkDuringFaults.Limit,
+            Round = _ =>
+            {
+                cluster.Profile = cluster.Unreliable;
+                return cluster.PassAsync(200.Milliseconds());
+            },
+        }.RunAsync();
+    }
 
     /// <summary>Requests that arrive twice, or seconds after their client has continued, are executed only once.</summary>
     /// <remarks>Usual bug: a server remembers only a client's last request, and takes an older one for a new one.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
-    public Task Duplicated_and_late_requests_are_executed_once(KvCluster cluster) => new StressRun(cluster)
+    public Task Duplicated_and_late_requests_are_executed_once(KvCluster cluster)
     {
-        ForcesRetry = true,
-        PauseMax = 60.Milliseconds(),
-        Rounds = 4,
-        Round = random =>
+        cluster.World.Announce("four clients work while messages arrive twice or late");
+        return new StressRun(cluster)
         {
-            cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400));
-            return cluster.PassAsync(300.Milliseconds());
-        },
-    }.RunAsync();
+            ForcesRetry = true,
+            PauseMax = 60.Milliseconds(),
+            Rounds = 4,
+            Round = random =>
+            {
+                cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400));
+                return cluster.PassAsync(300.Milliseconds());
+            },
+        }.RunAsync();
+    }
 
     /// <summary>A request that was sent to every server while none could reach another is executed only once when they are connected again,
     /// even if it is chosen in several instances.</summary>
@@ -155,8 +166,10 @@ public sealed class ServiceFaultScenarios
     public async Task A_slow_minority_does_not_slow_operations_down(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
+        cluster.World.Announce("a client reaches only one server, whose messages from and to the others take 5 ms");
         await AskFarServerAsync(cluster, clients[0]);
         var quick = cluster.Draw(cluster.RandomFor(0), 3);
+        cluster.World.Announce("clients use three servers, while messages from and to the other two take seconds");
         cluster.SlowDownAllBut(quick);
         foreach (var client in clients)
             client.ReachOnly(quick);
@@ -205,14 +218,17 @@ public sealed class ServiceFaultScenarios
         var clients = await cluster.StartAsync(5);
         for (var round = 0; round < 4; round++)
         {
+            cluster.World.Announce("five clients append while two of five servers are cut off from the other servers");
             cluster.ConnectOnly([.. cluster.Draw(cluster.RandomFor(round), 3)]);
             cluster.PatienceRule = Rules.OtherServer;
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{round};")));
+            cluster.World.Announce("all servers are connected again, and five clients get the key");
             cluster.EndFaults();
             cluster.PatienceRule = Rules.AnswerAfterFaults;
             await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
         }
 
+        cluster.World.Announce("a client gets a key while its messages from and to all servers take 40 ms");
         // A clerk doesn't leave servers that are only far away.
         foreach (var server in cluster.Servers)
         {

@@ -40,6 +40,7 @@ public sealed class ServiceScenarios
             ["A"] = "",
             [$"Schlüssel {signs}"] = "",
         };
+        cluster.World.Announce("clients use empty and unusual keys and values, while their clocks jump back");
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);
@@ -65,6 +66,7 @@ public sealed class ServiceScenarios
 
         // The snapshots must contain all of it, too.
         await cluster.PassAsync(2.Seconds());
+        cluster.World.Announce("all servers crash and restart, and a client gets the empty and unusual keys");
         cluster.CrashAll();
         cluster.RestartAll();
         cluster.PatienceRule = Rules.AnswerAfterFaults;
@@ -118,15 +120,21 @@ public sealed class ServiceScenarios
             client.ReachOnly(asked);
             // The same server always replies last, after a majority.
             cluster.Network.SetLatency(cluster.Except(asked)[round].Node, asked[0].Node, 3.Milliseconds(), 3.Milliseconds());
+            var beginsIdle = round == 1;
+            cluster.World.Announce(beginsIdle
+                ? "after 45 idle seconds, a client puts forty long values and ten short ones at one server"
+                : "a client puts forty long values and ten short ones, all at one server");
             // However long nothing has happened, the other servers soon notice new operations.
-            if (round == 1)
+            if (beginsIdle)
                 await cluster.PassAsync(45.Seconds());
             // Servers that execute only one operation each time they look can't follow.
             await ServiceLimits.PutLongAsync(client, 40, round);
             await ServiceLimits.SettleAsync(cluster, client, asked);
+            cluster.World.Announce("after long values at one server, the client puts ten short ones at each server");
             await ServiceLimits.SettleAsync(cluster, client, cluster.Servers);
         }
 
+        cluster.World.Announce("a client only reads: 200 times at one server, and then ten times at each");
         // Gets change nothing, but they fill instances, too.
         for (var i = 0; i < 200; i++)
             await client.GetAsync("short");
@@ -193,13 +201,14 @@ public sealed class ServiceScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A snapshot does not grow with the number of operations, but has all data that a restart needs.</summary>
+    /// <summary>A snapshot does not grow with the number of operations. It still has all data when all servers crash and restart.</summary>
     /// <remarks>Usual bugs: a server keeps every request forever in order to detect repeated ones; a get of a missing key creates
     /// it.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_snapshot_is_as_small_as_the_data(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
+        cluster.World.Announce("clients get a long, missing key, and overwrite short values until each server needs its snapshot");
         // A get of a missing key leaves nothing behind.
         await clients[0].GetsAsync("missing".PadRight(2000, '.'), "");
         for (var i = 0; i < 60; i++)

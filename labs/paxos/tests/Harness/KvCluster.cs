@@ -38,6 +38,7 @@ public sealed class KvCluster : PaxosGroup
     /// <summary>Starts clients, and checks that the service works: the last client gets the value that the first one puts.</summary>
     public async Task<IReadOnlyList<KvClient>> StartAsync(int clients)
     {
+        using var story = World.Announce("the clients start, and try the service with a first put and a get", line: 0);
         AddClients(clients);
         var value = $"greeting {World.RandomFor("greeting").Next(1000)}";
         await _clients[0].PutAsync("greeting", value);
@@ -56,6 +57,7 @@ public sealed class KvCluster : PaxosGroup
     /// match what the clients were told.</summary>
     internal async Task ConcludeAsync(KvWorkload? load = null)
     {
+        using var story = World.Announce("all faults end, the clients finish, and one of them gets each key from each server", line: 0);
         EndFaults();
         Patience = null;
         if (load is not null)

@@ -70,6 +70,7 @@ public class PaxosCluster : PaxosGroup
     /// it.</summary>
     public async Task ConvergeAsync(int sequence = 0)
     {
+        using var story = World.Announce("all faults end, and each server that doesn't know the decision proposes a value", line: 0);
         EndFaults();
         // Lets restarted servers run their first events.
         await PassAsync(PollInterval);

@@ -82,6 +82,7 @@ public sealed class SequenceCluster : PaxosCluster
     /// decisions.</summary>
     public async Task ConvergeAllAsync()
     {
+        using var story = World.Announce("all faults end, and each server proposes in the instances whose decisions it lacks", line: 0);
         EndFaults();
         // Lets restarted servers run their first events.
         await PassAsync(PollInterval);

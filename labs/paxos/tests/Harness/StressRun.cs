@@ -57,6 +57,7 @@ internal sealed class StressRun(KvCluster cluster)
 
     private async Task RetryAsync(KvClient client)
     {
+        using var story = cluster.World.Announce("a client appends, and all replies to it are lost for 100 ms");
         foreach (var server in cluster.Servers)
             cluster.Network.Cut(server.Node, client.Node);
         var append = client.AppendAsync("retried", "once;");

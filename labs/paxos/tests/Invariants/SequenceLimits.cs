@@ -6,6 +6,7 @@ internal static class SequenceLimits
     /// <summary>Checks the calls for instances with one proposer, for decided ones, and for those with three proposers.</summary>
     public static async Task CheckCallsAsync(SequenceCluster cluster)
     {
+        using var story = cluster.World.Announce("twenty instances follow each other; in each, one server gets ten calls of Start");
         var random = cluster.RandomFor(0);
         var servers = cluster.Servers.Count;
         var before = cluster.Network.Calls;
@@ -21,12 +22,14 @@ internal static class SequenceLimits
         Rules.SingleProposerCalls.Times(20 * servers).Check(
             cluster.World, cluster.Network.Calls - before, "calls for twenty instances in a row, with ten calls of Start for each");
 
+        cluster.World.Announce("all servers get a call of Start for twenty instances that are already decided");
         before = cluster.Network.Calls;
         foreach (var decided in sequences)
             await cluster.StartAsync(cluster.Servers, decided);
         await cluster.PassAsync(100.Milliseconds());
         Rules.FinishedInstanceCalls.Check(cluster.World, cluster.Network.Calls - before, "calls for instances that are already decided");
 
+        cluster.World.Announce("ten instances follow each other; in each, all servers propose at the same time");
         before = cluster.Network.Calls;
         for (var i = 0; i < 10; i++)
         {

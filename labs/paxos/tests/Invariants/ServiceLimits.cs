@@ -42,6 +42,7 @@ internal static class ServiceLimits
     public static async Task CheckCallsAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
     {
         const int operations = 40;
+        using var story = cluster.World.Announce("clients put forty values, one after the other, and the calls are counted");
         var before = cluster.Network.Calls;
         for (var i = 0; i < operations; i++)
         {
@@ -51,6 +52,7 @@ internal static class ServiceLimits
 
         Rules.OperationCalls.Times(operations * cluster.Servers.Count).Check(
             cluster.World, cluster.Network.Calls - before, "calls for 40 operations, one after the other");
+        cluster.World.Announce("no client asks any more, and the calls of the idle servers are counted");
         await cluster.PassAsync(1.Seconds());
         await CheckIdleCallsAsync(cluster);
     }
