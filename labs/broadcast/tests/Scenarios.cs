@@ -36,6 +36,9 @@ public sealed class Scenarios
 
         // Only one server can bring the value across the cut: its sender, or a relay whose sender has stopped.
         bool needsRelay = random.Next(2) == 0;
+        protocol.World.Announce(needsRelay
+            ? "a server is cut off for hours; another broadcasts a value, and stops for good after 15 s"
+            : "a server broadcasts a value while it is cut off, and stays cut off for hours");
         var sender = needsRelay ? servers[1] : servers[0];
         await protocol.BroadcastAsync(sender, 7);
         await protocol.PassAsync(15.Seconds());
@@ -75,6 +78,7 @@ public sealed class Scenarios
     public async Task An_answer_does_not_overtake_its_question(BroadcastProtocol protocol)
     {
         var servers = protocol.Shuffled(protocol.RandomFor(round: 0));
+        protocol.World.Announce("a server is cut off during one broadcast, and is back just before another server answers it");
         protocol.Isolate(servers[2]);
         await protocol.BroadcastAsync(servers[0], 7);
         await protocol.PassUntilAsync(15.Seconds(), () => protocol.Deliveries.At(servers[1].Id).Count > 0);
@@ -83,13 +87,14 @@ public sealed class Scenarios
         await protocol.BroadcastAsync(servers[1], 3);
         await protocol.FinishAsync();
 
-        // This time, the server is back only for a moment. So it doesn't help to hold the answer back for a fixed time.
+        protocol.World.Announce("a server is cut off during one broadcast, and is back for only 5 ms when another answers it");
         protocol.Isolate(servers[2]);
         await protocol.BroadcastAsync(servers[0], 8);
         await protocol.PassUntilAsync(15.Seconds(), () => protocol.Deliveries.Find(8, at: servers[1].Id) is not null);
         await protocol.PassAsync(2.Milliseconds());
         protocol.Reconnect(servers[2]);
         await protocol.BroadcastAsync(servers[1], 4);
+        // The moment is so short that it doesn't help to hold the answer back for a fixed time.
         await protocol.PassAsync(5.Milliseconds());
         protocol.Isolate(servers[2]);
         await protocol.PassAsync(15.Seconds());

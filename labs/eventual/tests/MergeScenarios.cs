@@ -77,12 +77,13 @@ public sealed class MergeScenarios
     [Scenario(Part = "A", Servers = 5)]
     public async Task Each_change_of_the_total_counts_once(EventualCluster cluster)
     {
-        // The changes on a server can add up to 0 again.
+        cluster.World.Announce("one server adds 5 to the total, and later subtracts it again");
         await cluster.CountAsync(cluster.Servers[0], 5);
         await cluster.AgreeOnTotalAsync();
         await cluster.CountAsync(cluster.Servers[0], -5);
         await cluster.AgreeOnTotalAsync();
 
+        cluster.World.Announce("servers change the total at the same time, while messages are lost, late or duplicated");
         cluster.Profile = cluster.Awful;
         for (var round = 0; round < 30; round++)
         {
@@ -91,6 +92,7 @@ public sealed class MergeScenarios
             await cluster.PassAsync(random.Between(0.Milliseconds(), 300.Milliseconds()));
         }
 
+        cluster.World.Announce("the network is reliable again after ninety changes of the total, and all servers must agree");
         cluster.EndFaults();
         await cluster.AgreeOnTotalAsync();
     }
@@ -102,6 +104,7 @@ public sealed class MergeScenarios
     [Scenario(Part = "A", Servers = 3)]
     public async Task Accepted_changes_survive_a_crash(EventualCluster cluster)
     {
+        cluster.World.Announce("in each of twenty rounds, a server gets two changes, and may be cut off or crash");
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);
@@ -129,9 +132,11 @@ public sealed class MergeScenarios
             cluster.EndFaults();
         }
 
+        cluster.World.Announce("all servers are up and connected after twenty rounds of changes and crashes, and must agree");
         await cluster.AgreeOnSetAsync();
         await cluster.AgreeOnTotalAsync();
 
+        cluster.World.Announce("a server adds one element twice, restarts while it is cut off, adds another, and returns");
         // The second addition changes nothing. If it uses up a number, the others soon know that number, so it must survive the crash.
         var last = cluster.Servers[0];
         await cluster.AddAsync(last, "twice");

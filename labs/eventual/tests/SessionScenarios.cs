@@ -3,6 +3,13 @@ namespace Labs.EventualLab.Tests;
 /// <summary>Part C: clients that change servers still see their own puts, and never an older state.</summary>
 public sealed class SessionScenarios
 {
+    private enum Split
+    {
+        ForMinutes,
+        OneWay,
+        Brief,
+    }
+
     /// <summary>A client that puts a key on one server can immediately read it on every other server.</summary>
     /// <remarks>Usual bugs: a server answers with the old value; it says that it is behind although it has everything; it never answers
     /// because it waits for a put that it already has; it doesn't save that it has seen a put which a newer one had already
@@ -11,6 +18,7 @@ public sealed class SessionScenarios
     public async Task A_session_reads_its_own_puts_on_every_server(EventualCluster cluster)
     {
         var clients = cluster.StartClients(2);
+        cluster.World.Announce("two clients put keys on one server, and at once get them from each server");
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
@@ -25,6 +33,7 @@ public sealed class SessionScenarios
         }
 
         await RestartAfterAnOlderPutAsync(cluster, clients[0], clients[1]);
+        cluster.World.Announce("");
         cluster.History.Check(least: 30);
     }
 
@@ -39,17 +48,20 @@ public sealed class SessionScenarios
     {
         var clients = cluster.StartClients(5);
         var (mover, stayer, reader, newcomer, viewer) = (clients[0], clients[1], clients[2], clients[3], clients[4]);
-        for (var round = 0; round < 6; round++)
+        Split[] splits = [Split.ForMinutes, Split.OneWay, Split.Brief, Split.OneWay, Split.Brief, Split.OneWay];
+        foreach (var (round, split) in splits.Index())
         {
+            using var story = cluster.World.Announce("all servers are connected; a client puts a key, and another reads it elsewhere");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             await mover.PutsAsync(servers[0], "first", $"{round}, whole");
             await stayer.GetsAsync(servers[1], "first", answer => answer.Value == $"{round}, whole");
 
+            cluster.World.Announce(StoryOf(split));
             cluster.ConnectOnly();
             // A caller learns only after some seconds that a server can't be reached.
             cluster.Profile = cluster.Reliable.WithLongDelays();
-            // In every other round, the second server hears the first one, but can't ask or answer it.
-            if (round % 2 == 1)
+            // The second server hears the first one, but can't ask or answer it.
+            if (split == Split.OneWay)
                 cluster.Network.Join(servers[0].Node, servers[1].Node);
             await mover.PutsAsync(servers[0], "first", $"{round}, apart");
             await mover.GetsAsync(servers[0], "other");
@@ -59,7 +71,7 @@ public sealed class SessionScenarios
             servers[0].Crash();
             servers[0].Restart();
             // The servers can be apart for any length of time.
-            if (round == 0)
+            if (split == Split.ForMinutes)
             {
                 await cluster.PassAsync(120.Seconds());
                 // For a session that looks at the time of day, a day passes.
@@ -81,6 +93,7 @@ public sealed class SessionScenarios
             await cluster.PassAsync(5.Seconds());
             await IsAnsweredAsync(stayer, servers[1], $"stayed {round}");
 
+            cluster.World.Announce("the servers are connected again, and two clients that have moved get a key");
             cluster.EndFaults();
             await mover.GetsAsync(servers[1], "first");
             await reader.GetsAsync(servers[2], "first");
@@ -97,7 +110,9 @@ public sealed class SessionScenarios
     public async Task No_answer_is_shown_without_its_question(EventualCluster cluster)
     {
         var clients = cluster.StartClients(3);
+        cluster.World.Announce("while the servers are apart, a client reads a question on one, and answers on another");
         await AnswerOnAServerWithoutTheQuestionAsync(cluster, clients[0], clients[1], clients[2]);
+        cluster.World.Announce("a question and its answer are put on two servers, and read on a third; messages are lost");
         cluster.Profile = cluster.Unreliable;
         for (var round = 0; round < 10; round++)
         {
@@ -111,6 +126,7 @@ public sealed class SessionScenarios
             await clients[2].GetsAsync(servers[2], $"question {round}");
         }
 
+        cluster.World.Announce("");
         cluster.History.Check(least: 10);
 
         static bool IsThere(Answer answer) => answer.Value is not null;
@@ -183,6 +199,13 @@ public sealed class SessionScenarios
         cluster.History.Check(GetsMin);
     }
 
+    private static string StoryOf(Split split) => split switch
+    {
+        Split.ForMinutes => "the servers are apart for two minutes; one restarts after a put, and its clients move on",
+        Split.OneWay => "a server restarts after a put; its clients move to one that hears it, but can't reply",
+        _ => "the servers are apart; one restarts after a put, and its clients move to another",
+    };
+
     // The second server must refuse the answer.
     private static async Task AnswerOnAServerWithoutTheQuestionAsync(
         EventualCluster cluster, SessionClient asker, SessionClient answerer, SessionClient reader)
@@ -194,6 +217,7 @@ public sealed class SessionScenarios
         await answerer.PutAsync(second, "first answer", "because");
         await reader.GetAsync(second, "first answer");
         await reader.GetAsync(second, "first question");
+        cluster.World.Announce("the servers are connected again after a question and its answer, and must agree");
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
     }
@@ -202,6 +226,7 @@ public sealed class SessionScenarios
     private static async Task RestartAfterAnOlderPutAsync(EventualCluster cluster, SessionClient client, SessionClient other)
     {
         await cluster.PassAsync(1.Seconds());
+        using var story = cluster.World.Announce("two clients put the same key on servers that can't reach each other");
         cluster.ConnectOnly();
         await other.PutsAsync(cluster.Servers[0], "apart", "older");
         // However long the session waits, this server doesn't get the put.
@@ -209,11 +234,13 @@ public sealed class SessionScenarios
         var server = cluster.Servers[1];
         await client.PutsAsync(server, "apart", "newer");
         await client.PutsAsync(server, "apart", "newest");
+        cluster.World.Announce("servers with different puts of one key are connected again, and a client gets that key");
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
         // The older put arrives, but no client sees a difference.
         await cluster.PassAsync(1.Seconds());
         await client.GetsAsync(server, "apart");
+        cluster.World.Announce("after puts of one key have merged, a server restarts, cut off, and its client asks it again");
         cluster.ConnectOnly();
         server.Crash();
         server.Restart();

@@ -13,7 +13,7 @@ public sealed class SiblingScenarios
     {
         for (var round = 0; round < 5; round++)
         {
-            // The server that accepts the second write gets the first value only later.
+            cluster.World.Announce("a value is replaced on a server that gets it only later, when the links are repaired");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             cluster.ConnectOnly();
             await cluster.ReplaceAsync(servers[0], servers[0], Cart, $"{round}: first value");
@@ -21,6 +21,7 @@ public sealed class SiblingScenarios
             cluster.EndFaults();
             await cluster.AgreeAsync();
 
+            cluster.World.Announce("two clients that have read the same values both write on one server");
             var seen = await cluster.ReadAsync(servers[0], Cart) ?? SeenValues.None;
             await cluster.WriteAsync(servers[1], Cart, $"{round}: first client", seen);
             await cluster.WriteAsync(servers[1], Cart, $"{round}: second client", seen);
@@ -37,6 +38,7 @@ public sealed class SiblingScenarios
         for (var round = 0; round < 3; round++)
         {
             var servers = cluster.Shuffled(cluster.RandomFor(round));
+            cluster.World.Announce("clients write one key on both sides of a partition, which then ends");
             cluster.Partition(servers[..2], servers[2..]);
             await cluster.ReplaceAsync(servers[0], servers[0], Cart, $"{round}: one side");
             await cluster.ReplaceAsync(servers[2], servers[3], Cart, $"{round}: other side");
@@ -44,7 +46,7 @@ public sealed class SiblingScenarios
             cluster.EndFaults();
             await cluster.AgreeAsync();
 
-            // The server that is cut off still has the replaced values.
+            cluster.World.Announce("a write replaces both values while a server that has them is cut off; then it returns");
             cluster.Isolate(servers[4]);
             await cluster.ReplaceAsync(servers[0], servers[1], Cart, $"{round}: merged");
             await cluster.PassAsync(1.Seconds());
@@ -68,6 +70,7 @@ public sealed class SiblingScenarios
             [kinds.CutOffSome, kinds.CutOneWay, kinds.PauseSome, kinds.CrashSome, kinds.CrashAtEffect, kinds.ChangeNetwork]);
         var seen = new SeenValues[3];
         Array.Fill(seen, SeenValues.None);
+        cluster.World.Announce("three clients read and write one key during a random mix of faults");
         for (var round = 1; round <= 40; round++)
         {
             var random = cluster.RandomFor(round);
@@ -83,8 +86,10 @@ public sealed class SiblingScenarios
             await faults.InjectAsync(random);
         }
 
+        cluster.World.Announce("the faults end, and all servers must agree");
         cluster.EndFaults();
         await cluster.AgreeAsync();
+        cluster.World.Announce("all servers restart while they are apart; each replaces its values, and they are connected again");
         cluster.ConnectOnly();
         cluster.CrashAll();
         cluster.RestartAll();

@@ -40,10 +40,12 @@ public sealed class SpreadScenarios
     public async Task Reconnected_halves_send_only_what_differs(EventualCluster cluster)
     {
         const int Each = 10;
+        cluster.World.Announce("the servers get a hundred long elements, and must agree");
         await FillAsync(cluster);
         // A server may send an element until the receiver confirms it, even if that one has got it from a third server.
         await cluster.PassAsync(2.Seconds());
         var half = cluster.Draw(cluster.RandomFor(0), 2);
+        cluster.World.Announce("the servers are split for half a minute, and each side gets ten elements");
         cluster.Partition(half, cluster.Except(half));
         for (var round = 0; round < Each; round++)
         {
@@ -53,6 +55,7 @@ public sealed class SpreadScenarios
             await cluster.PassAsync(3.Seconds());
         }
 
+        cluster.World.Announce("two sides that differ in twenty elements are connected again, and the bytes are counted");
         cluster.EndFaults();
         var bytes = cluster.Network.Bytes;
         var start = cluster.World.Now;
@@ -68,13 +71,16 @@ public sealed class SpreadScenarios
     [Scenario(Part = "A", Servers = 5)]
     public async Task Servers_that_agree_send_little(EventualCluster cluster)
     {
+        cluster.World.Announce("the servers get a hundred long elements, and must agree");
         await FillAsync(cluster);
+        cluster.World.Announce("nothing changes for six seconds, and the requests and bytes are counted");
         await cluster.PassAsync(1.Seconds());
         var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
         await cluster.PassAsync(5.Seconds());
         Rules.QuietCalls.Times(5).Check(cluster.World, cluster.Network.Calls - calls, "requests in 5 s in which nothing changed");
         Rules.QuietBytes.Times(5).Check(cluster.World, cluster.Network.Bytes - bytes, "bytes in 5 s in which nothing changed");
 
+        cluster.World.Announce("one server gets an element after six quiet seconds");
         await cluster.AddAsync(cluster.Servers[0], "after the pause");
         await cluster.AgreeOnSetAsync();
     }

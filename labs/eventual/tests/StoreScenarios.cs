@@ -115,6 +115,7 @@ public sealed class StoreScenarios
     public async Task A_restarted_server_reuses_no_stamp(EventualCluster cluster)
     {
         var server = cluster.Draw(cluster.RandomFor(0), 1)[0];
+        cluster.World.Announce("a server that is cut off gets a put, crashes and restarts, twelve times");
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
@@ -127,8 +128,10 @@ public sealed class StoreScenarios
             server.Restart();
         }
 
+        cluster.World.Announce("a server that has crashed around twelve puts is connected again, and all must agree");
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
+        cluster.World.Announce("a server learns of another's puts, restarts while it is cut off, puts the same key, and returns");
         await PutAfterNewerOnesAsync(cluster, server);
     }
 
@@ -139,6 +142,7 @@ public sealed class StoreScenarios
     public async Task A_server_that_starts_late_catches_up(EventualCluster cluster)
     {
         var late = cluster.Draw(cluster.RandomFor(0), 1)[0];
+        cluster.World.Announce("one server is down from the start, while the others get 40 puts and 300 elements");
         late.Crash();
         var others = cluster.Except(late);
         for (var round = 0; round < 40; round++)
@@ -152,18 +156,23 @@ public sealed class StoreScenarios
         for (var number = 0; number < 300; number++)
             await cluster.AddAsync(others[number % others.Count], $"element {number}");
 
+        cluster.World.Announce("a server starts with an empty disk, after the others got 40 puts and 300 elements");
         late.Restart();
         await cluster.AgreeOnKeysAsync();
         await cluster.AgreeOnSetAsync();
+        cluster.World.Announce("the server that started late puts long values in ten keys");
         for (var key = 0; key < 10; key++)
             await cluster.PutAsync(late, $"key {key}", $"late{new string('.', 2000)}");
         await cluster.AgreeOnKeysAsync();
+        cluster.World.Announce("one server puts twenty short values beside ten long ones, and the bytes are counted");
         await PutShortValuesAsync(cluster, late);
 
+        cluster.World.Announce("one server deletes fifty keys with long names");
         for (var key = 0; key < 50; key++)
             await cluster.PutAsync(late, $"deleted {key}{new string('.', 100)}", null);
         await cluster.AgreeOnKeysAsync();
 
+        cluster.World.Announce("nothing changes after many puts and deletions, and the bytes are counted");
         // Servers that agree don't send all values and deletions again and again.
         await cluster.PassAsync(1.Seconds());
         var bytes = cluster.Network.Bytes;

@@ -14,15 +14,18 @@ public sealed class CrashScenarios
         cluster.Start(plan with { MapTime = _ => 1.Seconds(), KeyTime = _ => 200.Milliseconds() });
         await cluster.WhenAsync("maps on two workers", () => cluster.Workers.Count(worker => worker.IsMapping) >= 2);
         var crashed = cluster.Workers.Where(worker => worker.IsMapping).Take(2).ToList();
+        cluster.World.Announce("two of three workers crash during their maps, and stay down until the first reduce");
         foreach (var worker in crashed)
             worker.Crash();
         // After ten seconds, the last worker gets their tasks, one after the other.
         await cluster.WhenAsync(
             Rules.NextWorker.Plus(Limits.TwoCrashes - Limits.NextWorker), "the first reduce", () => cluster.Watch.HasReduced);
+        cluster.World.Announce("the two workers that crashed during maps restart; then a worker crashes for good during a reduce");
         foreach (var worker in crashed)
             worker.Restart();
         (await cluster.FirstWorkerAsync("a reduce", worker => worker.IsReducing)).Crash();
         await cluster.FinishAsync(Rules.Job);
+        cluster.World.Announce("");
         // The first two workers restarted when their maps were done.
         cluster.CheckMaps(2, "only its first worker had crashed");
     }
@@ -91,11 +94,13 @@ public sealed class CrashScenarios
             KeyTime = other => !isMap && other == key ? needed : 10.Milliseconds(),
         });
         string slow = isMap ? $"map {file}" : cluster.Watch.ReduceOf(key);
+        cluster.World.Announce($"one task, {slow}, needs more than ten seconds on any worker");
         if (isRestarted)
         {
             var first = await cluster.FirstWorkerAsync(
                 "the slow task", worker => cluster.Watch.Running.Any(task => task.Worker == worker.Node && task.Name == slow));
             await cluster.PassAsync(lost);
+            cluster.World.Announce($"one task, {slow}, needs more than ten seconds, and its first worker restarts during it");
             first.Crash();
             first.Restart();
         }

@@ -36,6 +36,7 @@ public sealed class LateScenarios
         cluster.Start(plan with { MapTime = _ => 2.Seconds() });
         var slow = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
         string map = cluster.Watch.Running.First(task => task.Worker == slow.Node).Name;
+        cluster.World.Announce("a worker is paused during a map, and resumes while another does that map in a slow folder");
         slow.PauseOrResume();
         await cluster.WhenAsync(
             Rules.NextWorker, "another worker to begin the map", () => cluster.Watch.Running.Count(task => task.Name == map) >= 2);
@@ -44,11 +45,12 @@ public sealed class LateScenarios
         await cluster.PassAsync(cluster.RandomFor(1).Between(1500.Milliseconds(), 2500.Milliseconds()));
         slow.PauseOrResume();
 
-        // Then two workers do the same reduce, and write the same output file.
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
+        cluster.World.Announce("");
         cluster.Files.Latency = 1.Milliseconds();
         slow = await cluster.FirstWorkerAsync("a reduce", worker => worker.IsReducing);
         string reduce = cluster.Watch.Running.First(task => task.Worker == slow.Node && !task.IsMap).Name;
+        cluster.World.Announce("a worker is paused during a reduce, and resumes while another does that reduce in a slow folder");
         slow.PauseOrResume();
         await cluster.WhenAsync(
             Rules.NextWorker, "another worker to begin the reduce", () => cluster.Watch.Running.Count(task => task.Name == reduce) >= 2);
@@ -102,8 +104,8 @@ public sealed class LateScenarios
     public async Task A_worker_that_is_cut_off_comes_back(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 6, reduces: 4));
-        // For two minutes, no worker can reach the coordinator.
         await cluster.PassAsync(500.Milliseconds());
+        cluster.World.Announce("for two minutes, no worker can reach the coordinator");
         foreach (var worker in cluster.Workers)
         {
             worker.CutRequests();
@@ -113,6 +115,7 @@ public sealed class LateScenarios
         await cluster.PassAsync(120.Seconds());
         cluster.Network.Heal();
 
+        cluster.World.Announce("after two minutes without the coordinator, single workers are cut off for seconds, three times");
         for (int round = 1; round <= 3; round++)
         {
             var random = cluster.RandomFor(round);
@@ -123,6 +126,7 @@ public sealed class LateScenarios
             cluster.Network.Heal();
         }
 
+        cluster.World.Announce("all links work again after cuts of minutes and of seconds, and the job must finish");
         await cluster.FinishAsync(Rules.Job);
     }
 
