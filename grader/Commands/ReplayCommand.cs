@@ -65,13 +65,13 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var (graded, traced) = Repeat(trial, scenario, submission);
 
         var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
-        var report = new ReplayReport(Screen.Open(Context), events, submission)
+        var place = submission.InTerminal(Catalog).Offering(CommandFor(parsed, trial, scenario, submission.Replay));
+        var report = new ReplayReport(Screen.Open(Context), events, place)
         {
             IsVerbose = parsed.GetValue(_verbose),
             Rules = suite.Suite.Rules,
             IsOnScreen = Context.WindowWidth is not null,
         };
-        var place = submission.InTerminal(Catalog).Offering(CommandFor(parsed, trial, scenario, submission.Replay));
         var shown = ShownFailure.OfRun(scenario, traced, place, new RunOrigin(trial.Attempt));
         report.Print(scenario, graded, traced, shown, parsed.GetValue(_field));
         string? doubt = DoubtAbout(parsed, trial, scenario, graded);

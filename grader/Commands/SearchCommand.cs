@@ -92,7 +92,7 @@ internal sealed class SearchCommand(CommandContext context)
     private ShownFailure Shrink(LoadedSubmission submission, FoundFailure found, int jobs)
     {
         var scenario = found.Scenario;
-        var report = new ShrinkReport(Screen.Open(Context), submission) { ShowsEvidence = false };
+        var report = new ShrinkReport(Screen.Open(Context)) { ShowsEvidence = false };
         var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
         var shrinker = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
         var files = new ShrunkFiles(Catalog, scenario, submission.Replay);

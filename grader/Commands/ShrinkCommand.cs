@@ -50,7 +50,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
         string? doubt = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.Doubt();
         if (doubt is not null) Context.Print($"{doubt}\n");
-        var report = new ShrinkReport(Screen.Open(Context), submission);
+        var report = new ShrinkReport(Screen.Open(Context));
         var run = new ShrinkRun(
             submission.Job,
             scenario,

@@ -16,6 +16,8 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     /// <summary>Whether a scenario uses the student's classes, so that it must be compiled again when they change.</summary>
     public bool UsesSubmission => Content.Submission is not null;
 
+    private string? Course { get; init; }
+
     private string UnitTestNote => $"a [Test] runs only under dotnet test labs/{Suite.Lab.Name}/{MyTests.Folder}";
 
     /// <summary>Returns the folder of a lab's tests.</summary>
@@ -41,6 +43,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
             return new MyTestsBuild(content, content.Load(suite.Suite), compiled?.Warnings ?? [])
             {
                 HasUnitTests = compiled is { HasUnitTests: true },
+                Course = catalog.Course,
             };
         }
         catch (Exception error)
@@ -55,7 +58,8 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     public Suite Require()
     {
         if (Suite.Scenarios.Count > 0) return Suite;
-        string help = HasUnitTests ? UnitTestNote : "labs/REFERENCE.md#your-own-tests says how to write one";
+        string guide = SectionLinks.WithLines("labs/REFERENCE.md#your-own-tests", Course);
+        string help = HasUnitTests ? UnitTestNote : $"{guide} says how to write one";
         throw new InputException($"labs/{Suite.Lab.Name}/{MyTests.Folder} has no scenario and no plan; {help}");
     }
 

@@ -42,6 +42,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
             Handout = ReportPlace.HandoutOf(lab),
             Source = TestSource.Of(lab, scenario),
             PathFor = place.PathFor,
+            PagePathFor = place.PathFor,
             Picture = isSame ? trial.Picture : null,
         };
 

@@ -90,8 +90,8 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
             + $"To solve the labs yourself, make your own repository, and work there: {ShellWord.Launcher} handout ../my-labs"
         : null;
 
-    /// <summary>Returns a file's path, relative to the root if it is in the repository.</summary>
-    public string PathFor(string path) => Relative(Root, path);
+    /// <summary>Returns a file's path, relative to the root if it is in the repository. A link to a section gets its line.</summary>
+    public string PathFor(string path) => SectionLinks.WithLines(Relative(Root, path), Root);
 
     /// <summary>Returns the command that repeats a trial.</summary>
     public string ReplayCommand(Lab lab, Scenario scenario, ulong seed)

@@ -46,9 +46,10 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
 
     private static ReportLine Command(string command, string head = "  ") => new(head, command, LineStyle.Command);
 
-    private IEnumerable<ReportLine> AdviceLines(List<Advice> advice, TestFailures failures) => new AdviceLayout(suite.Rules)
-        .Blocks(advice, failures.All)
-        .SelectMany(block => block.With((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
+    private IEnumerable<ReportLine> AdviceLines(List<Advice> advice, TestFailures failures) =>
+        new AdviceLayout(suite.Rules) { PathFor = place.PathFor }
+            .Blocks(advice, failures.All)
+            .SelectMany(block => block.With((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
 
     private IEnumerable<ReportLine> StartLines(FailureReport first)
     {

@@ -9,8 +9,8 @@ namespace Labs.Grader.Grading;
 /// <summary>Prints one trial: its events in order, the submission's output, and the result.</summary>
 /// <param name="console">The console to print on.</param>
 /// <param name="events">The filter for the events.</param>
-/// <param name="submission">The submission.</param>
-internal sealed class ReplayReport(IAnsiConsole console, EventLines events, LoadedSubmission submission)
+/// <param name="place">The place where it is read.</param>
+internal sealed class ReplayReport(IAnsiConsole console, EventLines events, ReportPlace place)
 {
     private const int LineMax = 2000;
     private const int LastEvents = 30;
@@ -53,7 +53,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Load
         _rowsSinceResult = 0;
         Print(_result);
         if (traced.Run.Failure is not null) Print(shown.Body(IsVerbose));
-        var advice = new AdviceLayout(Rules) { PathFor = submission.FromHere }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
+        var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
         Print([.. advice.SelectMany(block => block.Lines)]);
         if (cut is not null) Print(cut);
         if (HostEnded.Is(graded)) return;
@@ -128,7 +128,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Load
         Print("");
         Print(title);
         foreach (string line in PlainText.Lines(text, most: 64 * 1024).TrimEnd('\n').Split('\n'))
-            Print($"  | {submission.FromHere(line)}");
+            Print($"  | {place.PathFor(line)}");
     }
 
     // Returns a sentence that says what was left out; null if nothing was.
@@ -151,7 +151,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Load
 
     private void PrintLines(string[] lines)
     {
-        foreach (string line in lines) Print(submission.FromHere(PlainText.Line(line, LineMax)));
+        foreach (string line in lines) Print(place.PathFor(PlainText.Line(line, LineMax)));
     }
 
     private void PrintOtherCourse(Scenario scenario, TrialResult graded, TrialResult traced)
@@ -179,7 +179,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Load
         string whole = $"after {TraceText.Time(result.Run.VirtualTime)} of virtual time";
         if (result.Verdict == Verdict.Passed) return [new("", $"Passed {whole}.")];
         var report = FailureReport.WithoutEvents(scenario, result);
-        var reason = new ReportLayout(report with { Violation = report.Violation.WithTexts(submission.FromHere) }).Reason();
+        var reason = new ReportLayout(report with { Violation = report.Violation.WithTexts(place.PathFor) }).Reason();
         if (result.Run.Failure is not { } failure) return [new("", $"Inconclusive {whole}:", LineStyle.Title), .. reason];
         string when = HostEnded.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
         return [new("", $"Failed{when}:", LineStyle.Title), .. reason];

@@ -12,7 +12,7 @@ internal static class ReportPlaces
         var replay = submission.Replay.InTerminal(catalog);
         return submission.InFiles() with
         {
-            PathFor = submission.FromHere,
+            PathFor = text => submission.FromHere(SectionLinks.WithLines(text, catalog.Course)),
             CommandsFor = (scenario, report) => [report.IsUnwritten ? replay.Watch() : replay.For(scenario.Name, report.Seed)],
             ModelAdviceFor = replay.ModelAdvice,
             ShrinkCommand = replay.ForLast("shrink"),

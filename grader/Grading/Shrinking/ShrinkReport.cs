@@ -9,8 +9,7 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Prints how a failing trial is shrunk, and the events of the shortest run.</summary>
 /// <param name="console">The console to print on.</param>
-/// <param name="submission">The submission.</param>
-internal sealed class ShrinkReport(IAnsiConsole console, LoadedSubmission submission)
+internal sealed class ShrinkReport(IAnsiConsole console)
 {
     private const int LineMax = 2000;
 
@@ -43,7 +42,7 @@ internal sealed class ShrinkReport(IAnsiConsole console, LoadedSubmission submis
         Print("");
         Print($"{scenario.Title}:");
         foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineMax)}.");
-        foreach (string line in Story.Of(smallest.Run)) Print(submission.FromHere(PlainText.Line(line, LineMax)));
+        foreach (string line in Story.Of(smallest.Run)) Print(shown.Report.PathFor(PlainText.Line(line, LineMax)));
         if (ShowsEvidence)
         {
             Print("");
@@ -52,7 +51,7 @@ internal sealed class ShrinkReport(IAnsiConsole console, LoadedSubmission submis
 
         Print("");
         foreach (string line in doubts ?? [])
-            Print(submission.FromHere(PlainText.Line(line, LineMax)));
+            Print(shown.Report.PathFor(PlainText.Line(line, LineMax)));
         if (run.IsNondeterministic) Print("Two runs with the same seed and the same faults differed: the submission is not deterministic.");
     }
 

@@ -84,7 +84,10 @@ public sealed partial class SameWordsTests
         using var scope = Assert.EnterMultipleScope();
         foreach (var (route, output) in outputs)
         {
-            string unwrapped = Spaces().Replace(output, " ");
+            // A terminal needs the line of a heading, and a link on the web must not have it.
+            bool isTerminal = route is "dotnet test" or "replay";
+            Assert.That(output, Does.Not.Contain(isTerminal ? ".md#" : ".md:"), route);
+            string unwrapped = Spaces().Replace(HeadingLine().Replace(output, ""), " ");
             foreach (string fact in facts) Assert.That(unwrapped, Does.Contain(Spaces().Replace(fact, " ")), $"{route}:\n{output}");
         }
     }
@@ -93,8 +96,9 @@ public sealed partial class SameWordsTests
     {
         var first = headline.Match(grade);
         Assert.That(first.Success, Is.True, grade);
+        Assert.That(grade, Does.Not.Contain(".md#"));
         var rows = Row().Matches(grade, first.Index);
-        return [.. rows.Prepend(first).Select(match => match.Groups["fact"].Value)];
+        return [.. rows.Prepend(first).Select(match => HeadingLine().Replace(match.Groups["fact"].Value, ""))];
     }
 
     private static ScratchFolder WithMutant(string lab, string mutant)
@@ -128,6 +132,9 @@ public sealed partial class SameWordsTests
     [GeneratedRegex(@"(?<=^ *)(?:> +)?\d+\.\d{3} s (?:\s+\S+){3}|\d+ facts? \w+ left out",
         RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimelineRow();
+
+    [GeneratedRegex(@"(?<=\.md):\d+(?=#)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex HeadingLine();
 
     [GeneratedRegex(@"--seed (?<seed>0x\w+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SeedOption();

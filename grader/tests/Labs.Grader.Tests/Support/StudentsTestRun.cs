@@ -33,6 +33,8 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
     {
         File.WriteAllText(Path.Combine(root, "Labs.sln"), "");
         CopySuite();
+        foreach (string page in Directory.GetFiles(Path.Combine(BuiltLab.RootFolder, "labs", lab.Name), "*.md"))
+            File.Copy(page, Path.Combine(root, "labs", lab.Name, Path.GetFileName(page)));
         CompileSubject();
         var start = new ProcessStartInfo("dotnet", ["test", Suite, "--filter", $"Name={scenario}"])
         {
