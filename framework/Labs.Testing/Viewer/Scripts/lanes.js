@@ -169,8 +169,8 @@ class Lanes {
     this.canvas = canvas;
     this.run = run;
     this.nodes = nodes;
-    // A few lanes out of many need their whole names.
-    const laneMin = nodes.length < run.nodes.length ? 58 : 22;
+    // A few lanes out of many need their whole names. In a narrow window, these stand upright instead.
+    const laneMin = nodes.length < run.nodes.length && window.innerWidth > 1000 ? 58 : 22;
     // The text of the events needs most of the window.
     const width = Math.min(460, window.innerWidth / 3, Math.max(window.innerWidth / 6.8, laneMin * nodes.length));
     this.lane = Math.max(7, Math.min(58, width / Math.max(1, nodes.length)));
