@@ -55,7 +55,8 @@ public sealed partial class GradeScreenTests
     private static string Steady(string output) => Unsteady().Replace(output, "");
 
     [GeneratedRegex(
-        @"^\.\.\. \d+ % done.*\n|^This system lacks[\s\S]*?code\.\n| in [\d.]+ s(?=\.$)|(?<=^  picture  ).*(?=\.labs/)| +$",
+        @"^\.\.\. \d+ % done.*\n|^This system lacks[\s\S]*?code\.\n| in [\d.]+ s(?=\.$)|(?<=^  picture  ).*(?=\.labs/)"
+            + "|(?<=^  test     ).*(?=labs/echo/)| +$",
         RegexOptions.Multiline,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Unsteady();

@@ -86,10 +86,11 @@ public sealed partial class GradeTests
         Assert.That(lines[at + 2], Does.Match(@"^  3 of 3 trials failed, at 0\.\d{3} s of virtual time$"));
         Assert.That(lines[at + 3], Does.EndWith("server 0  Say returns \"no\" at once"));
         Assert.That(lines[at + 4].Trim(), Is.EqualTo("theirs/echo/src/Theirs.cs:7"));
-        Assert.That(lines[at + 6], Is.EqualTo("  read     labs/echo/README.md#what-failures-mean"));
+        Assert.That(lines[at + 6], Does.StartWith("  test  ").And.EndWith("labs/echo/tests/EchoScenarios.cs:7"));
+        Assert.That(lines[at + 7], Is.EqualTo("  read     labs/echo/README.md#what-failures-mean"));
         const string Trial = "echo --scenario It_says_back_what_it_hears --seed 0x[0-9a-f]{16} --submission theirs$";
-        Assert.That(File.Exists(Path.Combine(submission.Folder, lines[at + 7].Split("  picture  ")[1])), Is.True);
-        Assert.That(lines[at + 8], Does.Match($@"^  run      \./lab replay {Trial}"));
+        Assert.That(File.Exists(Path.Combine(submission.Folder, lines[at + 8].Split("  picture  ")[1])), Is.True);
+        Assert.That(lines[at + 9], Does.Match($@"^  run      \./lab replay {Trial}"));
     }
 
     [Test]
