@@ -161,9 +161,9 @@ public sealed class ServiceSnapshotScenarios
         {
             using var story = cluster.World.Announce(meanwhile switch
             {
-                Meanwhile.MinutesPass => "a put's reply is lost; five minutes pass, other clients put values, and all servers restart",
-                Meanwhile.ClientRestarts => "a put's reply is lost; another client restarts and puts 200 times, and all servers restart",
-                _ => "a put's reply is lost; other clients put 40 values, and all servers restart",
+                Meanwhile.MinutesPass => "a put's reply is lost; its client stays cut off for five minutes, and others put values",
+                Meanwhile.ClientRestarts => "a put's reply is lost; its client stays cut off while another one restarts 200 times",
+                _ => "a put's reply is lost; its client stays cut off while others put 40 values",
             });
             foreach (var server in cluster.Servers)
                 cluster.Network.Cut(server.Node, clients[0].Node);
@@ -178,6 +178,7 @@ public sealed class ServiceSnapshotScenarios
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 40; i++)
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}", (40 * round) + i);
+            cluster.World.Announce("all servers restart, and a client whose put lost its reply, many puts ago, reaches them again");
             cluster.CrashAll();
             cluster.EndFaults();
             await cluster.WithinAsync(Rules.AfterFaults, "the operations of a reconnected client", "one client", put);

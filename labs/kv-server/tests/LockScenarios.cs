@@ -131,13 +131,14 @@ public sealed class LockScenarios
 
         cluster.World.Announce("");
         await cluster.GetsLockAsync(clients[0], "l");
-        cluster.World.Announce("four clients wait ten seconds for a lock; then its holder releases it");
+        cluster.World.Announce("four clients wait ten seconds for a lock");
         var waiting = clients.Skip(1).Select(client => cluster.RunAsync(() => client.AcquireAsync("l"))).ToList();
         var calls = cluster.Network.Calls;
         await cluster.PassAsync(10.Seconds());
         Rules.RequestsWhileWaiting.Times(4).Check(
             cluster.World, cluster.Network.Calls - calls, "requests from four clients that wait 10 s for a lock");
         Rules.OneHolder.Check(waiting.TrueForAll(task => !task.IsCompleted), "a second client acquired \"l\" while the first held it");
+        cluster.World.Announce("a client releases a lock for which four others have waited ten seconds");
         await clients[0].ReleaseAsync("l");
         await cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"l\"", Task.WhenAny(waiting));
 

@@ -115,8 +115,8 @@ public sealed class MoveScenarios
                 client.ReachOnly([], [cluster.Store]);
             var known = leader == KnownLeader.MissesTheMove ? await old.LeaderAsync() : null;
             using var story = cluster.World.Announce(known is null
-                ? "shards move and get newer values; then clients that can't reach the store ask for them"
-                : "the old owner's leader misses a move, and returns; then clients that can't reach the store ask for moved keys");
+                ? "a group joins, and a client that knew the old owner gets and puts the keys that have moved"
+                : "the old owner's leader is cut off while a group joins, and while a client gets and puts the moved keys");
             if (known is not null)
             {
                 old.Isolate(known);
@@ -141,6 +141,7 @@ public sealed class MoveScenarios
                 // After this long value, the others have only a snapshot of the move.
                 var kept = ShardCluster.Keys.Except(moved).First();
                 await cluster.Clients[0].PutsAsync(kept, new string('x', 500), (await cluster.Clients[0].GetAsync(kept)).Version);
+                cluster.World.Announce("the old owner's former leader returns after a move, and the rest of its group restarts");
                 old.Reconnect(known);
                 await cluster.PassAsync(500.Milliseconds());
                 await old.ElectAsync(known);
@@ -148,12 +149,14 @@ public sealed class MoveScenarios
 
             cluster.Patience = null;
             var random = cluster.RandomFor(round);
+            cluster.World.Announce("clients that have missed a move, and can't reach the store, get and put the moved keys");
             List<Task> underWay = [.. cluster.Clients.Skip(1).Select(client => AskAsync(client, moved[random.Next(moved.Length)]))];
             await cluster.PassAsync(Limits.NoAnswer);
-            cluster.World.Announce("clients that have missed a move reach the store again; then the old owner leaves");
+            cluster.World.Announce("clients that have missed a move reach the store again");
             cluster.EndFaults();
             await cluster.FinishAsync("clients with an old configuration", underWay);
             cluster.PatienceRule = Rules.Operation;
+            cluster.World.Announce("the old owner leaves, so that its other shards move, too");
             await cluster.LeaveAsync(controller, old);
             (old, next) = (next, old);
 

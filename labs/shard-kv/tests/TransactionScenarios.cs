@@ -220,11 +220,10 @@ public sealed class TransactionScenarios
         joining = cluster.AddGroup();
         await MoveAllAsync();
         var last = log.TransactAsync(slow, await log.ReadAsync(slow, Lists), _ => true);
-        cluster.World.Announce("a client pauses in a transaction; another one makes 100 more, and all servers of the owner restart");
+        cluster.World.Announce("a client pauses in a transaction; another one reads its keys, and makes 100 transactions");
         await cluster.PassAsync(30.Milliseconds());
         slow.Node.Pause();
         await UseLockedAsync(cluster, other, log.ReadAsync(other, Lists));
-        // Meanwhile, the home's shard gets a hundred other decisions.
         string busy = NewKeyAtHome();
         for (var version = 0; version < 100; version++)
         {
@@ -234,6 +233,7 @@ public sealed class TransactionScenarios
             Rules.AllOrNothing.Check(version > 0 || await put, $"no client has used \"{busy}\", but a transaction that creates it failed");
         }
 
+        cluster.World.Announce("after 100 other transactions, a group restarts, and a client resumes its paused transaction");
         serving.CrashAll();
         serving.RestartAll();
         slow.Node.Resume();

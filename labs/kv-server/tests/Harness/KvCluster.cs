@@ -43,6 +43,7 @@ public sealed class KvCluster : Cluster
     public async Task<IReadOnlyList<KvClient>> StartWithLocksAsync(int clients)
     {
         await StartAsync(clients);
+        using var story = World.Announce("at the start, two clients acquire and release a lock, one after the other", line: 0);
         var (first, last) = (_clients[0], _clients[^1]);
         await GetsLockAsync(first, "greeting lock");
         var waiting = RunAsync(() => last.AcquireAsync("greeting lock"));

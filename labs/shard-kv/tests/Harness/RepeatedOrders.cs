@@ -34,7 +34,7 @@ internal static class RepeatedOrders
             await cluster.ChangedAsync($"{controller}", controller.MoveAsync(shard, cluster.Groups[owner - 1]));
             cluster.Profile = cluster.Reliable;
             await cluster.PassAsync(500.Milliseconds());
-            cluster.World.Announce("a shard has moved away and back; followers restart, copies of the orders arrive, and leaders crash");
+            cluster.World.Announce("a shard has moved away and back; followers restart, and copies of the orders arrive");
             foreach (var server in cluster.Groups.SelectMany(group => group.Servers).Where(server => !server.Leads))
             {
                 server.Crash();
@@ -45,6 +45,7 @@ internal static class RepeatedOrders
             await cluster.FinishAsync($"{client}", held);
             // This client still asks the group that had the shard between the two moves.
             await cluster.FinishAsync($"{client}", client.GetAsync(keys[1]));
+            cluster.World.Announce("after the copies of old orders, the leaders crash, and a client gets the shard's keys");
             foreach (var group in cluster.Groups)
                 group.Leader?.Crash();
             foreach (var key in keys)
