@@ -75,7 +75,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         var files = FilesOf(parsed, request, results);
         if (parsed.GetValue(_dryRun))
         {
-            if (folder is not null) matching.Write(results);
+            if (folder is not null) Record(writesTables: true);
             if (results.HasBatch) report.Print($"{folder} already has results, so it won't remember the options of this dry run.");
             else if (folder is not null) files.DroppedOptions = Remember(parsed, results);
             report.PrintDryRun(matching, hasFolder: folder is not null, files.Plan(plan));
@@ -89,13 +89,19 @@ internal sealed partial class BatchCommand(CommandContext context)
         results.WriteShared(ResultsLayout.Inputs, BatchInputs.Unfinished);
         foreach (string line in matching.Facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
         if (kept.Plan() is { } note) report.Print(note);
-        if (request.Shard is null) matching.Write(results);
+        Record(writesTables: request.Shard is null);
         import.Listing.Unpacker.Write();
         return Grade(parsed, request, results, files, report, rows =>
         {
             new ImportReport(import, request.Rules, [.. rows.UnionBy(plan, row => row.Submission.Name)]).Write(results);
             foreach (string line in matching.SettledBy(rows)) report.Print(line);
         });
+
+        void Record(bool writesTables)
+        {
+            if (writesTables) matching.Write(results);
+            request.Rules.Stored?.Keep(plan.Select(row => row.Submission));
+        }
     }
 
     // Applies all rules that need no trials. Reading a clone takes several processes, so that is done for many at once.
@@ -173,19 +179,20 @@ internal sealed partial class BatchCommand(CommandContext context)
         course.CheckReferences(lab);
         var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), patterns: null);
         var labs = LabsOf(suite.Suite, scenarios);
-        var due = DeadlineOf(parsed)?.Due;
+        var deadline = DeadlineOf(parsed);
+        var due = deadline?.Due;
         var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), labs, parsed.GetValue(_gradeColumn), due)
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var seen = SeenWork.Read(results.Folder);
         var decisions = Decisions.Read(results.Folder, seen, due);
-        var log = AttemptLog.Read(results.Folder);
-        var times = KnownTimes.Read(results.Folder).WithAnswers(decisions, log);
-        settings = settings with { Decisions = decisions, IsDecidedFor = times.IsDecidedFor };
+        var log = AttemptLog.Read(results.Folder, due);
+        var times = KnownTimes.Read(results.Folder, due);
+        settings = settings with { Decisions = decisions, OwnerOfTime = new TimeOwners(decisions, log, times, deadline).Find };
         var import = ClassImport.Read(Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings);
         if (seen == SeenWork.None) seen = FormerlySeen.In(results, import);
         var request = Request(parsed, suite, scenarios, course, import);
         var kept = new KeptResults(request, results);
-        var stored = new StoredWork(import, log, name => new SubmissionFolder(results, name).FindAll(), kept.IsCurrent);
+        var stored = new StoredWork(import, log, new AttemptCopies(results.Layout.CopiesFolder, settings.Inspector), kept.LatestOf);
         return (import, request with { Rules = Rules(parsed, suite.Suite, scenarios, import.Authorship, seen, times, stored) });
     }
 

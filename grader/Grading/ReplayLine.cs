@@ -16,6 +16,9 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     /// <summary>The parts that are due, separated by commas, if only these are graded; otherwise null.</summary>
     public string? DueParts { get; init; }
 
+    /// <summary>The release that ran the trials, if the commands may be run on another machine or much later; otherwise null.</summary>
+    public string? NamedRelease { get; init; } = Release.Current;
+
     /// <summary>The lower labs that the suite's models replaced.</summary>
     public IReadOnlyList<string> Models { get; private init; } = [];
 
@@ -26,9 +29,6 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     private bool NeedsNoModel { get; init; }
 
     private string Launcher { get; init; } = ShellWord.Launcher;
-
-    // Commands name the release of Labs if they may be run on another machine or much later.
-    private bool NamesRelease { get; init; } = true;
 
     /// <summary>Returns a writer of commands for report files, which are the same on each system and for each folder.</summary>
     public static ReplayLine InFiles(Lab lab, IReadOnlyList<string> models, IReadOnlyList<string> references) =>
@@ -46,11 +46,11 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     public ReplayLine InTerminal(LabCatalog catalog)
     {
         bool isElsewhere = catalog.Here != catalog.Root && File.Exists(Path.Combine(catalog.Root, "lab"));
-        if (!isElsewhere) return this with { NamesRelease = false };
+        if (!isElsewhere) return this with { NamedRelease = null };
         string script = SourcePaths.FromHere(catalog, "lab");
         return this with
         {
-            NamesRelease = false,
+            NamedRelease = null,
             // The usual launcher has the separator of the user's shell.
             Launcher = ShellWord.Quote(Launcher.Contains('\\') ? script.Replace('/', '\\') : script),
             Plans = [.. Plans.Select(plan => plan with { Path = SourcePaths.FromHere(catalog, plan.Path) })],
@@ -94,7 +94,7 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     private string Command(string verb, string scenario, ulong seed) =>
         Complete(Plans.FirstOrDefault(plan => plan.Name == scenario) is { } own
             ? $"{verb} {Lab} --plan {ShellWord.Quote(own.Path)}"
-            : ReplayCommand.Arguments(verb, Lab, scenario, seed, NamesRelease ? Release.Current : null));
+            : ReplayCommand.Arguments(verb, Lab, scenario, seed, NamedRelease));
 
     private string Complete(string arguments)
     {

@@ -46,7 +46,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         foreach (var row in rows.Where(row => row.Result is not null && !results.Of(row.Submission).HasResult))
         {
             var report = request.Report(row);
-            Write(row.Submission, report with { Terms = [notice, .. report.Terms] }, new Dictionary<string, string>());
+            Write(row, report with { Terms = [notice, .. report.Terms] }, new Dictionary<string, string>());
         }
 
         results.Write(ResultsLayout.PageName, Overview(rows, Others(rows), [notice], filled: null));
@@ -68,8 +68,9 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         var known = rows.Where(row => row.Counted.Former is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted))
             .Select(row => row.Submission.Name).ToHashSet();
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: known));
-        var reports = rows.Where(row => row.Result is not null).Select(row => (row.Submission, Report: request.Report(row))).ToList();
-        foreach (var (submission, report) in reports) Write(submission, report, results.Of(submission).PicturesOf(report.Result));
+        var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.Report(row))).ToList();
+        foreach (var (row, report) in graded) Write(row, report, results.Of(row.Submission).PicturesOf(report.Result));
+        var reports = graded.ConvertAll(one => (one.Row.Submission, one.Report));
         if (filled is not null) results.Write(filled.Name, filled.Content);
         if (Feedback is not null) notes.Add(new FeedbackFolder(Feedback, results).Write(reports));
         string[] outdated = Outdated([.. reports.Select(one => one.Submission.Name)], gradebook, filled);
@@ -140,9 +141,9 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             Problems = filled?.Problems ?? [],
         }.Write();
 
-    private void Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
+    private void Write(GradedSubmission row, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
-        results.Of(submission).Write(report);
-        results.Write(Path.Combine(submission.Name, FailuresPage.Name), FailuresPage.Write(report, pictures));
+        results.Of(row.Submission).Write(report);
+        results.Write(Path.Combine(row.Submission.Name, FailuresPage.Name), FailuresPage.Write(report, pictures, request.ReplayOf(row)));
     }
 }

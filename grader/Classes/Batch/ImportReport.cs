@@ -67,7 +67,8 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     {
         OutputFile.CreateFolder(results.Folder);
         var files = new DirectoryInfo(results.Folder).EnumerateFileSystemInfos();
-        if (!results.HasBatch && files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name)))
+        bool hasOthers = files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name));
+        if (!results.HasBatch && (hasOthers || results.Layout.HasUnlistedCopies))
             throw new InputException($"{results.Folder} contains other files; name an empty folder for the results");
         // The instructor may have edited the file during the grading.
         var decisions = Decisions.ReadToCompare(results.Folder);
@@ -98,6 +99,8 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         if (Questions.FirstOrDefault(question => question.Rows.Any(Is)) is { } open)
             return open.IsRepeated ? null : $"doesn't answer the question about {shown}; {open.Fix}";
         if (rows.Any(one => one.Replaced.Any(Is))) return null;
+        if (import.Submissions.Any(one => one.Versions.Any(version => Is(version.LastingName))))
+            return decision.Ignores ? "has no effect while the download has this attempt; write 'ignore' beside its file" : null;
         if (IsAboutCommit(decision))
             return decision.Ignores ? "has no effect: a commit can't be ignored; write 'counts' beside another one" : null;
         if (rows.FirstOrDefault(one => one.Submission.Names.Any(Is)) is not { } row)
@@ -110,7 +113,8 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         }
 
         if (decision.Ignores) return $"has no effect: no other version is left; to leave out the submission, write 'ignore' beside {row.Submission.Name}";
-        bool isOverruled = (decision.At is not null && row.Submission.Candidates.All(version => decision.At != version.DecidedAt))
+        var times = row.Submission.Candidates.SelectMany(version => new[] { version.DecidedAt, version.TimeOfReplaced });
+        bool isOverruled = (decision.At is not null && !times.Contains(decision.At))
             || (decision.NamesStudents && import.Settings.Decisions.Of(row.Submission)?.Students != decision.Students);
         return isOverruled ? "has no effect: another line or another version counts" : null;
 

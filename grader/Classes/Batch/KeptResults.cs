@@ -53,6 +53,18 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     /// <summary>Whether a result was graded by this release, with this suite.</summary>
     public bool IsCurrent(LabResult result) => results.Batches.Append(_now).Any(batch => IsOf(result, batch) && batch.HasSameGrader(_now));
 
+    /// <summary>Whether a regrade after a change of the suite has replaced the result that counts, but didn't need another one.</summary>
+    public bool IsLeftOver(LabResult other, LabResult? counted) =>
+        other.Framework == Release.Current && !IsCurrent(other) && counted is not null && IsCurrent(counted);
+
+    /// <summary>Reads the latest result of each version of a submission.</summary>
+    public List<EarlierResult> LatestOf(string submission)
+    {
+        var all = new SubmissionFolder(results, submission).FindAll().Where(result => result.SubmissionHash.Length > 0)
+            .OrderBy(AgeOf).DistinctBy(result => result.SubmissionHash).ToList();
+        return [.. all.Select(result => new EarlierResult(result, IsOutdated: AgeOf(result) > (request.Regrade ? 0 : AgeOf(all[0]))))];
+    }
+
     /// <summary>Says before the first trial what happens to the results of other releases; null if there are none.</summary>
     public string? Plan()
     {
@@ -68,7 +80,15 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     /// <summary>Says which release graded which results, in sentences; none if this one graded all.</summary>
     public IEnumerable<string> Describe(IReadOnlyList<GradedSubmission> rows)
     {
-        GradedSubmission[] graded = [.. rows.Where(row => row.Result is not null)];
+        var lost = rows.Where(row => row.Counted.OnlyResult is { } only && !IsCurrent(only)).ToList();
+        var note = NameList.Note(
+            "These results are from an earlier release or suite, and can't be regraded, because the folder lacks their sources",
+            lost.Select(row => row.Submission.Name));
+        return DescribeGraders([.. rows.Except(lost).Where(row => row.Result is not null)]).Concat(note);
+    }
+
+    private IEnumerable<string> DescribeGraders(GradedSubmission[] graded)
+    {
         if (graded.All(row => IsCurrent(row.Result!))) return [];
         var graders = graded.GroupBy(row => GraderOf(row.Result!))
             .OrderBy(same => same.First().Result!.Framework, ReleaseOrder.OldestFirst).ThenBy(same => same.Key, StringComparer.Ordinal)
@@ -84,6 +104,13 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     }
 
     private static bool IsOf(LabResult result, BatchSettings batch) => (result.Framework, result.SuiteHash) == (batch.Release, batch.Suite);
+
+    // The number of settings that have run the batch after the release and the suite of a result.
+    private int AgeOf(LabResult result)
+    {
+        var latestFirst = results.Batches.Append(_now).Reverse().ToList();
+        return latestFirst.TakeWhile(later => !latestFirst.Exists(batch => IsOf(result, batch) && batch.HasSameGrader(later))).Count();
+    }
 
     private string GraderOf(LabResult result) =>
         result.Framework == Release.Current && !IsCurrent(result) ? "an earlier version of the suite" : $"release {result.Framework}";

@@ -18,7 +18,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var known = folder.Find();
         var graded = new Dictionary<string, Graded>();
         var unsaved = new List<SubmittedVersion>();
-        var counted = request.Rules.Choose(submission, version => Of(version).Result, known).Counted;
+        var counted = Choose();
+        // A result without sources is outdated as soon as another version has got a newer one.
+        if (counted.OnlyResult is not null) counted = Choose();
         var own = Of(counted);
         existed = ReferenceEquals(own.Result, known);
         if (counted.IsOtherCommit) WriteCopy(counted);
@@ -26,13 +28,15 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         File.Delete(journal);
         return own.Result;
 
+        SubmittedVersion Choose() => request.Rules.Choose(submission, version => Of(version).Result, known).Counted;
+
         Graded Of(SubmittedVersion version)
         {
             if (graded.TryGetValue(version.Key, out var done)) return done;
             // The next version takes over the journal, so an interruption would lose the last one.
             Save();
             var other = folder.Find(version);
-            var kept = new[] { known, other }.FirstOrDefault(result => IsKept(result, version));
+            var kept = new[] { known, other, version.Former?.Result }.FirstOrDefault(result => IsKept(result, version));
             done = KeepOrGrade(submission, version, kept, cancel);
             graded[version.Key] = done;
             bool isStored = ReferenceEquals(done.Result, kept) && IsKept(other, version);
@@ -41,6 +45,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             if (hasSeveral) Save();
             return done;
         }
+
+        bool IsKept(LabResult? result, SubmittedVersion version) =>
+            request.Only is null && result is not null && _kept.Keeps(result, version) && !_kept.IsLeftOver(result, known);
 
         void Save()
         {
@@ -53,7 +60,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             var timed = one with { Result = WithTime(one.Result, counted) };
             if (counted.OnlyResult is not null) folder.WritePictures(new Dictionary<string, byte[]>());
             var (result, grade) = counted.OnlyResult is null ? grader.Explain(submission, counted, timed, cancel) : timed;
-            folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), Log(counted, result, grade));
+            var log = Log(request.Rules.PathOf(submission, counted), result, grade);
+            folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), log);
         }
     }
 
@@ -89,12 +97,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         return kept is not null && kept.Refusal == graded.Result.Refusal ? new Graded(kept) : graded;
     }
 
-    private bool IsKept(LabResult? result, SubmittedVersion version) =>
-        request.Only is null && result is not null && _kept.Keeps(result, version);
-
-    private IEnumerable<string> Log(SubmittedVersion version, LabResult result, GradeRequest? grade)
+    private IEnumerable<string> Log(UserPath sources, LabResult result, GradeRequest? grade)
     {
-        yield return $"submission: {PlainText.Line(Path.GetFileName(version.Path))}";
+        yield return $"submission: {PlainText.Line(Path.GetFileName(sources))}";
         yield return $"graded as: {request.Settings()}";
         if (grade is not null) yield return $"sources: {grade.Submission.Files} files, hash {grade.Submission.SourceHash}";
         foreach (var (test, failure) in result.Tests.SelectMany(test => test.Failures, (test, failure) => (test, failure)))

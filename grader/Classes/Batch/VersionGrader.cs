@@ -59,7 +59,8 @@ internal sealed class VersionGrader(BatchRequest request, ResultsFolder results,
 
     private GradeRequest Load(ClassSubmission submission, SubmittedVersion version, CancellationToken cancel)
     {
-        var choice = request.Course with { Given = version.Path, Recorded = request.CourseSources.With(version) };
+        var path = request.Rules.PathOf(submission, version);
+        var choice = request.Course with { Given = path, Recorded = request.CourseSources.With(version) };
         var loaded = LoadedSubmission.Load(compiler, request.Suite, choice, cancel);
         return new GradeRequest(request, loaded with { Name = submission.Name });
     }

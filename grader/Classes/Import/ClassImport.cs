@@ -51,8 +51,8 @@ internal sealed record ImportSettings
     /// <summary>The instructor's decisions.</summary>
     public Decisions Decisions { get; init; } = Decisions.None;
 
-    /// <summary>Whether the time beside a submission's name was first read with the sources that have a hash.</summary>
-    public Func<string, Moment, string, bool> IsDecidedFor { get; init; } = (_, _, _) => false;
+    /// <summary>Finds the attempt that the time beside a name is for, given the hashes in the download; null for the first one.</summary>
+    public Func<string, IReadOnlyList<string>, TimeOwner?> OwnerOfTime { get; init; } = (_, _) => null;
 
     /// <summary>The platform that the download is from; null to decide by its names.</summary>
     public Platform? Platform { get; init; }

@@ -28,6 +28,9 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersi
     /// <summary>The versions that this decision leaves out.</summary>
     public IReadOnlyList<SubmittedVersion> SetAside { get; init; } = [];
 
+    /// <summary>The attempt that the time beside its name is for; null if nothing speaks against the usual one.</summary>
+    public TimeOwner? TimeOwner { get; init; }
+
     /// <summary>All versions, whether or not they may count.</summary>
     public IEnumerable<SubmittedVersion> Versions => Candidates.Concat(SetAside);
 
@@ -47,12 +50,18 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersi
 /// <summary>A version of a submission that may count: one folder with sources, in one attempt.</summary>
 internal sealed record SubmittedVersion : Inspection
 {
+    /// <summary>The number of a hash's digits in a name.</summary>
+    public const int IdLength = 7;
+
     /// <summary>Makes a version with what was found when it was opened.</summary>
     public SubmittedVersion(string label, UserPath path, Inspection? found = null)
         : base(found ?? new Inspection()) => (Label, Path) = (label, path);
 
     /// <summary>The name for messages and decisions: the entry of the download, and the folder in it if it has several.</summary>
     public string Label { get; }
+
+    /// <summary>The name that it keeps after a new upload has replaced it.</summary>
+    public string LastingName => Former is { IsGone: true } ? Label : NameWithHash(Label, Hash);
 
     /// <summary>The folder or archive with the sources. It may be a copy, which exists only once the batch has begun.</summary>
     public UserPath Path { get; }
@@ -75,6 +84,12 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>The time that the instructor has decided, which replaces all others.</summary>
     public Moment? DecidedAt { get; init; }
 
+    /// <summary>What ties that time to it.</summary>
+    public TimeBasis TimeBasis { get; init; }
+
+    /// <summary>The time beside the submission's name if that is for an attempt that this one has replaced; null for most.</summary>
+    public Moment? TimeOfReplaced { get; init; }
+
     /// <summary>Whether the download has its time, or says whether it is late.</summary>
     public bool IsTimedByDownload => At is not null || IsLate is not null;
 
@@ -87,8 +102,8 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>What the results folder knows about it; null for a version that was found in the download.</summary>
     public FormerWork? Former { get; init; }
 
-    /// <summary>Its stored result if its sources are gone, so that it can't be graded again; null for most.</summary>
-    public LabResult? OnlyResult => Sources.Count == 0 ? Former?.Result : null;
+    /// <summary>The result that stands in for its sources if these are gone, as before release 1.14.0; null for most.</summary>
+    public LabResult? OnlyResult => Sources.Count == 0 && Refusal is null ? Former?.Result : null;
 
     /// <summary>Whether the sources are from a commit that is not checked out.</summary>
     public bool IsOtherCommit { get; init; }
@@ -101,6 +116,9 @@ internal sealed record SubmittedVersion : Inspection
 
     /// <summary>Reads a student's own folder or archive again, and returns whether it now lacks these sources.</summary>
     public Func<bool> HasChanged { get; init; } = () => false;
+
+    /// <summary>Returns a name such as <c>lab.zip~3f2a91c</c>.</summary>
+    public static string NameWithHash(string name, string hash) => $"{name.Trim()}~{hash[..Math.Min(hash.Length, IdLength)]}";
 
     /// <summary>Lists a text that identifies these sources, and then one for each commit of their clone.</summary>
     public IEnumerable<string> ListSources()
@@ -121,8 +139,9 @@ internal sealed record SubmittedVersion : Inspection
     public static bool LacksHash(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
 }
 
-/// <summary>The facts about a version that an earlier run has graded.</summary>
-internal sealed record FormerWork(LabResult Result)
+/// <summary>The facts about a version that an earlier run has seen.</summary>
+/// <param name="Result">Its latest result; null if it was never graded.</param>
+internal sealed record FormerWork(LabResult? Result)
 {
     /// <summary>Whether it is no longer among the attempts and folders of the download.</summary>
     public bool IsGone { get; init; }

@@ -1,4 +1,3 @@
-using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -15,35 +14,40 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> attempts)
     public ILookup<string, string> ByLogin { get; } = attempts.ToLookup(one => one.Login, one => one.Submission);
 
     /// <summary>Reads the record of a results folder. Before release 1.13.0, the gradebook had the attempts that counted.</summary>
-    public static AttemptLog Read(UserPath folder)
+    /// <exception cref="InputException">The file is damaged.</exception>
+    public static AttemptLog Read(UserPath folder, Moment? deadline = null)
     {
-        bool hasLog = File.Exists(folder.Combine(ResultsLayout.Attempts));
-        var path = folder.Combine(hasLog ? ResultsLayout.Attempts : ResultsLayout.GradebookName);
-        var columns = ColumnsOf(path);
-        if (columns is null && hasLog) throw new InputException($"{path}, line 1: the file is damaged; restore it, or delete it");
-        if (columns is null) return new([]);
-
-        var rows =
-            from row in columns.Rows
-            where hasLog || (columns.Cell(row, "final_score").Length > 0 && columns.Cell(row, "set_score").Length == 0)
-            let cells = Array.ConvertAll(Header, name => columns.Text(row, name))
-            let isLate = cells[5].Length == 0 ? (bool?)null : cells[5] != "no"
-            select new LoggedAttempt(cells[0], cells[1], cells[2], cells[3], Moment.TryParse(cells[4]), isLate);
-        return new([.. rows.Where(one => one.Hash.Length > 0)]);
+        var path = folder.Combine(ResultsLayout.Attempts);
+        var rows = File.Exists(path)
+            ? TimeRecord.Read(path, deadline, needsTimes: false)
+            : TimeRecord.ReadGradebook(folder, deadline).FindAll(row => row.Text("final_score") != "" && row.Text("set_score") == "");
+        var read =
+            from row in rows
+            where row.Hash.Length > 0
+            let isLate = row.Text("late").Length == 0 ? (bool?)null : row.Text("late") != "no"
+            select new LoggedAttempt(row.Text("student"), row.Text("login"), row.Text("version"), row.Hash, row.At, isLate);
+        return new([.. read]);
     }
 
-    /// <summary>Returns the file with the current attempts. A time that is in question is not recorded.</summary>
+    /// <summary>Returns the file with the current attempts, which come last. A time that is in question is not recorded.</summary>
     public string With(IEnumerable<GradedSubmission> rows, int maxScore)
     {
         List<LoggedAttempt> current = [];
         HashSet<LoggedAttempt> renewed = [];
-        foreach (var (row, work) in rows.SelectMany(row => row.HandedIn, (row, work) => (row, work)))
+        Dictionary<string, Moment?> corrected = [];
+        foreach (var (row, work) in rows.SelectMany(row => row.HandedIn.Union(row.SetAside), (row, work) => (row, work)))
         {
-            if (work.Open() is not { Former: null, Hash.Length: > 0 } version) continue;
+            var version = work.Open();
+            var time = work.Lateness;
+            bool isAmbiguous = TimeMeanings.OtherAttempts(work, row.HandedIn).Count > 0;
+            bool isClear = !isAmbiguous && !time.IsOutdated && time.Question(maxScore, othersHaveTimes: false) is null;
+            // The row with the submission's name may get the time of the next attempt.
+            if (version.Former is not null && time.IsBesideName && isClear) corrected[version.Label] = time.Time;
+            if (version is not { Former: null, Hash.Length: > 0 }) continue;
+
             var old = BySubmission[row.Submission.Name].Where(one => one.Hash == version.Hash && one.MayBe(version)).ToList();
             renewed.UnionWith(old);
-            bool isClear = work.Lateness.Question(maxScore, othersHaveTimes: false) is null;
-            var at = isClear ? work.Lateness.Time : old.FirstOrDefault()?.At;
+            var at = isClear ? time.Time : old.FirstOrDefault()?.At;
             foreach (string login in row.Authors.Select(author => author.Login).DefaultIfEmpty(""))
                 current.Add(new LoggedAttempt(row.Submission.Name, login, work.Name, version.Hash, at, version.IsLate));
         }
@@ -51,27 +55,20 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> attempts)
         var lines =
             from one in attempts.Except(renewed).Union(current)
             let late = one.IsLate switch { true => "yes", false => "no", null => "" }
-            select new[] { one.Submission, one.Login, one.Label, one.Hash, $"{one.At}", late };
+            select new[] { one.Submission, one.Login, one.Label, one.Hash, $"{corrected.GetValueOrDefault(one.Name, one.At)}", late };
         return "\uFEFF" + CsvFile.Write(lines.Prepend(Header).Select(line => line.Select(CsvFile.Plain)));
-    }
-
-    // A damaged gradebook is not an error, because the batch replaces it.
-    private static NamedColumns? ColumnsOf(UserPath path)
-    {
-        try
-        {
-            return File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("handed_in") is not null) : null;
-        }
-        catch (InputException) when (Path.GetFileName(path) == ResultsLayout.GradebookName)
-        {
-            return null;
-        }
     }
 }
 
 /// <summary>An attempt that a download had, with one of its authors. Its label is empty if it is unknown.</summary>
 internal sealed record LoggedAttempt(string Submission, string Login, string Label, string Hash, Moment? At, bool? IsLate)
 {
+    /// <summary>The file or folder that had it.</summary>
+    public string Upload => Label.Length > 0 ? Label : Submission;
+
+    /// <inheritdoc cref="SubmittedVersion.LastingName"/>
+    public string Name => SubmittedVersion.NameWithHash(Upload, Hash);
+
     /// <summary>Whether a version with the same sources may be this attempt. In Canvas, only the name shows a late repetition.</summary>
     public bool MayBe(SubmittedVersion version) =>
         version.IsLate != true || Label == version.Label.Trim() || (Label.Length == 0 && At is not null);

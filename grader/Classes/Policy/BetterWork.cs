@@ -1,3 +1,5 @@
+using Labs.Reporting;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>Graded work of a student that would get more points than the final score.</summary>
@@ -18,11 +20,11 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsSetAside)
         List<BetterWork> found = [];
         foreach (var work in stored)
         {
-            if (work.Former is not { } former) continue;
-            int storedScore = rules.Rubric.Apply(former.Result).Score;
+            if (work.Former is not { Result: { } result } former) continue;
+            int storedScore = rules.Rubric.Apply(result).Score;
             if (storedScore <= points) continue;
 
-            foreach (var version in CurrentOf(work, former, lists).DefaultIfEmpty(work))
+            foreach (var version in CurrentOf(work, result, lists).DefaultIfEmpty(work))
             {
                 int score = version.Recall() is { HasResult: true } grade ? grade.Score : storedScore;
                 decimal most = version.Lateness.HighestScoreOf(score, lateDays: 0);
@@ -36,12 +38,12 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsSetAside)
     }
 
     // Opening a commit runs Git, so the likely ones come first.
-    private static IEnumerable<WorkVersion> CurrentOf(WorkVersion work, FormerWork former, VersionList[] lists)
+    private static IEnumerable<WorkVersion> CurrentOf(WorkVersion work, LabResult result, VersionList[] lists)
     {
         var all = lists.SelectMany(list => list.HandedIn);
-        if (!former.IsGone) return all.Where(version => version.Open().Key == work.Open().Key);
+        if (work.Former is { IsGone: false }) return all.Where(version => version.Open().Key == work.Open().Key);
 
         all = all.Concat(lists.SelectMany(list => list.Commits)).Concat(lists.SelectMany(list => list.History));
-        return all.Where(version => version.Open().IsOtherCommit && version.Open().IsSourceOf(former.Result)).Take(1);
+        return all.Where(version => version.Open().IsOtherCommit && version.Open().IsSourceOf(result)).Take(1);
     }
 }

@@ -35,7 +35,7 @@ internal sealed class CourseRules
     /// <summary>The versions that the instructor's answers are about.</summary>
     public SeenWork Seen { get; init; } = SeenWork.None;
 
-    /// <summary>The work that earlier runs have graded; null without a results folder.</summary>
+    /// <summary>The work that earlier runs have seen; null without a results folder.</summary>
     public StoredWork? Stored { get; init; }
 
     /// <summary>The points of the scenarios.</summary>
@@ -94,6 +94,7 @@ internal sealed class CourseRules
         {
             Counted = counted,
             HandedIn = work.Versions.HandedIn,
+            SetAside = [.. work.Versions.Answers.Where(answer => answer.Submission is null).SelectMany(answer => answer.Others.HandedIn)],
             Replaced = [.. replaced.Select(one => one.Name)],
             Authors = Authorship.Of(submission),
             Lateness = work.Version.Lateness,
@@ -109,6 +110,9 @@ internal sealed class CourseRules
         var grades = recipients.Select(one => WithBetterWork(Grade.Of(one, points, maxScore, work, FactsOf(row, one), state), work));
         return row with { Grades = [.. grades] };
     }
+
+    /// <summary>Returns the place from which a version's failures can be replayed, even after the next download.</summary>
+    public UserPath PathOf(ClassSubmission submission, SubmittedVersion version) => Stored?.CopyOf(submission, version) ?? version.Path;
 
     /// <summary>Lists the students for whom no submission counts. They get points only by an adjustment.</summary>
     /// <param name="maxScore">The maximum points of the others' results; null for those of the lab.</param>

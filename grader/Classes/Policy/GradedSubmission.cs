@@ -13,7 +13,10 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The attempts and folders that may count.</summary>
     public IReadOnlyList<WorkVersion> HandedIn { get; init; } = [];
 
-    /// <summary>The names of the graded uploads that the download no longer has.</summary>
+    /// <summary>The attempts and folders that a decision leaves out.</summary>
+    public IReadOnlyList<WorkVersion> SetAside { get; init; } = [];
+
+    /// <summary>The names of the uploads that the download no longer has.</summary>
     public IReadOnlyList<string> Replaced { get; init; } = [];
 
     /// <summary>The students of the roster who get the points.</summary>

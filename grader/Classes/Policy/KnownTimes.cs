@@ -1,4 +1,3 @@
-using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -14,27 +13,28 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
     private readonly ILookup<WrittenTime, string> _hashes = stored.ToLookup(one => one.Time, one => one.Hash);
 
     /// <summary>Reads the record of a results folder. Before release 1.4.0, only the gradebook had the times with their sources.</summary>
-    public static KnownTimes Read(UserPath folder) => new(RowsOf(folder.Combine(ResultsLayout.Times))
-        .Concat(File.Exists(folder.Combine(ResultsLayout.Inputs)) ? [] : RowsOf(folder.Combine(ResultsLayout.GradebookName))));
-
-    /// <summary>Ties each new time that answers a question to the late uploads that were known, not to a download since then.</summary>
-    public KnownTimes WithAnswers(Decisions decisions, AttemptLog log)
+    /// <exception cref="InputException">The file is damaged.</exception>
+    public static KnownTimes Read(UserPath folder, Moment? deadline = null)
     {
-        var answers =
-            from decision in decisions.All
-            let time = decision.At is { } at ? new WrittenTime(decision.Submission, at, WrittenTime.OfDecision) : null
-            let late = log.BySubmission[decision.Submission].Where(attempt => attempt.IsLate == true)
-            where time is not null && HashesOf(time).Length == 0 && late.Any(attempt => attempt.At is null)
-            from attempt in late
-            select (time, attempt.Hash);
-        return new(_hashes.SelectMany(same => same, (same, hash) => (same.Key, hash)).Union(answers));
+        var rows = TimeRecord.Read(folder.Combine(ResultsLayout.Times), deadline, needsTimes: true);
+        if (!File.Exists(folder.Combine(ResultsLayout.Inputs))) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
+        return new(
+            from row in rows
+            let at = row.At
+            where at is not null && row.Hash.Length > 0
+            from name in new[] { row.Text("student"), row.Text("login") }.Except([""])
+            select (new WrittenTime(name, at, row.Text("source")), row.Hash));
     }
 
     /// <summary>Whether a time was first read with other sources.</summary>
     public bool IsOutdated(WrittenTime time, string hash) => HashesOf(time) is [_, ..] known && !known.Contains(hash);
 
-    /// <summary>Whether a time beside a submission's name was first read with some sources.</summary>
-    public bool IsDecidedFor(string name, Moment at, string hash) => HashesOf(new(name, at, WrittenTime.OfDecision)).Contains(hash);
+    /// <summary>Lists the hashes of the sources that a time beside a submission's name was first read with; none if it is new.</summary>
+    public string[] DecidedFor(string name, Moment at) => HashesOf(new(name, at, WrittenTime.OfDecision));
+
+    /// <summary>Whether any time beside a submission's name was read with some sources.</summary>
+    public bool WasDecided(string name, string hash) =>
+        _hashes.Any(same => same.Key.Student == name && same.Key.Source == WrittenTime.OfDecision && same.Contains(hash));
 
     /// <summary>Lists the times that a roster had for some sources of a student.</summary>
     public IEnumerable<Moment> Of(string login, string hash) => _hashes
@@ -47,26 +47,23 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
         var current =
             from row in rows
             from version in row.HandedIn
-            from time in version.Lateness.Written.Union(row.Lateness.Written.Where(time => time.Source != WrittenTime.OfDecision))
+            where version.Former is null
+            from time in version.Lateness.Written.Union(version.Lateness.InRoster).Union(row.Lateness.InRoster)
             from hash in HashesOf(time).DefaultIfEmpty(version.Open().Hash)
             where hash.Length > 0
             select (Time: time, Hash: hash);
+        var owned =
+            from row in rows
+            let owner = row.Submission.TimeOwner
+            where owner is { Basis: not TimeBasis.Sources }
+            select (Time: new WrittenTime(row.Submission.Name, owner.At, WrittenTime.OfDecision), owner.Hash);
         var lines = _hashes.SelectMany(same => same, (same, hash) => (Time: same.Key, Hash: hash)).Where(one => one.Time.Source.Length > 0)
-            .Union(current)
+            .Union(current).Union(owned)
             .Select(one => (string[])[CsvFile.Plain(one.Time.Student), one.Time.Clock, one.Time.Source, one.Hash]).ToList();
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
 
     private string[] HashesOf(WrittenTime time) => [.. _hashes[_hashes.Contains(time) ? time : time with { Source = "" }]];
-
-    private static IEnumerable<(WrittenTime, string)> RowsOf(UserPath path) =>
-        File.Exists(path) && NamedColumns.Find(Table.Read(path), head => head.IndexOf("handed_in") is not null) is { } columns
-            ? from row in columns.Rows
-              let at = Moment.TryParse(columns.Cell(row, "handed_in"))
-              where at is not null && columns.Cell(row, "submission_hash").Length > 0
-              from name in new[] { columns.Text(row, "student"), columns.Text(row, "login") }.Except([""])
-              select (new WrittenTime(name, at, columns.Cell(row, "source")), columns.Cell(row, "submission_hash"))
-            : [];
 }
 
 /// <summary>A time that was written down for a submission.</summary>

@@ -32,6 +32,19 @@ internal sealed class Lateness(
     /// <inheritdoc cref="SubmissionTimes.Written"/>
     public IEnumerable<WrittenTime> Written => Times.Written;
 
+    /// <inheritdoc cref="SubmissionTimes.InRoster"/>
+    public IEnumerable<WrittenTime> InRoster => Times.InRoster;
+
+    /// <summary>The version that has this time. It may be a teammate's copy.</summary>
+    public SubmittedVersion Version => version;
+
+    /// <summary>Whether it is an attempt whose time stands beside the submission's name.</summary>
+    public bool IsBesideName =>
+        version.TimeBasis is TimeBasis.Name or TimeBasis.Postponement && (version.Git is null || version.IsTimedByDownload);
+
+    /// <summary>The lateness that an attempt would have without the instructor's decision.</summary>
+    public Lateness Undecided => field ??= new(name, version with { DecidedAt = null }, authors, team, ofClass, known);
+
     /// <inheritdoc cref="SubmissionTimes.IsOfCommit"/>
     public bool IsOfCommit => Times.IsOfCommit;
 
@@ -73,6 +86,9 @@ internal sealed class Lateness(
     /// <summary>Tells apart the times that can have different penalties.</summary>
     /// <remarks>The class's deadline counts, too, so that an extension takes no commit out of the choice.</remarks>
     public (LatePeriod? OfClass, LatePeriod? Own) PeriodOf(DateTimeOffset at) => (ofClass?.LatePeriodOf(at), _deadline?.LatePeriodOf(at));
+
+    /// <summary>Whether a time is late without any extension.</summary>
+    public bool IsAfterDeadline(DateTimeOffset at) => ofClass?.DaysLate(at) > 0;
 
     /// <summary>Counts the late days of work of another time, after any extension.</summary>
     public int DaysAt(DateTimeOffset at) => _deadline?.DaysLate(at) ?? 0;

@@ -23,10 +23,13 @@ internal sealed class SubmissionTimes(
     /// <summary>The times from the decisions or the roster, which don't change by themselves when the sources do.</summary>
     public IEnumerable<WrittenTime> Written => version switch
     {
-        { IsOtherCommit: true } or { Former: not null } => [],
+        { IsOtherCommit: true } or { Former: not null } or { TimeBasis: TimeBasis.Sources } => [],
         _ when OfName is { } decided => [new WrittenTime(version.HasOwnRow ? version.Label : name, decided, WrittenTime.OfDecision)],
-        _ => Listed().Select(time => new WrittenTime(authors[0].Login, time.At, "roster")),
+        _ => InRoster,
     };
+
+    /// <summary>The times from the roster, even if a decision replaces them.</summary>
+    public IEnumerable<WrittenTime> InRoster => Listed().Select(time => new WrittenTime(authors[0].Login, time.At, "roster"));
 
     /// <summary>The time that the instructor has given to this commit, or else to the submission; null for most.</summary>
     public Moment? Decided => OfCommit ?? OfName;
@@ -46,6 +49,7 @@ internal sealed class SubmissionTimes(
         get
         {
             if (Committed?.Name is { } commit) return commit;
+            if (version is { TimeOfReplaced: not null } or { TimeBasis: TimeBasis.Sources }) return version.LastingName;
             return version is { HasOwnRow: true } or { Age: > 0, DecidedAt: null, IsOtherCommit: false } ? version.Label : name;
         }
     }

@@ -32,6 +32,9 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         if (version.IsLate == false)
             return null;
 
+        if (version.TimeOfReplaced is { } old)
+            return Ask($"has changed since its time {old} was read from the {WrittenTime.OfDecision}", $"keep the old row, and {fix}");
+
         if (version.IsLate == true)
             return Ask("is marked as late, but the time is unknown", fix);
 
@@ -53,6 +56,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         if (times.Outdated() is { } old)
         {
             string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Student} in {ResultsLayout.Times}";
+            if (old.Source != WrittenTime.OfDecision)
+                fix = $"use a roster that is as new as the download, or {fix}";
             if (times.TimedByName is not null)
                 fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Row}";
             return Ask($"has changed since its time {old.Clock} was read from the {old.Source}", fix);
@@ -117,7 +122,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
 
         bool isLongBefore = ofClass.End - at > DistanceMax;
         bool isLongAfter = at - ofClass.End > DistanceMax && times.Decided is null;
-        if (times.Written.Any() && (isLongBefore || isLongAfter))
+        if ((times.Written.Any() || version.TimeBasis == TimeBasis.Sources) && (isLongBefore || isLongAfter))
             return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
 
         if (times.Doubt is { } doubt && ChangesScore(doubt.At))

@@ -32,6 +32,7 @@ internal sealed class ResultsFolder(UserPath path)
         bool isEmpty = InputException.OnFileError($"{path} can't be written", () => Directory.CreateDirectory(path)
             .EnumerateFileSystemInfos().Select(entry => entry.Name)
             .All(name => ResultsLayout.IsPart(name) || name.StartsWith('.') || ResultsLayout.Early.Contains(name)));
+        isEmpty &= !Layout.HasUnlistedCopies;
         bool hasBatch = HasBatch;
         if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
         if (!hasBatch && !isEmpty) throw new InputException($"{path} contains other files; name an empty folder for the results");

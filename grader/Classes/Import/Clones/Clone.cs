@@ -59,7 +59,7 @@ internal static class Clone
         var history = new CloneHistory(CommitGraph.Read(git, head, branches, paths));
         var ahead = branches.FindAll(branch => history.HasOtherWork(branch.Tip));
         string? upstream = ahead.Count > 0 ? git.FindUpstream() : null;
-        var state = new CloneState(head, null) { History = history, Unpulled = ahead.Find(branch => branch.Reference == upstream)?.Name };
+        var state = new CloneState(head, null) { History = history, Unpulled = ahead.Find(branch => branch.Reference == upstream) };
         if (!IsCommitted(git, head, paths.Pathspecs(), files))
             return state with { Note = "The clone has changes that are not committed, so its time is unknown." };
 
@@ -113,8 +113,8 @@ internal sealed record CloneState(string? Commit, DateTimeOffset? At)
     /// <summary>The branch that has later work on the labs; null for most clones.</summary>
     public string? LaterBranch { get; init; }
 
-    /// <summary>The upstream branch if it has work that is not checked out, as after a failed pull; null for most clones.</summary>
-    public string? Unpulled { get; init; }
+    /// <summary>The upstream branch if it has work that is not checked out, as after a fetch; null for most clones.</summary>
+    public Branch? Unpulled { get; init; }
 
     /// <summary>A sentence about work that is not graded, or about why the time is unknown; null for most clones.</summary>
     public string? Note { get; init; }

@@ -83,6 +83,18 @@ internal sealed class CloneHistory
     public bool HasOtherWork(string id) =>
         _byId.GetValueOrDefault(id) is { Branch: not null, LabSources: not null } commit && SnapshotOf(commit) != Head;
 
+    /// <summary>Lists the sources that a merge of a branch would bring, the latest first.</summary>
+    public IEnumerable<Snapshot> OnlyOn(Branch branch)
+    {
+        HashSet<string> reached = [branch.Tip];
+        foreach (var commit in _commits.Where(commit => commit.Branch is not null))
+        {
+            if (!reached.Contains(commit.Id)) continue;
+            reached.UnionWith(commit.Parents);
+            if (HasOtherWork(commit.Id)) yield return SnapshotOf(commit);
+        }
+    }
+
     /// <summary>Returns the sources of a commit.</summary>
     public Snapshot SnapshotOf(GitCommit commit) => _snapshots[commit.Sources];
 

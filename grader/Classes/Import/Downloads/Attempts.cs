@@ -44,27 +44,49 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         }
 
         int age = kept[0].Age;
-        int timed = OwnerOfTime(name, wanted, kept[0]).Age;
         var uploads = attempts[age];
-        return new ClassSubmission(name, [.. kept.Select(Planned)])
+        return WithTimes(new ClassSubmission(name, [.. kept.Select(Planned)])
         {
             SetAside = [.. wanted.Except(kept).Select(Planned)],
             Choice = choice,
             Authors = uploads[0].Authors,
             Doubt = uploads.Select(upload => upload.Doubt).FirstOrDefault(doubt => doubt is not null),
             Labels = [.. all.Select(one => one.Label)],
-        };
+        });
 
-        SubmittedVersion Planned(Found one) =>
-            VersionOf(one, copy: one.Age == age ? name : $"{name}~{one.Age + 1}", submission: one.Age == timed ? name : null);
+        SubmittedVersion Planned(Found one) => VersionOf(one, copy: one.Age == age ? name : $"{name}~{one.Age + 1}");
     }
 
     // A time beside the submission's name stays with its attempt. Canvas's punctual attempts need none.
-    private Found OwnerOfTime(string name, List<Found> wanted, Found usual)
+    private ClassSubmission WithTimes(ClassSubmission submission)
     {
-        if (Decisions.TimeOf(name) is not { } time) return usual;
-        bool isPunctual = usual.Uploads.All(upload => upload.Canvas is { IsLate: false });
-        return wanted.Find(one => settings.IsDecidedFor(name, time, one.Sources.Hash)) ?? (isPunctual ? wanted[0] : usual);
+        var ofName = Decisions.TimeOf(submission.Name);
+        var latest = submission.Versions.OrderBy(version => version.Age).First();
+        var usual = ofName is not null && submission.First.IsLate == false ? latest : submission.First;
+        var versions = submission.Versions.Prepend(usual).ToList();
+        // The commits of a clone have their own rows.
+        bool isClone = usual is { Git: not null, IsTimedByDownload: false };
+        var owner = isClone ? null : settings.OwnerOfTime(submission.Name, [.. versions.Select(version => version.Hash)]);
+        var timed = owner is null ? usual : versions.Find(version => version.Hash == owner.Hash);
+        return submission with
+        {
+            Candidates = [.. submission.Candidates.Select(WithTime)],
+            SetAside = [.. submission.SetAside.Select(WithTime)],
+            TimeOwner = owner,
+        };
+
+        SubmittedVersion WithTime(SubmittedVersion version)
+        {
+            version = version with { HasOwnRow = version.Age != timed?.Age, TimeOfReplaced = timed is null ? owner?.At : null };
+            if (Decisions.TimeOf(version.LastingName) is { } ofSources)
+                return version with { DecidedAt = ofSources, TimeBasis = TimeBasis.Sources };
+
+            if (!version.HasOwnRow && ofName is not null)
+                return version with { DecidedAt = ofName, TimeBasis = owner?.Basis ?? TimeBasis.Name };
+
+            var rows = version.Entries.Prepend(version.Label).Except([submission.Name]);
+            return version with { DecidedAt = rows.Select(Decisions.TimeOf).FirstOrDefault(decided => decided is not null) };
+        }
     }
 
     // A later answer replaces an earlier one about another attempt. A decision about a folder comes before one about its whole attempt.
@@ -72,7 +94,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
     {
         var choices = (
             from one in wanted
-            from row in one.Entries.Append(one.Label)
+            from row in one.Entries.Append(one.Label).Append(SubmittedVersion.NameWithHash(one.Label, one.Sources.Hash))
             let decision = Decisions.ChoiceOf(row)
             where decision is not null
             select (Version: one, Decision: decision, IsOfFolder: row != name && !one.Entries.Contains(row))).ToList();
@@ -116,7 +138,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         return inspector.Inspect(name, files is null ? uploads[0].Entry.OpenOnDisk : () => Unpacker.Open(name, uploads, files));
     }
 
-    private SubmittedVersion VersionOf(Found found, string copy, string? submission)
+    private SubmittedVersion VersionOf(Found found, string copy)
     {
         var (label, uploads, age, sources, number) = found;
         string ofFolder = $"{copy}~folder-{number + 1}";
@@ -129,9 +151,6 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             Uploads = uploads,
             // A receipt names the zone of the time in a file's name.
             At = uploads[0] is { At: { } at, ReceiptAt: { } receipt } && receipt.Clock == at.Clock ? receipt : uploads[0].At,
-            HasOwnRow = submission is null,
-            DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
-                .FirstOrDefault(decided => decided is not null),
         };
         if (!IsOnDisk(uploads)) return version;
         var onDisk = new VersionOnDisk(uploads[0].Entry, sources, settings, unpacker.PathOf(sources.IsUsual ? copy : ofFolder));

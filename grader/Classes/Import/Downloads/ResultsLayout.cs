@@ -47,13 +47,16 @@ internal sealed partial class ResultsLayout(UserPath path)
 
     /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
     public static readonly string[] Early =
-        ["matching.csv", Decisions.FileName, Times, Versions, Attempts, Options, Dropped, Adjustments, "adjustments.xlsx"];
+        ["matching.csv", Decisions.FileName, Times, Versions, Attempts, Options, Dropped, Adjustments, "adjustments.xlsx", CopiesName];
 
     private static readonly string[] Reserved =
-        [SettingsFile, Inputs, Outputs, PageName, GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
+        [SettingsFile, Inputs, Outputs, PageName, GradebookName, .. GradeSheet.FileNames, .. Early];
 
-    /// <summary>The folder for copies of submissions that have no separate folder.</summary>
+    /// <summary>The folder for copies of attempts, of commits, and of submissions that have no separate folder.</summary>
     public UserPath CopiesFolder => path.Combine(CopiesName);
+
+    /// <summary>Whether that folder exists without the record of its attempts. Before the first batch, it is then someone else's.</summary>
+    public bool HasUnlistedCopies => Path.Exists(CopiesFolder) && !File.Exists(path.Combine(Attempts));
 
     /// <summary>Whether a student's folder of this name would conflict with a file of the class.</summary>
     public static bool IsReserved(string name) =>

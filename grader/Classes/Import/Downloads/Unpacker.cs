@@ -69,6 +69,10 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         return null;
     }
 
+    /// <summary>Says why sources that were already read can't be copied; null if they can.</summary>
+    public static string? RefusalOf(string name, IEnumerable<SourceFile> files) =>
+        RefusalOf(name, files.Select(file => (InMemory(file.Path, file.Content), SafeName.OfPath(file.Path))).ToList());
+
     /// <summary>Plans the copy of an attempt under a name, and returns its path.</summary>
     public UserPath Plan(string name, Upload[] uploads)
     {
@@ -111,9 +115,11 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         using var opened = archive is null ? null : Download.OpenArchive(archive, names);
         foreach (var file in (opened?.Files ?? targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
             if (targets.TryGetValue(file.Path, out string? target)) Write(file, target);
-        foreach (var (target, content) in _contents)
-            Write(new SourceEntry(target, content.Length, IsLink: false, () => new MemoryStream(content)), target);
+        foreach (var (target, content) in _contents) Write(InMemory(target, content), target);
     }
+
+    private static SourceEntry InMemory(string path, byte[] content) =>
+        new(path, content.Length, IsLink: false, () => new MemoryStream(content));
 
     // An archive that is the whole submission stays one, so that it can contain as many others as on a disk.
     private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];

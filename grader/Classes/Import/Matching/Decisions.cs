@@ -72,6 +72,9 @@ internal sealed class Decisions
     /// <summary>Returns the time that a decision gives a submission, an entry or a folder; null if there is none.</summary>
     public Moment? TimeOf(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: false } decision ? decision.At : null;
 
+    /// <inheritdoc cref="Decision.AnswersWithTime"/>
+    public bool AnswersWithTime(string name) => _decisions.GetValueOrDefault(name.Trim()) is { AnswersWithTime: true };
+
     /// <summary>Returns the reason why a submission or an entry is not graded; null if no decision says so.</summary>
     public string? Ignoring(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: true } ? $"{FileName} says so" : null;
 
@@ -104,7 +107,10 @@ internal sealed class Decisions
         string place = $"{path}, line {row.Line}";
         var at = time.Length == 0 ? null : InputException.OnFormatError($"{place}: ", () => Moment.Parse(time, order));
         if (at is not null && Moment.TryParse(time) is null) _readings.Add($"'{time}' as {at}");
-        var decision = new Decision(place, submission, students, at);
+        var decision = new Decision(place, submission, students, at)
+        {
+            AnswersWithTime = students.Length == 0 && _columns.Cell(row, "question").Length > 0,
+        };
         if (_decisions.GetValueOrDefault(submission) is { } first)
         {
             decision = first.With(decision)
@@ -127,6 +133,9 @@ internal sealed record Decision(string Place, string Submission, string Students
 
     /// <summary>The round of <see cref="SeenWork"/> that the decision is about.</summary>
     public int Round { get; init; }
+
+    /// <summary>Whether it has only a time, in a row that the grader added for a question.</summary>
+    public bool AnswersWithTime { get; init; }
 
     /// <summary>Whether the submission or the entry is not graded.</summary>
     public bool Ignores => Students.ToLowerInvariant() is "ignore" or "ignored";

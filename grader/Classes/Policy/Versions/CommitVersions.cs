@@ -11,7 +11,6 @@ internal sealed class CommitVersions(
 {
     // A team that squashes its pull requests leaves many old branches behind.
     private const int UnmergedMax = 3;
-    private const int MeantMax = 3;
 
     private readonly Dictionary<Snapshot, WorkVersion> _versions = [];
 
@@ -30,6 +29,9 @@ internal sealed class CommitVersions(
 
     /// <summary>The later work on other branches; none for most clones.</summary>
     public IEnumerable<WorkVersion> Later => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
+
+    /// <summary>The work that only the upstream branch has, the latest first; none for most clones.</summary>
+    public IEnumerable<WorkVersion> Unpulled => head.Unpulled is { } upstream ? VersionsOf(History.OnlyOn(upstream).Distinct()) : [];
 
     private CloneHistory History => commits.History;
 
@@ -58,29 +60,54 @@ internal sealed class CommitVersions(
         if (!time.IsBesideNameOf(head) || time.At is not { } at) return [];
 
         var ends = Merged(History.LastOfEach(time.PeriodOf, snapshot => snapshot.First.At));
+        var meanings = new TimeMeanings(checkedOut, at, commit => commit.CommittedAt);
         List<WorkVersion> meant = [];
-        if (checkedOut.CommittedAt > at && IsMoved(checkedOut))
+        if (meanings.IsExcuse)
         {
-            // A time usually excuses one of the next few commits. But it may also say when the one before it was pushed.
+            // A time may also say when the commit before it was pushed.
             var all = Merged(History.All);
-            bool isNextNear = NextOf(all).Append(checkedOut).First().CommittedAt < at.AddDays(1);
-            var before = all.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(commit => IsMoved(commit) || !isNextNear);
-            meant = [.. before.Union(NextOf(all)).Union(NextOf(ends)).Where(commit => commit.Open().MayHaveWork)];
+            bool isNextNear = meanings.NextOf(all).Append(checkedOut).First().CommittedAt < at.AddDays(1);
+            var before = all.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(commit => meanings.IsMoved(commit) || !isNextNear);
+            meant = [.. before.Union(meanings.NextOf(all)).Union(meanings.NextOf(ends)).Where(commit => commit.Open().MayHaveWork)];
         }
 
-        int score = checkedOut.Grade().Score;
-        foreach (var commit in meant) commit.GradeWithoutLimit();
-        bool matters = time.IsOutdated || meant.Exists(commit => time.ScoreOf(commit.Recall().Score) != time.ScoreOf(score));
+        bool matters = TimeMeanings.GradeAndCompare(checkedOut, meant);
         if (!matters) meant.Clear();
+        int score = checkedOut.Recall().Score;
         if (policy == AttemptPolicy.Best && !time.IsInRoster)
             meant = [.. meant.Union(ends.Where(commit => commit.GradeToBeat(time.ScoreOf(score), lateDays: 0)))];
 
         meant.RemoveAll(commit => !commit.Recall().HasResult);
         return meant.Count == 0 ? [] : [.. meant, checkedOut];
+    }
 
-        bool IsMoved(WorkVersion commit) => time.PeriodOf(commit.CommittedAt) != time.PeriodOf(at);
+    /// <summary>Grades the commits of the upstream branch that a pull would bring into the choice, if they are early enough.</summary>
+    /// <returns>Those that would change the points, or still could.</returns>
+    public List<WorkVersion> GradeUnpulled(WorkVersion counted, AttemptPolicy policy, int lateDays)
+    {
+        var all = Unpulled.ToList();
+        if (all.Count == 0) return [];
+        decimal points = counted.RecallPoints(lateDays) ?? counted.Ceiling(lateDays);
+        if (policy != AttemptPolicy.Best)
+            return [.. all.Take(1).Where(tip => tip.Ceiling(lateDays) > 0 && tip.GradeForPoints(lateDays) != points)];
 
-        IEnumerable<WorkVersion> NextOf(List<WorkVersion> some) => some.Where(commit => commit.CommittedAt > at).Take(MeantMax);
+        var time = checkedOut.Lateness;
+        var ends = History.LastOfEach(time.PeriodOf, snapshot => snapshot.First.At).ToList();
+        List<WorkVersion> found = [];
+        foreach (var day in all.GroupBy(commit => time.PeriodOf(commit.Lateness.At ?? commit.CommittedAt)).Reverse())
+        {
+            // A commit replaces the earlier ones of its day, even if it gets fewer points.
+            bool replaces = counted == checkedOut && points > 0 && day.Key == time.PeriodOf(checkedOut.CommittedAt);
+            var inTime = day.Where(commit => replaces || commit.Ceiling(lateDays) > points).ToList();
+            var last = inTime.Where(commit => !commit.Grade().IsUnfinished).Take(1).ToList();
+            if (replaces) found.AddRange(last.Where(commit => commit.RecallPoints(lateDays) != points && !GradeForTie()));
+            found.AddRange(last.Union(inTime.Intersect(VersionsOf(ends))).Where(commit => commit.GradeToBeat(points, lateDays)));
+        }
+
+        return [.. found.Distinct()];
+
+        bool GradeForTie() => Merged(ends).Concat(all.Intersect(VersionsOf(ends)))
+            .Any(commit => commit.Ceiling(lateDays) >= points && commit.GradeForPoints(lateDays) == points);
     }
 
     private List<WorkVersion> Merged(IEnumerable<Snapshot> snapshots) =>

@@ -24,7 +24,7 @@ internal sealed class CountedWork
 
         _choice = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
         Counted = Version.Open();
-        Question = GradeAndCheckClones() ?? GradeAndAsk(_choice, lateDays: 0);
+        Question = GradeAndCheckNamedTime() ?? GradeAndAsk(_choice, lateDays: 0);
         WithLateDays = Question is null ? GradeWithLateDays() : LateDayScores.None;
         // A question about late days holds back only the total. But a 0 is not final while another version could get points.
         if (WithLateDays.HasRivals && Version.RecallPoints(lateDays: 0) == 0) Question ??= WithLateDays.Question;
@@ -65,7 +65,8 @@ internal sealed class CountedWork
     private LateDayScores GradeWithLateDays()
     {
         var newer = _versions.Answers.SelectMany(answer => answer.Others.HandedIn.Concat(answer.Others.History).Where(answer.IsNewer));
-        int useful = Math.Min(LateDaysMax, _versions.HandedIn.Concat(_versions.Commits).Concat(newer).Max(one => one.Lateness.Days));
+        var all = _versions.HandedIn.Concat(_versions.Commits).Concat(newer).Concat(_versions.Clones.SelectMany(clone => clone.Unpulled));
+        int useful = Math.Min(LateDaysMax, all.Max(one => one.Lateness.Days));
         List<decimal> points = [];
         for (int days = 1; days <= useful; days++)
         {
@@ -83,13 +84,18 @@ internal sealed class CountedWork
         return new LateDayScores(points, Question: null);
     }
 
-    private OpenQuestion? GradeAndCheckClones()
+    private OpenQuestion? GradeAndCheckNamedTime()
     {
         foreach (var clone in _versions.Clones)
         {
-            if (clone.Head.Unpulled is not null) return VersionText.OutOfDate(_name, clone.Head);
             var meant = clone.GradeOtherMeanings(_policy);
-            if (meant.Count > 0 && !IsWaiting) return VersionText.WhichHasTime(_name, meant, _policy);
+            if (meant.Count > 0 && !IsWaiting) return VersionText.WhichCommitHasTime(_name, meant, _policy);
+        }
+
+        foreach (var attempt in _versions.HandedIn)
+        {
+            var meant = TimeMeanings.GradeAttempts(attempt, _versions.HandedIn, Version);
+            if (meant.Count > 0 && !IsWaiting) return VersionText.WhichAttemptHasTime(_name, meant, _policy);
         }
 
         return null;
@@ -97,6 +103,12 @@ internal sealed class CountedWork
 
     private OpenQuestion? GradeAndAsk(Choice choice, int lateDays)
     {
+        foreach (var clone in _versions.Clones)
+        {
+            var unpulled = clone.GradeUnpulled(choice.Counted, _policy, lateDays);
+            if (unpulled.Count > 0) return VersionText.OutOfDate(_name, clone.Head, choice, unpulled, lateDays);
+        }
+
         // Before the grading, the best version is not known. That needs no decision.
         bool needsResults = _policy == AttemptPolicy.Best || choice.Outdated is not null;
         var rivals = needsResults && IsWaiting ? [] : choice.Rivals;

@@ -14,7 +14,7 @@ internal sealed class VersionFinder(
         && choice.Round >= seen.RoundOf(submission.Name, submission.First.ListSources().First());
 
     /// <summary>Lists the versions that may count.</summary>
-    /// <param name="replaced">The graded uploads that the download no longer has.</param>
+    /// <param name="replaced">The uploads that the download no longer has.</param>
     /// <param name="policy">What the instructor says about attempts.</param>
     public VersionList Find(IReadOnlyList<WorkVersion> replaced, AttemptPolicy policy)
     {
@@ -26,8 +26,9 @@ internal sealed class VersionFinder(
         foreach (var upload in replaced)
         {
             if (upload.Former?.Choice is { } own && own.Round >= (submission.Choice?.Round ?? 0)) chosen.Add((upload, own));
+            bool isOrdinary = !upload.NeedsAnswer && upload.Open().OnlyResult is null;
             if (IsCurrentChosen) setAside.Add(new HandedInVersion(upload, Clones: []));
-            else if (policy == AttemptPolicy.Best) kept.Add(new HandedInVersion(upload, Clones: []));
+            else if (isOrdinary || policy == AttemptPolicy.Best) kept.Add(new HandedInVersion(upload, Clones: []));
         }
 
         if (chosen.Count > 0)
@@ -67,7 +68,10 @@ internal sealed class VersionFinder(
     private Answer AnswerOf(Decision decision, List<HandedInVersion> others) => new(
         decision.Submission,
         ListOf(others),
-        version => version.Former is null && team.Min(copy => seen.RoundOf(copy.Name, version.NameSources())) > decision.Round);
+        version => HasRound(version) && team.Min(copy => seen.RoundOf(copy.Name, version.NameSources())) > decision.Round);
+
+    // An attempt may have been replaced before the folder began to count rounds.
+    private bool HasRound(WorkVersion version) => version.Former is null || team.Any(copy => seen.Has(copy.Name, version.Open()));
 
     private HandedInVersion VersionsIn(SubmittedVersion submitted)
     {

@@ -17,7 +17,7 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
     /// <summary>The clones that have these commits; none if the instructor has chosen one commit.</summary>
     public IReadOnlyList<CommitVersions> Clones { get; init; } = [];
 
-    /// <summary>All work of the students that the results folder has graded.</summary>
+    /// <summary>All work of the students that the results folder has graded or kept.</summary>
     public IReadOnlyList<WorkVersion> Stored { get; init; } = [];
 
     /// <summary>Whether an unfinished commit is replaced by those that it builds on.</summary>

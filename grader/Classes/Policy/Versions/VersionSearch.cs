@@ -85,8 +85,8 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     // The first one wins a tie. Canvas doesn't say how late an attempt is, so an equal one that is on time is better.
     private List<WorkVersion> HandedIn()
     {
-        // A student who uploads again has replaced a damaged archive.
-        var readable = Versions.HandedIn.Where(version => version == Versions.Latest || version.Open().Refusal is null);
+        // A student who uploads again has replaced a damaged archive. But a missing copy is not the student's fault.
+        var readable = Versions.HandedIn.Where(one => one == Versions.Latest || one.Open() is { Refusal: null } or { Former: not null });
         var gradableFirst = readable.OrderBy(version => version.NeedsAnswer)
             .ThenBy(version => version.Open() is not { MayHaveWork: true, Refusal: null });
         return [.. gradableFirst.ThenBy(version => version.Open().IsLate == true)];

@@ -12,6 +12,9 @@ internal static class VersionText
 
     private const string ChooseAgain = $"in {Decisions.FileName}, keep your old row, and write 'counts' in the new row of one of them";
 
+    private const string Restore =
+        "; or resume once with the download and the roster that had the missing sources, and then with the latest ones";
+
     private const string Replace = "put its sources into a folder that is named after the student's login, in place of that file "
         + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {ResultsLayout.Adjustments}";
 
@@ -22,23 +25,23 @@ internal static class VersionText
         return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, []);
     }
 
-    /// <summary>Asks for a new clone in place of one that lacks the work of its upstream branch.</summary>
-    public static OpenQuestion OutOfDate(string name, CloneState head) => new(
-        QuestionKind.Score,
-        $"the clone of {name} is out of date: its upstream branch {PlainText.Line($"{head.Unpulled}")} has other work than {head.Name}",
-        $"delete the clone, and clone it again; or, to grade it as it is, write 'counts' beside that commit in {Decisions.FileName}",
-        [head.Name ?? name]);
+    /// <summary>Asks about the commits of a clone's upstream branch that would change its score.</summary>
+    public static OpenQuestion OutOfDate(string name, CloneState head, Choice choice, List<WorkVersion> unpulled, int lateDays)
+    {
+        List<WorkVersion> all = [.. unpulled.Prepend(choice.Counted).Union(choice.Rivals)];
+        string problem = $"the clone of {name} is out of date, and its upstream branch {PlainText.Line($"{head.Unpulled?.Name}")} could "
+            + $"change the score: {Outcomes(all, NameOf, lateDays)}";
+        string fix = $"run 'git pull --ff-only' in the clone; or, {Choose}";
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Where(version => !IsLost(version)).Select(NameOf)]);
+    }
 
     /// <summary>Asks which commit the time beside a clone's name is meant for.</summary>
-    public static OpenQuestion WhichHasTime(string name, List<WorkVersion> commits, AttemptPolicy policy)
-    {
-        var outcomes = commits.Select(commit => $"{NameOf(commit)} ({commit.Lateness.Describe(commit.CommittedAt)}) "
-            + $"has {Count(commit.Recall().Score, "point")} before any penalty");
-        string fix = $"in {Decisions.FileName}, move the time from the clone's name to the row NAME~COMMIT of that commit";
-        if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
-        string problem = $"it is not clear which commit the time beside {name} is for: {NameList.Of(outcomes)}";
-        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. commits.Select(NameOf)]);
-    }
+    public static OpenQuestion WhichCommitHasTime(string name, List<WorkVersion> commits, AttemptPolicy policy) =>
+        WhichHasTime(name, "commit", [.. commits.Select(commit => (commit, NameOf(commit), commit.CommittedAt))], policy);
+
+    /// <summary>Asks which attempt the time beside a submission's name is meant for.</summary>
+    public static OpenQuestion WhichAttemptHasTime(string name, List<WorkVersion> attempts, AttemptPolicy policy) => WhichHasTime(
+        name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LastingName, TimeMeanings.OwnTimeOf(one)))], policy);
 
     /// <summary>Asks which version of a submission counts.</summary>
     public static OpenQuestion WhichCounts(string name, Choice choice, AttemptPolicy policy, int lateDays)
@@ -49,7 +52,8 @@ internal static class VersionText
         bool mayComplete = policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.MayComplete(other, choice.Counted));
 
         string fix = Choose;
-        if (lost.Count > 0) fix += "; or clone the whole repository again, without --depth or --filter";
+        if (lost.Exists(version => version.Former is null)) fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
+        if (all.Exists(version => version.Open() is { Former: not null, Refusal: not null })) fix += Restore;
         if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
         if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
@@ -128,6 +132,17 @@ internal static class VersionText
         return $"{PlainText.Line(version.Name)}{When(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
 
+    private static OpenQuestion WhichHasTime(
+        string name, string kind, List<(WorkVersion Version, string Row, DateTimeOffset? At)> meant, AttemptPolicy policy)
+    {
+        var outcomes = meant.Select(one => $"{one.Row} ({(one.At is { } at ? one.Version.Lateness.Describe(at) : "time unknown")}) "
+            + $"has {Count(one.Version.Recall().Score, "point")} before any penalty");
+        string fix = $"in {Decisions.FileName}, move the time from the submission's name to the row of that {kind}";
+        if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
+        string problem = $"it is not clear which {kind} the time beside {name} is for: {NameList.Of(outcomes)}";
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. meant.Select(one => one.Row)]);
+    }
+
     private static bool HasLostItsTime(WorkVersion version) =>
         version is { Former: not null, Lateness.At: null } && version.Open().IsLate != false;
 
@@ -137,7 +152,8 @@ internal static class VersionText
 
     private static string Describe(WorkVersion commit) => commit.Open().Label + When(commit);
 
-    private static bool IsLost(WorkVersion version) => version.Open() is { IsOtherCommit: true, Refusal: not null };
+    private static bool IsLost(WorkVersion version) =>
+        version.Open() is { Refusal: not null } and ({ IsOtherCommit: true } or { Former.Result: null });
 
     private static bool IsMissing(WorkVersion version) => version.Git?.Snapshot?.First == GitCommit.Missing;
 
@@ -169,8 +185,11 @@ internal static class VersionText
     private static string When(WorkVersion version)
     {
         var lateness = version.Lateness;
-        if (version.Former is { IsGone: true })
-            return lateness.At is { } then ? $" (graded earlier; {lateness.Describe(then)})" : " (graded earlier)";
+        if (version.Former is { IsGone: true } former)
+        {
+            string known = former.Result is null ? "seen earlier" : "graded earlier";
+            return lateness.At is { } then ? $" ({known}; {lateness.Describe(then)})" : $" ({known})";
+        }
 
         if (version.Git is null || IsMissing(version) || lateness.At is not { } at)
             return lateness.Days == 0 ? "" : $" ({Count(lateness.Days, "day")} late)";

@@ -1,3 +1,4 @@
+using Labs.Grader.Grading;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -12,7 +13,8 @@ internal static class FailuresPage
     /// <summary>Writes the page.</summary>
     /// <param name="report">The student's report, whose points the page repeats.</param>
     /// <param name="pictures">The pictures of failed runs, as file names by scenario.</param>
-    public static string Write(StudentReport report, IReadOnlyDictionary<string, string> pictures)
+    /// <param name="replay">The writer of the replay commands; null if the sources are gone.</param>
+    public static string Write(StudentReport report, IReadOnlyDictionary<string, string> pictures, ReplayLine? replay)
     {
         var result = report.Result;
         var first = result.Tests.Index().SelectMany(test => test.Item.Failures, (test, failure) => (test.Index, failure.Reason))
@@ -33,7 +35,8 @@ internal static class FailuresPage
                 {
                     failure.Kind,
                     failure.Reason,
-                    failure.Replay,
+                    Replay = replay?.For(test.Item.Name, failure.Seed)
+                        ?? $"The seed was {Hex.Format(failure.Seed)}, but the results folder lacks the sources of this attempt.",
                     Earlier = first[failure.Reason] == test.Index ? "" : Anchor(first[failure.Reason]),
                 }),
             }),

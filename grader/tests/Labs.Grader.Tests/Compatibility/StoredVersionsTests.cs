@@ -38,9 +38,9 @@ public sealed class StoredVersionsTests
         folder.Write("uploads/Lab_cy_attempt_2026-10-16-08-00-00_Theirs.cs", "class Broken {");
 
         LabsProcess.RunIn(folder.Path, "batch", "results");
-        Assert.That(Column(folder, "note")[2], Does.Contain($"{name} (graded earlier; 15 Oct 08:00, on time) gets 5 points"));
+        Assert.That(Column(folder, "arithmetic")[2], Does.StartWith("5 ").And.Contain($"{name} from an earlier download counts"));
+        Assert.That(folder.Read($"results/submissions/{name}/echo/src/Theirs.cs"), Does.Contain("return text;"));
 
-        File.AppendAllText($"{folder.Path}/results/decisions.csv", $"{name},counts,,\n");
         Assert.That(LabsProcess.RunIn(folder.Path, "batch", "results").Error, Is.Empty);
         Assert.That(Column(folder, "final_score")[2], Is.EqualTo("5"));
     }

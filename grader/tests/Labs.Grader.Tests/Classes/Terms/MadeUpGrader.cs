@@ -16,6 +16,9 @@ internal sealed class MadeUpGrader(BatchRequest request, List<(string Name, stri
 
     private static readonly string Skeleton = File.ReadAllText(Path.Combine(Releases.Root, SourcePath));
 
+    /// <summary>Whether the suite has a fault, so that some sources pass fewer scenarios than they should, and others more.</summary>
+    public bool IsFaulty { get; init; }
+
     public static IEnumerable<Scenario> ScenariosOf(Week week) =>
         BuiltLab.All.Single(lab => lab.Name == Term.Lab).Suite.Scenarios.Where(scenario => scenario.Part == week.Part);
 
@@ -33,6 +36,7 @@ internal sealed class MadeUpGrader(BatchRequest request, List<(string Name, stri
         };
         if (passes < 0) return new Graded(result);
 
+        if (IsFaulty) passes = source[^1] % 3 * 4;
         var tests = result.Tests.Select((test, index) => index < passes
             ? test with { Verdict = TestVerdict.Passed, Score = test.Points, Passed = 1 }
             : test with { Failed = 1 });

@@ -7,7 +7,7 @@ internal sealed class OneStudent : IDisposable
 
     public ScratchFolder Folder { get; } = new();
 
-    public string Attempts { get; init; } = "best";
+    public string? Attempts { get; init; } = "best";
 
     /// <summary>What the last batch has printed.</summary>
     public string Output { get; private set; } = "";
@@ -44,8 +44,9 @@ internal sealed class OneStudent : IDisposable
         List<string> arguments =
         [
             "batch", Term.Lab, "class", "--out", "out", "--part", "A", "--resume", "--trials", "1", "--roster", "roster.csv",
-            "--attempts", Attempts, "--deadline", "2026-11-05 23:59 UTC, 1 point a day, 3 days", .. options,
+            "--deadline", "2026-11-05 23:59 UTC, 1 point a day, 3 days", .. options,
         ];
+        if (Attempts is not null) arguments.AddRange(["--attempts", Attempts]);
         Output = TermRun.Run(Folder, arguments, graded: []);
         return Cell("final_score");
     }

@@ -47,9 +47,12 @@ public sealed class PulledCloneTests
     [TestCase("work 99 05T10:00 --amend", true)]
     [TestCase("work 99 03T10:00 --amend", true)]
     [TestCase("work 99 05T10:00", true)]
+    [TestCase("work 99 06T10:00; work -1 06T11:00; work 0 12T10:00", true)]
+    [TestCase("work 2 05T10:00; work 2 06T10:00", false)]
+    [TestCase("work 99 12T10:00", false)]
     [TestCase("touch README; work 2 04T10:00 --amend", false)]
     [TestCase("git checkout -qb next; work 99 05T10:00", false)]
-    public void A_clone_is_out_of_date_if_its_upstream_branch_has_other_work(string pushed, bool isOutOfDate)
+    public void A_clone_is_out_of_date_if_its_upstream_branch_changes_the_score(string pushed, bool isOutOfDate)
     {
         using var ana = new OneStudent();
         ana.Git($"work 2 04T10:00; git clone -q . ../class/ana; {pushed}; git -C ../class/ana fetch -q", "origin");
@@ -57,9 +60,24 @@ public sealed class PulledCloneTests
         Assert.That(ana.Grade() == "", Is.EqualTo(isOutOfDate), ana.Output);
         if (!isOutOfDate) return;
 
-        Assert.That(ana.Output, Does.Contain("its upstream branch origin/main").And.Contain("clone it again"));
-        ana.Git("rm -rf ../class/ana; git clone -q . ../class/ana", "origin");
-        Assert.That(ana.Grade(), Is.EqualTo("30"));
+        Assert.That(ana.Output, Does.Contain("its upstream branch origin/main"));
+        Assert.That(ana.Folder.Read("out/index.html"), Does.Contain("git pull --ff-only").And.Not.Contain("delete the clone"));
+        ana.Decide($"{ana.Rows[1]},counts");
+        Assert.That(ana.Grade(), Is.Not.Empty);
+        Assert.That(ana.Cell("score"), Is.EqualTo("30"));
+    }
+
+    [TestCase("best", "work 2 12T10:00 --amend", "30")]
+    [TestCase("best", "work 2 06T10:00", "30")]
+    [TestCase("best", "work 2 05T10:00", "")]
+    [TestCase("latest", "work 2 06T10:00", "")]
+    [TestCase("latest", "work 2 12T10:00", "30")]
+    public void Worse_work_upstream_matters_only_if_it_replaces_the_checked_out_work_in_time(string policy, string pushed, string score)
+    {
+        using var ana = new OneStudent { Attempts = policy };
+        ana.Git($"work 99 04T10:00; git clone -q . ../class/ana; {pushed}; git -C ../class/ana fetch -q", "origin");
+
+        Assert.That(ana.Grade(), Is.EqualTo(score), ana.Output);
     }
 
     [TestCase("")]

@@ -105,10 +105,11 @@ internal sealed record Step(Work Work, DateTimeOffset At, params int[] Parents)
 internal sealed record History(Step[] Steps, bool IsOdd = false)
 {
     /// <summary>Adds work one or two days after the deadline and all other work. It is checked out, unless it is on a branch.</summary>
-    public History WithMoreWork(Week week, Random random, bool isOnBranch = false)
+    /// <remarks>Work that comes at once has the time of the last step.</remarks>
+    public History WithMoreWork(Week week, Random random, bool isOnBranch = false, bool isAtOnce = false)
     {
         if (Steps is not [.., var last]) return this;
-        var at = Berlin.DaysAfter(new[] { last.RebasedAt ?? last.At, week.Due }.Max(), random.Next(1, 3));
+        var at = isAtOnce ? last.At : Berlin.DaysAfter(new[] { last.RebasedAt ?? last.At, week.Due }.Max(), random.Next(1, 3));
         var added = new Step(HistoryGenerator.DrawWork(random), at, Steps.Length - 1);
         return this with { Steps = isOnBranch ? [.. Steps, added, added with { Work = last.Work }] : [.. Steps, added] };
     }

@@ -60,6 +60,12 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
         }
     }
 
+    /// <summary>Takes the latest commits of a clone back, so that only its upstream branch has them.</summary>
+    public void LeaveUnpulled(Student student, int commits) => CloneTests.Run($"{folder.Path}/{Download}/{EntryOf(student, week.Due)}", $"""
+        printf '[branch "main"]\nremote = origin\nmerge = refs/heads/main\n' >> .git/config
+        git update-ref refs/remotes/origin/main HEAD && git reset -q --hard HEAD~{commits}
+        """);
+
     private string EntryOf(Student student, DateTimeOffset at) => term.Platform switch
     {
         "blackboard" => $"Lab_{student.Login}_attempt_{at:yyyy-MM-dd-HH-mm-ss}",

@@ -12,16 +12,29 @@ internal sealed class TermRun : IDisposable
     private readonly Dictionary<string, string> _printed = [];
     private readonly Dictionary<(Week?, string), string[]> _columns = [];
 
-    public TermRun(Term term)
+    public TermRun(Term term, bool grades = true)
     {
         Term = term;
         Write(term);
-        Grade();
+        if (grades) Grade();
     }
 
     public Term Term { get; private set; }
 
     public ScratchFolder Folder { get; } = new();
+
+    /// <inheritdoc cref="MadeUpGrader.IsFaulty"/>
+    public bool IsFaulty { get; set; }
+
+    /// <summary>Makes the results in a folder look like those of an earlier version of the suite.</summary>
+    public static void ChangeSuite(ScratchFolder folder, string results)
+    {
+        var settings = Classes.BatchSettings.Parse(folder.Read($"{results}/batch.txt").Trim())!;
+        var earlier = settings with { Suite = new string('0', settings.Suite.Length), Code = "0" };
+        folder.Write($"{results}/batch.txt", $"{earlier}\n");
+        foreach (string file in Directory.GetFiles(Path.Combine(folder.Path, results), "*.json", SearchOption.AllDirectories))
+            File.WriteAllText(file, File.ReadAllText(file).Replace(settings.Suite, earlier.Suite, StringComparison.Ordinal));
+    }
 
     /// <summary>Replaces the inputs, and keeps the results.</summary>
     public void Write(Term term)
@@ -63,13 +76,13 @@ internal sealed class TermRun : IDisposable
 
         _graded[week.Part] = [];
         _columns.Clear();
-        _printed[week.Part] = Run(Folder, arguments, _graded[week.Part]);
+        _printed[week.Part] = Run(Folder, arguments, _graded[week.Part], IsFaulty);
         _everGraded.UnionWith(_graded[week.Part].Select(one => (week.Part, one.Name, one.Source)));
         return Printed(week);
     }
 
     /// <summary>Runs a batch with made-up results, and returns what it prints.</summary>
-    public static string Run(ScratchFolder folder, List<string> arguments, List<(string Name, string Source)> graded)
+    public static string Run(ScratchFolder folder, List<string> arguments, List<(string Name, string Source)> graded, bool isFaulty = false)
     {
         using var output = new StringWriter(CultureInfo.InvariantCulture);
         var context = CommandHost.Silent() with
@@ -79,7 +92,7 @@ internal sealed class TermRun : IDisposable
             Folder = folder.Path,
             Variable = name => name == "LABS_ROOT" ? Releases.Root : null,
         };
-        var batch = new BatchCommand(context) { GraderFor = request => new MadeUpGrader(request, graded) };
+        var batch = new BatchCommand(context) { GraderFor = request => new MadeUpGrader(request, graded) { IsFaulty = isFaulty } };
         var parsed = new RootCommand { batch.Make() }.Parse(arguments);
         int status = parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
         Assert.That(status, Is.AtMost(1), $"{output}");

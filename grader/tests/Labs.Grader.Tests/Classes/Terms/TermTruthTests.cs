@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Compares generated terms with a plain calculation, up to the files to upload, and checks the laws of the policy.</summary>
-/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 26 shares.</remarks>
+/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 30 shares.</remarks>
 [Parallelizable(ParallelScope.Children)]
 [Platform(Exclude = "Win")]
 [Category("Thorough")]
@@ -223,6 +223,105 @@ public sealed class TermTruthTests
         foreach (var student in term.Students) AssertTrueIfFinal(run, meant, student);
         Assert.That(term.Students.Select(one => run.Cell(one, first, "state")), Has.None.EqualTo("unresolved"));
         TermCheck.AssertBetterWorkIsNamed(run, first, hasAnswers: true, answered);
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 26, 1 })]
+    public void A_regrade_gives_replaced_attempts_their_true_points(int seed)
+    {
+        using var run = new TermRun(UploadsOf(seed, "canvas", "moodle"), grades: false) { IsFaulty = true };
+        var week = run.Term.Weeks[0];
+        run.Batch(week);
+        run.Write(WithMoreWork(run.Term));
+        if (seed % 3 > 0) run.Batch(week);
+        TermRun.ChangeSuite(run.Folder, week.Part);
+        run.IsFaulty = false;
+
+        run.Batch(week, "--regrade");
+
+        AssertTrueAndFinal(run, run.Term);
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 27, 1 })]
+    public void An_attempt_that_only_a_dry_run_has_seen_still_competes(int seed)
+    {
+        using var run = new TermRun(UploadsOf(seed, "canvas", "moodle"), grades: false);
+        run.Batch(run.Term.Weeks[0], "--dry-run");
+
+        run.Write(WithMoreWork(run.Term));
+        run.Grade();
+
+        AssertTrueAndFinal(run, run.Term);
+        TermCheck.AssertTrue(run);
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 28, 1 })]
+    public void A_waived_delay_covers_no_later_upload(int seed)
+    {
+        var term = UploadsOf(seed, "canvas", "moodle", "blackboard")
+            .WithHistories((week, old) => new([.. old.Steps.Take(1).Select(step => step with { At = week.Due.AddMinutes(20) })]));
+        var first = term.Weeks[0];
+        var meant = WithMoreWork(term).WithHistories((week, both) =>
+            new([.. both.Steps.Select((step, index) => index == 0 ? step with { CorrectedTo = week.Due } : step)]));
+        var authors = term.Teams.Where(team => team.Histories[0].Steps.Length > 0).Select(team => team.Members[0]).ToList();
+        string time = $",{first.Due:yyyy-MM-dd HH:mm}";
+        using var run = new TermRun(term);
+
+        Waive(third: 0);
+        run.Batch(first);
+        Waive(third: 1);
+        run.Write(WithMoreWork(term));
+        run.Batch(first);
+        var ambiguous = Waive(third: 2).Where(one => new TrueScore(meant, one, first).HasDifferentResults);
+        run.Batch(first);
+
+        var asked = authors.FindAll(one => Instructor.RowsOf(run, one, first).Length > 0);
+        foreach (var student in term.Students) AssertTrueIfFinal(run, meant, student);
+        Assert.That(asked, Is.SubsetOf(ambiguous), run.Printed(first));
+        foreach (var student in asked) Instructor.Write(run, first, Instructor.RowsOf(run, student, first)[0], time);
+        run.Batch(first);
+        AssertTrueAndFinal(run, meant);
+
+        List<Student> Waive(int third)
+        {
+            var some = authors.FindAll(one => one.Id % 3 == third);
+            foreach (var student in some) Instructor.Write(run, first, run.Cell(student, first, "student"), time);
+            return some;
+        }
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 29, 1 })]
+    public void A_fetch_raises_a_question_exactly_if_a_pull_would_change_the_score(int seed)
+    {
+        var random = new Random(seed);
+        var local = UploadsOf(seed, "blackboard") with { Platform = "git" };
+        var pushed = local.WithHistories((week, old) =>
+            old.WithMoreWork(week, random, isAtOnce: random.OneIn(2)).WithMoreWork(week, random));
+        var first = local.Weeks[0];
+        using var run = new TermRun(pushed, grades: false);
+        foreach (var team in local.Teams.Where(team => team.Histories[0].Steps.Length > 0))
+            new TermFiles(pushed, first, run.Folder).LeaveUnpulled(team.Members[0], commits: 2);
+
+        run.Batch(first);
+
+        foreach (var student in local.Students)
+        {
+            var (now, pulled) = (new TrueScore(local, student, first), new TrueScore(pushed, student, first));
+            bool isSame = now.IsSet || now.OfWork(lateDays: 0) == pulled.OfWork(lateDays: 0);
+            decimal? right = isSame ? now.With(lateDays: 0) : null;
+            // A 0 may also wait for work that only shared late days would save.
+            bool mayWait = !now.IsSet && now.OfWork(0) == 0 && Enumerable.Range(1, 20).Any(days => pulled.OfWork(days) != now.OfWork(days));
+            Assert.That(run.Score(student, first), Is.AnyOf(right, mayWait ? null : right), TermCheck.Describe(run, student, first));
+        }
+    }
+
+    private static Term UploadsOf(int seed, params string[] platforms) =>
+        FirstWeekOf(new TermGenerator(seed) { UploadingTeams = 12 }.Draw(platforms)) with { Attempts = "best" };
+
+    private static void AssertTrueAndFinal(TermRun run, Term truth)
+    {
+        var week = truth.Weeks[0];
+        foreach (var one in truth.Students)
+            Assert.That(run.Score(one, week), Is.EqualTo(new TrueScore(truth, one, week).With(0)), TermCheck.Describe(run, one, week));
     }
 
     private static void AssertTrueIfFinal(TermRun run, Term truth, Student student)

@@ -21,6 +21,9 @@ internal sealed class TrueScore(Term term, Student student, Week week)
     /// <summary>Whether no version has any work on this week's part.</summary>
     public bool DidNothing => Steps.All(step => PointsOf(step.Work) == 0);
 
+    /// <summary>Whether the versions differ in their points before the penalty.</summary>
+    public bool HasDifferentResults => Steps.DistinctBy(step => PointsOf(step.Work)).Count() > 1;
+
     /// <summary>Whether the grader must not ask about this student.</summary>
     public bool IsOrdinary
     {
@@ -76,9 +79,10 @@ internal sealed class TrueScore(Term term, Student student, Week week)
     /// <summary>Returns the points of some sources after the penalty.</summary>
     public decimal AfterPenalty(Work work) => ScoreOf(work, lateDays: 0);
 
-    private bool IsAfterDeadline(Step step) => (step.RebasedAt ?? step.At) > week.Due || step.CorrectedTo > week.Due;
+    /// <summary>Returns the points of the version that counts, before any adjustment.</summary>
+    public decimal OfWork(int lateDays) => Steps.Length == 0 ? 0 : Versions(term.Attempts).Max(work => ScoreOf(work, lateDays));
 
-    private decimal OfWork(int lateDays) => Steps.Length == 0 ? 0 : Versions(term.Attempts).Max(work => ScoreOf(work, lateDays));
+    private bool IsAfterDeadline(Step step) => (step.RebasedAt ?? step.At) > week.Due || step.CorrectedTo > week.Due;
 
     // These are all uploads. Of commits, they are the ends of branches, the two latest that are in time, and those that compete.
     private IEnumerable<Work> MustBeTried()
