@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Labs.Simulation;
 
 /// <summary>The result of a run.</summary>
@@ -52,7 +50,6 @@ public sealed record RunResult(
     public bool HasUncheckedHistory { get; init; }
 
     /// <summary>The changes of the scenario's story, oldest first; empty if no events were kept.</summary>
-    [JsonInclude]
     internal IReadOnlyList<Announcement> Announcements { get; init; } = [];
 
     /// <summary>Returns this result with the events of another run of its trial, and with all that refers to their numbers.</summary>

@@ -18,6 +18,10 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     [JsonInclude]
     internal string? ServerGroup { get; init; }
 
+    /// <summary>The run's announcements, for a worker's answer. A serializer skips the run's own member, because it is internal.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<Announcement> Announcements { get => Run.Announcements; init => Run = Run with { Announcements = value }; }
+
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
 

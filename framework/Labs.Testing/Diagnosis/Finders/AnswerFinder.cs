@@ -59,7 +59,8 @@ internal sealed class AnswerFinder(FailureScene scene)
         var events = _steps.EventsOf(operation);
         if (events.FindLast(IsOwnExit) is { } exit)
         {
-            var result = new Evidence($"{exit.Type} {scene.Words.Returns(exit)}", exit) { Kind = FactKind.Result, IsCited = !IsRead(operation) };
+            string returns = $"{exit.Type} {scene.Words.Returns(exit)}";
+            var result = new Evidence(returns, exit) { Kind = FactKind.Result, IsCited = !IsRead(operation) };
             // A clerk only passes on the value that it reads.
             rows.Add(IsRead(operation) && last is not null ? result with { Relevance = Relevance.Background, Source = null } : result);
         }

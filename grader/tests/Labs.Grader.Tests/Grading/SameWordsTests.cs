@@ -124,7 +124,8 @@ public sealed partial class SameWordsTests
     private static partial Regex Advice();
 
     // A path begins at the working directory, so only its end is compared.
-    [GeneratedRegex(@"^  (?:(?:rule|during) +(?<fact>.*)|(?:read|code|test) .*?(?<fact>labs/[\w-]+/(?:src/|tests/[\w/]*)?\w+\.(?:md|cs).*))",
+    [GeneratedRegex(
+        @"^  (?:(?:rule|during) +(?<fact>.*)|(?:read|code|test) .*?(?<fact>labs/[\w-]+/(?:src/|tests/[\w/]*)?\w+\.(?:md|cs).*))",
         RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Row();
 
