@@ -72,7 +72,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         {
             var beside = files.Beside(path);
             files.Save(other, beside);
-            report.PrintOther(other, beside.Shown, files.CommandFor(other, beside));
+            report.PrintOther(other, beside.Shown, files.CommandFor(other, beside), shown.Report.PathFor);
         }
 
         Context.Cancel.ThrowIfCancellationRequested();

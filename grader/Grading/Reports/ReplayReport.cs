@@ -87,7 +87,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         else if (failure is not null && FailureReport.Word(failure.Kind) == file.Kind && failure.Reason == file.Reason)
             Print($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
         else
-            Print($"The file recorded a different failure ({file.Kind}): {PlainText.Line(file.Reason)}");
+            Print($"The file recorded a different failure ({file.Kind}): {place.PathFor(PlainText.Line(file.Reason))}");
         if (run.UnusedKeys.Count == 0) return;
         Print($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} faults and delays in the file didn't happen:");
         foreach (string key in run.UnusedKeys) Print($"  {PlainText.Line(key)}");

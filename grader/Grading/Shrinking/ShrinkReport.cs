@@ -68,10 +68,11 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         : $"To see it as a picture, open {path} in a browser. A debugger now runs it, too.");
 
     /// <summary>Prints another failure that the search found.</summary>
-    public void PrintOther(Finding other, string path, string replay)
+    public void PrintOther(Finding other, string path, string replay, Func<string, string> pathFor)
     {
+        string reason = pathFor(PlainText.Line(other.Failure.Reason));
         Print("");
-        Print($"The search also found another failure ({FailureReport.Word(other.Failure.Kind)}): {PlainText.Line(other.Failure.Reason)}");
+        Print($"The search also found another failure ({FailureReport.Word(other.Failure.Kind)}): {reason}");
         Print($"  seed {Seeds.Format(other.Attempt.Seed)}, {Faults(other)}, saved in {path}:");
         Print($"  {replay}");
     }
