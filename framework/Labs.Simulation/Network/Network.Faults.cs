@@ -117,7 +117,7 @@ public sealed partial class Network
             .Select(other => (!IsCut(other, node) ? "\u2192" : !IsCut(node, other) ? "\u2190" : "", other.Address)),
     ];
 
-    private bool IsCut(SimulatedNode source, SimulatedNode target) =>
+    internal bool IsCut(SimulatedNode source, SimulatedNode target) =>
         _links.TryGetValue((source.Index, target.Index), out var link) && link.IsCut;
 
     private bool Happens(string key, Func<string> text) => Kernel.Deviations is not { } deviations || deviations.FaultHappens(key, text);

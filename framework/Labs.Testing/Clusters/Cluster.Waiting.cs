@@ -22,26 +22,32 @@ public abstract partial class Cluster
     /// by it.</param>
     /// <param name="of">The client, server or key that the wait is about.</param>
     /// <param name="task">The task.</param>
-    public Task WithinAsync(TimeRule rule, string what, string of, Task task) =>
-        WaitAsync(Apply(rule), what, of, task, () => TimedOut(rule, $"{what} ({of})"));
+    public Task WithinAsync(TimeRule rule, string what, string of, Task task)
+    {
+        var limit = Apply(rule);
+        return WaitAsync(limit, what, of, task, () => TimedOut(limit.Extend(rule), $"{what} ({of})"));
+    }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long. The failure links to the section
     /// <paramref name="see"/>.</summary>
     public Task WithinAsync(TimeSpan within, string what, string of, Task task, string see) =>
-        WaitAsync(within, what, of, task, () => TimedOut(within, $"{what} ({of})", see));
+        WaitAsync(FromNow(within), what, of, task, () => TimedOut(within, $"{what} ({of})", see));
 
     /// <summary>Waits until a condition holds, and fails the trial if it takes too long.</summary>
     /// <param name="rule">The rule with the time limit.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
     /// <param name="of">The client, server or key that the wait is about.</param>
     /// <param name="holds">The condition.</param>
-    public Task UntilAsync(TimeRule rule, string what, string of, Func<bool> holds) =>
-        PollAsync(Apply(rule), what, of, holds, () => TimedOut(rule, $"{what} ({of})"));
+    public Task UntilAsync(TimeRule rule, string what, string of, Func<bool> holds)
+    {
+        var limit = Apply(rule);
+        return PollAsync(limit, what, of, holds, () => TimedOut(limit.Extend(rule), $"{what} ({of})"));
+    }
 
     /// <summary>Waits until a condition holds, and fails the trial if it takes too long. The failure links to the section
     /// <paramref name="see"/>.</summary>
     public Task UntilAsync(TimeSpan within, string what, string of, Func<bool> holds, string see) =>
-        PollAsync(within, what, of, holds, () => TimedOut(within, $"{what} ({of})", see));
+        PollAsync(FromNow(within), what, of, holds, () => TimedOut(within, $"{what} ({of})", see));
 
     /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long.</summary>
     /// <param name="rule">The rule with the time limit.</param>
@@ -50,14 +56,17 @@ public abstract partial class Cluster
     /// <param name="isRight">Whether an answer is right.</param>
     /// <param name="describe">Describes the last answer for the failure's message.</param>
     /// <returns>The right answer.</returns>
-    public Task<T> UntilAsync<T>(TimeRule rule, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null) =>
-        AskAsync(Apply(rule), what, ask, isRight, answer => TimedOut(rule, WithAnswer(what, answer, describe)));
+    public Task<T> UntilAsync<T>(TimeRule rule, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null)
+    {
+        var limit = Apply(rule);
+        return AskAsync(limit, what, ask, isRight, answer => TimedOut(limit.Extend(rule), WithAnswer(what, answer, describe)));
+    }
 
     /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long. The failure links to the
     /// section <paramref name="see"/>.</summary>
     public Task<T> UntilAsync<T>(
         TimeSpan within, string what, Func<Task<T>> ask, Func<T, bool> isRight, string see, Func<T, string>? describe = null) =>
-        AskAsync(within, what, ask, isRight, answer => TimedOut(within, WithAnswer(what, answer, describe), see));
+        AskAsync(FromNow(within), what, ask, isRight, answer => TimedOut(within, WithAnswer(what, answer, describe), see));
 
     /// <summary>Whether all of these nodes have what the scenario waits for. Call it in the condition of a wait.</summary>
     /// <remarks>If the wait takes too long, its explanation then begins at the nodes that are late.</remarks>
@@ -95,6 +104,24 @@ public abstract partial class Cluster
         return seen;
     }
 
+    /// <summary>Whether the time of a rule is up, for a wait with its own loop. It allows for large trials and elections.</summary>
+    /// <param name="rule">The rule with the time limit.</param>
+    /// <param name="start">The time at which the wait began.</param>
+    protected bool IsPastLimit(TimeRule rule, TimeSpan start) => IsPast(LimitSince(rule, start));
+
+    /// <summary>Returns a rule with the time that failed elections have added, for the timeout of a wait with its own loop.</summary>
+    /// <inheritdoc cref="IsPastLimit"/>
+    protected TimeRule ExtendedSince(TimeRule rule, TimeSpan start) => LimitSince(rule, start).Extend(rule);
+
+    /// <summary>Ends a wait with its own loop, and records how near it came to its limit.</summary>
+    /// <param name="rule">The rule with the time limit.</param>
+    /// <param name="start">The time at which the wait began.</param>
+    /// <param name="what">A description of what the scenario has waited for. It must be the same in every trial.</param>
+    protected void NoteEndOfWait(TimeRule rule, TimeSpan start, string what) => Done(what, LimitSince(rule, start));
+
+    /// <summary>Counts the elections since a time that have followed a failed one, for a budget that includes their messages.</summary>
+    public int CountRepeatedElections(TimeSpan since) => ElectionLog.CountRepeatsSince(since);
+
     /// <summary>Creates the exception for a wait that took too long.</summary>
     protected virtual Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(LimitOf(rule), what));
 
@@ -108,26 +135,34 @@ public abstract partial class Cluster
         const string What = "an operation to return";
         return PatienceRule is { } rule
             ? WithinAsync(rule, What, $"{operation}", pending)
-            : WaitAsync(Patience!.Value, What, $"{operation}", pending, Late(Patience.Value));
+            : WaitAsync(FromNow(Patience!.Value), What, $"{operation}", pending, Late(Patience.Value));
 
         Func<Exception> Late(TimeSpan patience) => () => history.RuleOf("no-answer") is { } named
             ? named.Broken(TimedOutText(patience, $"{What} ({operation})"))
             : TimedOut(patience, $"{What} ({operation})", history.See("no-answer"));
     }
 
-    private protected TimeSpan Apply(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).ApplyIn(World);
+    private protected WaitLimit Apply(TimeRule rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        rule.ApplyIn(World);
+        return LimitSince(rule, World.Now);
+    }
+
+    private protected WaitLimit FromNow(TimeSpan within) => new(within, World.Now);
+
+    private WaitLimit LimitSince(TimeRule rule, TimeSpan start) => new(LimitOf(rule), start, rule.AllowsForElections ? ElectionLog : null);
 
     private static TimeSpan LimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
 
-    private protected async Task PollAsync(TimeSpan within, string what, string of, Func<bool> holds, Func<Exception> timedOut)
+    private protected async Task PollAsync(WaitLimit limit, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(holds);
-        using var wait = BeginWait($"{what} ({of})", within, timedOut);
-        var start = World.Now;
+        using var wait = BeginWait($"{what} ({of})", limit.Usual, timedOut);
         _reached = [];
         while (!holds())
         {
-            if (World.Now - start >= Limit(within))
+            if (!IsReal && IsPast(limit))
             {
                 NoteReached();
                 var error = timedOut();
@@ -138,11 +173,11 @@ public abstract partial class Cluster
                 return;
             }
 
-            await PassAsync(NextPoll(start));
+            await PassAsync(NextPoll(limit.Start));
             _reached = [];
         }
 
-        Done(what, start, within);
+        Done(what, limit);
     }
 
     private void NoteReached()
@@ -156,17 +191,17 @@ public abstract partial class Cluster
     private static string WithAnswer<T>(string what, T answer, Func<T, string>? describe) =>
         $"{what} ({describe?.Invoke(answer) ?? $"the last answer is {ValueText.Of(answer)}"})";
 
-    private async Task WaitAsync(TimeSpan within, string what, string of, Task task, Func<Exception> timedOut)
+    private async Task WaitAsync(WaitLimit limit, string what, string of, Task task, Func<Exception> timedOut)
     {
         using var ended = new CancellationTokenSource();
-        var start = World.Now;
-        using var wait = BeginWait($"{what} ({of})", within, timedOut);
+        using var wait = BeginWait($"{what} ({of})", limit.Usual, timedOut);
         World.Kernel.Waits?.Await(task);
-        // The trial may become large while this wait is under way.
-        for (var left = Limit(within); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
+        // The trial may become large, and elections may fail, while this wait is under way.
+        for (var left = Limit(limit.Usual); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
         {
-            left = start + Limit(within) - World.Now;
-            if (left > TimeSpan.Zero && Grace > TimeSpan.Zero)
+            var extension = limit.Extension();
+            left = limit.Start + Limit(limit.Usual + extension) - World.Now;
+            if (left > TimeSpan.Zero && Grace + extension > TimeSpan.Zero)
                 continue;
             var error = timedOut();
             if (AdviceIn(error) is not { } advice)
@@ -174,33 +209,32 @@ public abstract partial class Cluster
             // The operation is still under way, so its client can't begin the final reads. Without the faults, it must return.
             Repair(advice);
             var violation = new Violation($"even after the end of all faults, {advice.Text}", advice.See);
-            await WaitAsync(within, what, of, task, () => new FailureException(FailureKind.Liveness, violation));
+            await WaitAsync(FromNow(limit.Usual), what, of, task, () => new FailureException(FailureKind.Liveness, violation));
             return;
         }
 
         ended.Cancel();
-        Done(what, start, within);
+        Done(what, limit);
         await task;
     }
 
-    private async Task<T> AskAsync<T>(TimeSpan within, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, Exception> timedOut)
+    private async Task<T> AskAsync<T>(WaitLimit limit, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(isRight);
-        var start = World.Now;
-        using var wait = BeginWait(what, within, timedOut: null);
+        using var wait = BeginWait(what, limit.Usual, timedOut: null);
         while (true)
         {
             var answer = await ask();
             if (isRight(answer))
             {
-                Done(what, start, within);
+                Done(what, limit);
                 return answer;
             }
 
-            if (World.Now - start >= Limit(within))
+            if (!IsReal && IsPast(limit))
                 throw Overdue(wait, timedOut(answer));
-            await PassAsync(NextPoll(start));
+            await PassAsync(NextPoll(limit.Start));
         }
     }
 
@@ -243,11 +277,19 @@ public abstract partial class Cluster
         ? PollInterval
         : TimeSpan.FromTicks(Math.Max(PollInterval.Ticks, (World.Now - start).Ticks / 20));
 
-    private void Done(string what, TimeSpan start, TimeSpan within)
+    private bool IsPast(WaitLimit limit)
+    {
+        var excess = World.Now - limit.Start - limit.Usual - Grace;
+        // Most waits end before their usual limit, and need no look at the elections.
+        return excess >= TimeSpan.Zero && excess >= limit.Extension();
+    }
+
+    // A large trial has more time, so its waits say nothing about the margin of a limit.
+    private void Done(string what, WaitLimit limit)
     {
         World.WaitingFor = null;
         if (Grace == TimeSpan.Zero)
-            World.NoteMargin(what, World.Now - start, within);
+            limit.NoteMargins(World, what);
     }
 
     // A scenario checks without any time if it has already given that time in its own steps.

@@ -21,6 +21,7 @@ public abstract partial class Cluster
         (World, Subject, Reliable, Unreliable) = (trial.World, trial.Subject, reliable, unreliable);
         World.Network.Profile = reliable;
         _spy = trial.Spy;
+        ElectionLog = trial.Elections;
     }
 
     /// <summary>Creates a cluster without nodes, on labrpc's reliable network.</summary>
@@ -82,6 +83,8 @@ public abstract partial class Cluster
 
     /// <summary>The submission under test.</summary>
     protected Subject Subject { get; }
+
+    private protected ElectionLog ElectionLog { get; }
 
     /// <summary>Returns the random numbers for one round of faults. Each round has its own sequence, so a change in one round doesn't
     /// change the others.</summary>

@@ -154,13 +154,16 @@ public abstract class Cluster<TServer> : Cluster
     /// <param name="needed">The servers that are needed, all of them. If they are not a connected majority that is up, the trial is
     /// inconclusive instead of failed.</param>
     /// <param name="holds">The condition.</param>
-    public Task UntilAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<bool> holds) =>
-        PollAsync(Apply(rule), what, Name(needed), holds, () => TimedOut(rule, $"{what} ({Name(needed)})", needed));
+    public Task UntilAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<bool> holds)
+    {
+        var limit = Apply(rule);
+        return PollAsync(limit, what, Name(needed), holds, () => TimedOut(limit.Extend(rule), $"{what} ({Name(needed)})", needed));
+    }
 
     /// <summary>Waits until these servers have together made a condition true, and fails the trial if it takes too long. The failure links
     /// to the section <paramref name="see"/>.</summary>
     public Task UntilAsync(TimeSpan within, string what, IReadOnlyList<TServer> needed, Func<bool> holds, string see) =>
-        PollAsync(within, what, Name(needed), holds, () => TimedOut(within, $"{what} ({Name(needed)})", needed, see));
+        PollAsync(FromNow(within), what, Name(needed), holds, () => TimedOut(within, $"{what} ({Name(needed)})", needed, see));
 
     /// <summary>Waits until one of these servers has a role, such as the leader's, and fails the trial if it takes too long.</summary>
     /// <remarks>Use the result, and don't look for the server again. Other events of the same instant may run before the scenario goes on,
@@ -205,6 +208,20 @@ public abstract class Cluster<TServer> : Cluster
     {
         if (!IsMajority(servers, servers.Count))
             throw NoMajority($"{Name(servers)} to continue");
+    }
+
+    /// <summary>Lets the failed elections of these servers extend each wait of the trial whose rule
+    /// <see cref="TimeRule.AllowsForElections"/>. Call it once, after setting <see cref="Servers"/>.</summary>
+    /// <param name="statusOf">Reads a server's term, and whether it leads; null if the server has no status.</param>
+    /// <param name="countVoters">Returns the number of servers of which a candidate needs a majority; by default, all.</param>
+    protected void ObserveElections(Func<TServer, (int Term, bool IsLeader)?> statusOf, Func<int>? countVoters = null)
+    {
+        ArgumentNullException.ThrowIfNull(statusOf);
+        if (IsReal)
+            return;
+        SimulatedNode[] nodes = [.. Servers.Select(server => server.Node)];
+        var observer = new ElectionObserver(nodes, id => statusOf(Servers[id]), countVoters ?? (() => nodes.Length), ElectionLog);
+        World.AddInvariant(observer.Observe);
     }
 
     /// <summary>Creates the exception for a wait that took too long. It is a failure, unless the servers need a majority

@@ -13,11 +13,18 @@ public sealed record TimeRule : Rule
     /// <summary>The time.</summary>
     public TimeSpan Limit { get; internal init; }
 
+    /// <summary>Whether the time starts again when an election fails. The cluster must call <c>ObserveElections</c>.</summary>
+    public bool AllowsForElections { get; init; }
+
+    /// <summary>Whether failed elections have made the limit longer.</summary>
+    internal bool IsExtended { get; init; }
+
     /// <summary>The time in the rule's sentence.</summary>
     internal TimeSpan Stated { get; init; }
 
     private protected override string LimitRemark => Limit.CompareTo(Stated) switch
     {
+        _ when IsExtended => $" Here the limit is {TraceText.Seconds(Limit)}, because the time starts again when an election fails.",
         > 0 => $" Here the limit is {TraceText.Seconds(Limit)}, because this test adds time for its other steps or faults.",
         < 0 => $" Here the limit is {TraceText.Seconds(Limit)}, because this wait covers only a part of that.",
         _ => "",

@@ -13,4 +13,7 @@ public sealed record Trial(World World, Subject Subject, int Servers)
 
     /// <summary>The recorder of the submission's answers; null unless this run repeats one in which the suite has thrown.</summary>
     internal AnswerSpy? Spy { get; init; }
+
+    /// <summary>The elections of all groups, because a wait of one cluster can depend on another.</summary>
+    internal ElectionLog Elections { get; } = new();
 }

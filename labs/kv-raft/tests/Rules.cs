@@ -17,14 +17,22 @@ internal static class Rules
 
     // Raft's own lab allows the same. (1.56 s)
     public static readonly TimeRule Election = Rule.Within(
-        "election", "all", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader");
+        "election", "all", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     public static readonly TimeRule WithoutMinority = Rule.Within(
         "without-minority",
         "all",
         "Whatever faults came before, a connected majority answers within {}, even if the other servers stay down, paused or cut off.",
         60.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // ---- Part A --------------------------------------------------------------------------------------------------------------
 
@@ -66,7 +74,11 @@ internal static class Rules
         "Once a majority is connected again, a new command is answered within {}, including elections and retries. In the same time, "
         + "earlier calls return, and all machines catch up.",
         10.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // 6.5840 allows the same. (0.15 s)
     public static readonly TimeRule Release = Rule.Within(
@@ -162,7 +174,11 @@ internal static class Rules
         "B",
         "If the client still reaches a leader that the other servers can't reach, an operation takes at most {}, including the election.",
         6.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // 6.5840 allows the same. (0.15 s)
     public static readonly TimeRule Rejoined = Rule.Within(
@@ -170,7 +186,11 @@ internal static class Rules
         "B",
         "If the client could reach only a minority or no server, its operation returns within {} once all are connected again.",
         3.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // (1.17 s)
     public static readonly TimeRule AfterFaults = Rule.Within(
@@ -179,7 +199,11 @@ internal static class Rules
         "Once all faults have ended, any operation returns within {}. This also holds after a crash or partition that leaves a "
         + "majority, even if the client reaches only the leader.",
         10.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // The sentence states the highest number. The limit is 1, and each scenario multiplies it by its own number.
     public static readonly AmountRule UnderFaults = Rule.AtLeast(

@@ -179,7 +179,8 @@ public sealed class AgreementFaultScenarios
             await cluster.AgreeAsync([leader, good, ally]);
 
             cluster.ConnectOnly(cluster.Except(leader, ally));
-            await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader, ally));
+            // The others' elections must fail here. With more time for each, the slow server would get its turn by chance.
+            await cluster.LeaderAsync(Rules.LongElection with { AllowsForElections = false }, cluster.Except(leader, ally));
         }
 
         cluster.ConnectOnly(cluster.Servers);

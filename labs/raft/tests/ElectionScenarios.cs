@@ -149,7 +149,8 @@ public sealed class ElectionScenarios
     {
         cluster.World.Announce("the servers start without faults, and the requests of the first election are counted");
         var leader = await cluster.LeaderAsync(Rules.Election);
-        Rules.FirstElection.Check(cluster.World, cluster.Network.Calls, "requests for the first election");
+        var attempts = 1 + cluster.CountRepeatedElections(since: TimeSpan.Zero);
+        Rules.FirstElection.Times(attempts).Check(cluster.World, cluster.Network.Calls, "requests for the first election");
         cluster.World.Announce("one leader after the other is cut off, and returns when it has a successor");
         for (var round = 0; round < 16; round++)
         {

@@ -20,7 +20,8 @@ internal static class Rules
     public static readonly TimeRule Election = Rule.Within(
         "election", "A", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader") with
     {
-        LoosenedIn = "1.9.0",
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
     };
 
     // (2.64 s)
@@ -29,7 +30,11 @@ internal static class Rules
         "A",
         "A connected majority has {} to agree on a leader if messages are lost, if its logs can differ, or after the faults of a search.",
         10.Seconds(),
-        "no-leader");
+        "no-leader") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // (0.11 s)
     public static readonly TimeRule StepDown = Rule.Within(
@@ -54,8 +59,9 @@ internal static class Rules
 
     // 6.5840 allows the same.
     public static readonly AmountRule FirstElection = Rule.AtMost(
-        "first-election", "A", "Three servers need at most {} requests for their first election.", 30, "budget") with
+        "first-election", "A", "Three servers need at most {} requests for each attempt to elect their first leader.", 30, "budget") with
     {
+        LoosenedIn = "1.14.0",
         OnlyStaged = "no fault can come before the first election",
     };
 
@@ -106,7 +112,11 @@ internal static class Rules
         "Once a majority is up and connected, its servers apply a new command within {}. This includes the election, and holds even if "
         + "one message in ten is lost, or a follower's clock runs at a tenth of its speed.",
         10.Seconds(),
-        "no-agreement");
+        "no-agreement") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     public static readonly TimeRule CatchUp = Rule.Within(
         "catch-up",
@@ -114,7 +124,11 @@ internal static class Rules
         "Without a new command, all servers apply the commands that their leader has applied, or has accepted in its term. They have {} "
         + "for that. A search adds 20 s, and another 20 s for every 50 commands that it has proposed.",
         10.Seconds(),
-        "no-agreement");
+        "no-agreement") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     public static readonly AmountRule CommandBytes = Rule.AtMost(
         "command-bytes",
@@ -212,7 +226,11 @@ internal static class Rules
         "E",
         "Within {} after the end of all faults, every read has returned, and a leader returns an index again.",
         15.Seconds(),
-        "no-read-index");
+        "no-read-index") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // (4)
     public static readonly AmountRule ReadRequests = Rule.AtMost(
@@ -238,7 +256,11 @@ internal static class Rules
         "E",
         "With leases, a new leader is elected within {}, even if it needs the vote of the only follower that the old one still reaches.",
         20.Seconds(),
-        "no-leader");
+        "no-leader") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // ---- Part F --------------------------------------------------------------------------------------------------------------
 
@@ -281,7 +303,11 @@ internal static class Rules
         "A leader accepts every safe change. Once a majority of the members is connected, all members apply a command or a change within "
         + "{}. This includes elections.",
         20.Seconds(),
-        "no-change");
+        "no-change") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     public static readonly TimeRule OwnRemoval = Rule.Within(
         "own-removal",

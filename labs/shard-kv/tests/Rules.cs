@@ -40,6 +40,8 @@ internal static class Rules
         5.Seconds(),
         "the-labs-below") with
     {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
         OnlyStaged = "A search waits only for operations and changes, so it reports a group without a leader by their limits.",
     };
 
@@ -50,7 +52,11 @@ internal static class Rules
         "While nothing is wrong with its groups, an operation or an uncontended transaction takes at most {}. This also holds if its "
         + "shard has moved away from a group that is down now, or is moving in a change whose groups all work.",
         2.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // 0.046 s
     public static readonly TimeRule UndisturbedOperation = Rule.Within(
@@ -66,7 +72,11 @@ internal static class Rules
         "A",
         "An operation takes at most {} if its group loses up to three leaders, or if old commands of a controller arrive late.",
         6.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // 0.713 s, including the election in a new group
     public static readonly TimeRule Change = Rule.Within(
@@ -76,7 +86,8 @@ internal static class Rules
         10.Seconds(),
         "no-change") with
     {
-        LoosenedIn = "1.9.0",
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
     };
 
     // 8.7 s for four controllers. One that waits a second before it repeats an order, and moves one shard at a time, can need over 30 s.
@@ -86,7 +97,11 @@ internal static class Rules
         "A change or an operation takes at most {} while messages are lost or delayed, a minority of each group is unreachable, or "
         + "several controllers work at once.",
         120.Seconds(),
-        "no-change");
+        "no-change") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     // 2.1 s
     public static readonly TimeRule AfterFaults = Rule.Within(
@@ -95,7 +110,11 @@ internal static class Rules
         "Without faults, or once they have ended, each operation and change returns within {}. This also holds if 24 clients wait for "
         + "one group that needs 10 ms for each command.",
         20.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
@@ -159,6 +178,8 @@ internal static class Rules
         10.Seconds(),
         "no-change") with
     {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
         OnlyStaged = "A search resumes every controller before it demands progress.",
     };
 
@@ -178,7 +199,11 @@ internal static class Rules
         "If a silent client has locked up to six keys, another client can use all of them within {}. Clients that compete for keys have "
         + "the same time.",
         30.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        AllowsForElections = true,
+        LoosenedIn = "1.14.0",
+    };
 
     public static readonly AmountRule CallsForLocks = Rule.AtMost(
         "lock-requests", "D", "While a client waits for locked keys, all nodes send at most {} requests a second.", 1000, "budget");

@@ -69,18 +69,16 @@ public sealed class MachineCluster : ServiceCluster
         string awaited = $"an answer ({Name(among)})";
         World.WaitingFor = awaited;
         var start = World.Now;
-        var limit = rule.ApplyIn(World);
+        rule.ApplyIn(World);
         List<Command> attempts = [];
-        for (var tries = 0; World.Now - start < limit + Grace; tries++)
+        for (var tries = 0; !IsPastLimit(rule, start); tries++)
         {
             var command = Submit(among[tries % among.Count]);
             attempts.Add(command);
             await Task.WhenAny(command.Over, PassAsync(Limits.Attempt));
             if (command.Answer is not null)
             {
-                if (Grace == TimeSpan.Zero)
-                    World.NoteMargin("an answer", World.Now - start, rule.Limit);
-                World.WaitingFor = null;
+                NoteEndOfWait(rule, start, "an answer");
                 return command;
             }
 
@@ -88,7 +86,7 @@ public sealed class MachineCluster : ServiceCluster
                 await PassAsync(PollInterval);
         }
 
-        var timeout = TimedOut(rule, $"an answer to a command ({Name(among)})", among);
+        var timeout = TimedOut(ExtendedSince(rule, start), $"an answer to a command ({Name(among)})", among);
         World.NoteTimeout(awaited);
         NoteLate(attempts);
         throw timeout;

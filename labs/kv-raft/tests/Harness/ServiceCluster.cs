@@ -22,6 +22,7 @@ public abstract class ServiceCluster : Cluster<Server>
         World.ShowState(node => Servers.FirstOrDefault(server => server.Node == node) is { Status: not null } server
             ? node.Inspect<object, List<StateValue>>(_ => ShownState.Of(server.RaftAdapter!.Raft))
             : null);
+        ObserveElections(server => server.Status is { } status ? (status.Term, status.IsLeader) : null);
     }
 
     /// <summary>The size of Raft's saved state at which a server creates a snapshot. Set it before the first wait. A later change counts

@@ -149,16 +149,16 @@ public sealed partial class RaftCluster
     {
         using var story = announcement is null ? null : World.Announce(announcement, line: 0);
         World.WaitingFor = $"agreement ({Name(among)})";
-        var deadline = World.Now + rule.ApplyIn(World) + Grace;
+        rule.ApplyIn(World);
         var (start, tried) = (World.Now, 0);
         Proposal? last = null;
-        while (World.Now < deadline)
+        while (!IsPastLimit(rule, start))
         {
             var (command, proposal) = await ProposeOnceAsync(among, tried++);
             last = proposal ?? last;
-            if (proposal is not null && await IsAgreedAsync(command, proposal, among, by ?? among.Count, deadline))
+            if (proposal is not null && await IsAgreedAsync(command, proposal, among, by ?? among.Count, rule, start))
             {
-                EndWait(rule, rule == Rules.Agreement ? "agreement on a command" : $"agreement on a command ({rule.Id})", start);
+                NoteEndOfWait(rule, start, rule == Rules.Agreement ? "agreement on a command" : $"agreement on a command ({rule.Id})");
                 return proposal;
             }
 
@@ -169,7 +169,7 @@ public sealed partial class RaftCluster
         // The servers that lag behind are late. If none does, then all are.
         _ = HaveApplied(among, _committedLog.Count);
         var progress = last is null ? "no leader accepted a command" : WhoHasApplied(among, last.Index);
-        throw TimedOut(rule, $"agreement on a command ({Name(among)}); {progress}", among, by);
+        throw TimedOut(ExtendedSince(rule, start), $"agreement on a command ({Name(among)}); {progress}", among, by);
     }
 
     /// <summary>Waits until a leader's followers have applied the commands that it owes them, or it no longer leads.</summary>
@@ -187,7 +187,7 @@ public sealed partial class RaftCluster
 
     protected override Exception TimedOut(TimeRule rule, string what)
     {
-        if (_catchingUp is { } wait && ReferenceEquals(wait.Rule, rule))
+        if (_catchingUp is { } wait && wait.Rule.Id == rule.Id)
             return base.TimedOut(rule, $"{what}; {WhoHasApplied(wait.Servers, wait.Index)}");
 
         return base.TimedOut(rule, what);
@@ -213,15 +213,15 @@ public sealed partial class RaftCluster
     {
         World.WaitingFor = $"{what} ({Name(among)})";
         var start = World.Now;
-        var limit = rule.ApplyIn(World);
+        rule.ApplyIn(World);
         while (!HaveApplied(among, proposal.Index))
         {
-            if (World.Now - start >= limit + Grace)
-                throw TimedOut(rule, $"{what} ({Name(among)}); {WhoHasApplied(among, proposal.Index)}", among);
+            if (IsPastLimit(rule, start))
+                throw TimedOut(ExtendedSince(rule, start), $"{what} ({Name(among)}); {WhoHasApplied(among, proposal.Index)}", among);
             await PassAsync(1.Milliseconds());
         }
 
-        EndWait(rule, what, start);
+        NoteEndOfWait(rule, start, what);
         Rules.KeepsTerm.Check(
             _committedLog[proposal.Index].Term == proposal.Term,
             $"the leader of term {proposal.Term} could reach a majority, but its entry at index {proposal.Index} was replaced by one of term {_committedLog[proposal.Index].Term}");
@@ -297,10 +297,11 @@ public sealed partial class RaftCluster
     }
 
     // An attempt fails if another command takes its index, or if the command is not applied for a while.
-    private async Task<bool> IsAgreedAsync(string command, Proposal proposal, IReadOnlyList<RaftServer> among, int by, TimeSpan deadline)
+    private async Task<bool> IsAgreedAsync(
+        string command, Proposal proposal, IReadOnlyList<RaftServer> among, int by, TimeRule rule, TimeSpan start)
     {
         var end = World.Now + Waits.Attempt;
-        while (World.Now < end && World.Now < deadline)
+        while (World.Now < end && !IsPastLimit(rule, start))
         {
             var isTaken = _committedLog.Count >= proposal.Index;
             if (isTaken && !string.Equals(_committedLog[proposal.Index].Command, command, StringComparison.Ordinal))

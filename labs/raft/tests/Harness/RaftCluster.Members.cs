@@ -96,8 +96,9 @@ public sealed partial class RaftCluster
     {
         var servers = among ?? [.. Servers.Where(server => server.IsUp)];
         World.WaitingFor = what;
-        var limit = Rules.Change.ApplyIn(World);
-        for (var start = World.Now; World.Now - start < limit + Grace; await PassAsync(PollInterval))
+        Rules.Change.ApplyIn(World);
+        var start = World.Now;
+        for (; !IsPastLimit(Rules.Change, start); await PassAsync(PollInterval))
         {
             // A server that is not a member may lead, too, until it has committed its own removal.
             if (Leaders.LastOrDefault(servers.Contains) is not { } leader || await leader.ProposeAsync(NextCommand()) is not { } place)
@@ -106,14 +107,15 @@ public sealed partial class RaftCluster
             await WaitWhileLeadsAsync(leader, place, () => IsApplied(place));
             if (IsApplied(place) && leader.LeadsIn(place.Term) && Members.Contains(leader) && await isDoneAsync(leader))
             {
-                EndWait(Rules.Change, what, start);
+                NoteEndOfWait(Rules.Change, start, what);
                 return leader;
             }
         }
 
         var beliefs = Servers.Where(server => server.IsUp).Select(server => $"{server.Id}: {MemberWatch.Show(server.Members)}");
-        throw Rules.Change.Broken(
-            $"timed out after {TraceText.Seconds(Rules.Change.Limit + Grace)}, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", beliefs)}");
+        var rule = ExtendedSince(Rules.Change, start);
+        throw rule.Broken(
+            $"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", beliefs)}");
 
         bool IsApplied(Proposal place) =>
             LastCommitted >= place.Index && Members.Intersect(servers).All(member => member.LastApplied >= place.Index);

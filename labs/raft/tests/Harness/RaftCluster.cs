@@ -18,6 +18,7 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
         var shown = new GroupState(_committedLog);
         World.ShowState(node => node.Inspect<IRaft, List<StateValue>>(raft => [.. shown.Of(node, raft), .. ShownMembers(raft)]));
         _elections = new Watch(World, Servers, _committedLog).Elections;
+        ObserveElections(server => server.Status is { } status ? (status.Term, status.IsLeader) : null, () => Members.Count);
     }
 
     /// <summary>The highest term in which any server has led so far; 0 before the first election.</summary>
@@ -160,14 +161,6 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     /// <summary>Creates the failure for something that a solution must do if nothing disturbs it.</summary>
     private FailureException Unexpected(Rule rule, string what) =>
         new(rule.Kind, rule.Describe(WithState(what))) { DependsOnEarlierFaults = true };
-
-    // A large trial has more time, so its waits say nothing about the margin of a limit.
-    private void EndWait(TimeRule rule, string what, TimeSpan start)
-    {
-        if (Grace == TimeSpan.Zero)
-            World.NoteMargin(what, World.Now - start, rule.Limit);
-        World.WaitingFor = null;
-    }
 
     private string Applied(RaftServer server) => _committedLog.Count == 0 ? "" : $", applied up to {server.LastApplied}";
 

@@ -20,6 +20,7 @@ public sealed class Group : Cluster<Server>
         Servers = [.. World.AddGroup($"group-{id}", size, Boot).Select(node => new Server(node))];
         _model = size == 1 || Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
         Contract = new ServerGroup(id, [.. Servers.Select(server => server.Node.Address)]);
+        ObserveElections(server => server.Status is { } status ? (status.Term, status.IsLeader) : null);
     }
 
     /// <summary>The group's number.</summary>

@@ -1,0 +1,35 @@
+namespace Labs.Testing;
+
+/// <summary>The elections of a trial. It decides how much more time a wait gets because some of them have failed.</summary>
+/// <remarks>Any election can fail by chance, because votes split or are lost. So a wait counts elections, and not seconds: long timeouts
+/// then get as many chances as short ones, and servers that stop trying, or that have a leader, get no more time.</remarks>
+internal sealed class ElectionLog
+{
+    /// <summary>The number of times that the limit of one wait can start again.</summary>
+    /// <remarks>Servers that poll in lockstep may win only one election in ten. They lose this many in one wait of seven million.</remarks>
+    public const int RestartsMax = 150;
+
+    private readonly List<Election> _elections = [];
+
+    public void Add(Election election) => _elections.Add(election);
+
+    /// <summary>Returns the times at which the limit of a wait has started again, in their order.</summary>
+    public List<TimeSpan> RestartsSince(TimeSpan start) =>
+        [.. Since(start).Where(election => election.IsRepeat || !election.HasWinner).Take(RestartsMax).Select(election => election.At)];
+
+    /// <summary>Counts the elections that have followed a failed one.</summary>
+    public int CountRepeatsSince(TimeSpan start) => Since(start).Count(election => election.IsRepeat);
+
+    private IEnumerable<Election> Since(TimeSpan start) => _elections.Skip(_elections.FindLastIndex(election => election.At < start) + 1);
+}
+
+/// <summary>One attempt of a group to elect a leader, with one candidate or several.</summary>
+internal sealed class Election
+{
+    public required TimeSpan At { get; init; }
+
+    /// <summary>Whether the group's election before this one had no winner.</summary>
+    public required bool IsRepeat { get; init; }
+
+    public bool HasWinner { get; set; }
+}

@@ -1,0 +1,49 @@
+using Labs.Grader.Authoring;
+using Labs.Grader.Submissions;
+using Labs.Testing;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks that a correct Raft keeps its points with the unluckiest timer that its README allows.</summary>
+[Category("Thorough")]
+public sealed class ElectionTimerTests
+{
+    private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
+
+    // An attempt takes about two seconds and six requests, so this many of them exceed the scenario's usual limit.
+    [TestCase("raft", "Any_four_of_seven_servers_elect_a_leader", 16)]
+    [TestCase("raft", "A_quiet_group_sends_few_messages", 6)]
+    [TestCase("raft", "A_server_that_was_down_gets_a_snapshot_on_an_unreliable_network", 6)]
+    [TestCase("kv-raft", "Clients_leave_a_leader_that_is_cut_off", 4)]
+    [TestCase("shard-kv", "The_first_group_serves_all_shards", 3)]
+    public void Votes_that_split_again_and_again_cost_no_points(string lab, string name, int attempts)
+    {
+        var scenario = Catalog.Open(lab).Suite.Find(name)!;
+        var subject = LowerLabTests.LoadOn(lab, "raft", SlowLockstepRaft());
+
+        var runs = Enumerable.Range(0, 10).Select(trial => TrialRunner.Run(scenario, subject, Seeds.Derive(1, name, trial)).Run).ToList();
+
+        Assert.That(runs.Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.All.Null);
+        var elections = runs.SelectMany(run => run.Margins).Where(margin => margin.What == "elections in one wait");
+        Assert.That(elections.Select(margin => margin.Used), Has.Some.AtLeast(attempts));
+    }
+
+    [Test]
+    public void The_page_states_the_number_of_restarts([Values("raft", "kv-raft", "shard-kv")] string lab)
+    {
+        string page = string.Join(' ', File.ReadLines(Path.Combine(BuiltLab.RootFolder, "labs", lab, "README.md")));
+
+        Assert.That(page, Does.Contain($"up to {ElectionLog.RestartsMax} times"));
+    }
+
+    // Its timeouts of 1,800 to 1,950 ms end at one of only two ticks.
+    private static SourceFile[] SlowLockstepRaft()
+    {
+        var variant = MutantBank.Open(Catalog, Catalog.LabOf("raft")).CorrectVariants().Single(one => one.Name == "polls-every-100-ms");
+        return [.. variant.Files.Select(file => SourceFile.OfText(file.Path, Slower(file.Text())))];
+
+        static string Slower(string text) => text
+            .Replace("TimeoutMin = 300.", "TimeoutMin = 1800.", StringComparison.Ordinal)
+            .Replace("TimeoutMax = 500.", "TimeoutMax = 1950.", StringComparison.Ordinal);
+    }
+}
