@@ -319,7 +319,17 @@ public sealed class AgreementScenarios
         do
         {
             cluster.SlowDown(leader, 3.Seconds(), 4.Seconds());
-            await cluster.AgreeAsync(cluster.Except(leader));
+            var term = cluster.LastLedTerm;
+            try
+            {
+                await cluster.AgreeAsync(cluster.Except(leader));
+            }
+            catch (FailureException) when (leader.Leads && cluster.Servers.All(server => server.Term == term))
+            {
+                // A follower that sleeps for a whole timeout, and then looks for a heartbeat, may rightly miss a gap of up to 4 s.
+                cluster.World.Note("the followers have kept their slow leader");
+            }
+
             cluster.EndFaults();
             leader = await cluster.LeaderAsync(Rules.Election);
         }

@@ -8,6 +8,8 @@ namespace Labs.Grader.Tests;
 [Category("Thorough")]
 public sealed class ElectionTimerTests
 {
+    private const StringComparison Exactly = StringComparison.Ordinal;
+
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
     // An attempt takes about two seconds and six requests, so this many of them exceed the scenario's usual limit.
@@ -19,13 +21,27 @@ public sealed class ElectionTimerTests
     public void Votes_that_split_again_and_again_cost_no_points(string lab, string name, int attempts)
     {
         var scenario = Catalog.Open(lab).Suite.Find(name)!;
-        var subject = LowerLabTests.LoadOn(lab, "raft", SlowLockstepRaft());
+        var subject = LowerLabTests.LoadOn(lab, "raft", PollingRaft(text => text));
 
         var runs = Enumerable.Range(0, 10).Select(trial => TrialRunner.Run(scenario, subject, Seeds.Derive(1, name, trial)).Run).ToList();
 
         Assert.That(runs.Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.All.Null);
         var elections = runs.SelectMany(run => run.Margins).Where(margin => margin.What == "elections in one wait");
         Assert.That(elections.Select(margin => margin.Used), Has.Some.AtLeast(attempts));
+    }
+
+    [Test]
+    public void Followers_that_sleep_for_a_whole_timeout_may_keep_a_slow_leader()
+    {
+        var scenario = Catalog.Open("raft").Suite.Find("Agreement_costs_few_messages")!;
+        var files = PollingRaft(text => text.Replace("_node.Delay(100.Milliseconds())", "_node.Delay(_electionTimeout)", Exactly));
+        var subject = LowerLabTests.LoadOn("raft", "raft", files);
+        var options = new TrialOptions { KeepTrace = true };
+
+        var runs = Enumerable.Range(1, 30).Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed, options).Run).ToList();
+
+        Assert.That(runs.Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.All.Null);
+        Assert.That(runs.SelectMany(run => run.Trace).Count(one => one.Text == "the followers have kept their slow leader"), Is.Positive);
     }
 
     [Test]
@@ -37,13 +53,13 @@ public sealed class ElectionTimerTests
     }
 
     // Its timeouts of 1,800 to 1,950 ms end at one of only two ticks.
-    private static SourceFile[] SlowLockstepRaft()
+    private static SourceFile[] PollingRaft(Func<string, string> edit)
     {
         var variant = MutantBank.Open(Catalog, Catalog.LabOf("raft")).CorrectVariants().Single(one => one.Name == "polls-every-100-ms");
-        return [.. variant.Files.Select(file => SourceFile.OfText(file.Path, Slower(file.Text())))];
+        return [.. variant.Files.Select(file => SourceFile.OfText(file.Path, edit(Slower(file.Text()))))];
 
         static string Slower(string text) => text
-            .Replace("TimeoutMin = 300.", "TimeoutMin = 1800.", StringComparison.Ordinal)
-            .Replace("TimeoutMax = 500.", "TimeoutMax = 1950.", StringComparison.Ordinal);
+            .Replace("TimeoutMin = 300.", "TimeoutMin = 1800.", Exactly)
+            .Replace("TimeoutMax = 500.", "TimeoutMax = 1950.", Exactly);
     }
 }
