@@ -6,7 +6,7 @@ namespace Labs.Testing;
 internal sealed class ElectionLog
 {
     /// <summary>The number of times that the limit of one wait can start again.</summary>
-    /// <remarks>Servers that poll in lockstep may win only one election in ten. They lose this many in one wait of seven million.</remarks>
+    /// <remarks>Servers that win only one election in ten lose this many in a row once in seven million waits.</remarks>
     public const int RestartsMax = 150;
 
     private readonly List<Election> _elections = [];

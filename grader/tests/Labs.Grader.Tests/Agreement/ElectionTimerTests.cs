@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Checks that a correct Raft keeps its points with the unluckiest timer that its README allows.</summary>
+/// <summary>Checks that a correct Raft keeps its points with a timer whose elections often fail.</summary>
 [Category("Thorough")]
 public sealed class ElectionTimerTests
 {
