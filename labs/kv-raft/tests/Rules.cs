@@ -214,6 +214,7 @@ internal static class Rules
         40,
         "no-answer").Plus(1 - 40) with
     {
+        LoosenedIn = "1.14.0",
         OnlyStaged = "the faults of a search can prevent all progress until they end",
     };
 

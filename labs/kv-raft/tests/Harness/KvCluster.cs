@@ -53,6 +53,10 @@ public sealed class KvCluster : ServiceCluster
     internal Task RejoinAsync(string of, Task operations) =>
         WithinAsync(Rules.Rejoined, "the operations of a reconnected client", of, operations);
 
+    /// <summary>Whether clients that began at this time may still complete the operations of <see cref="Rules.UnderFaults"/>.</summary>
+    /// <remarks>That rule is an amount, so its minute takes the form of a time rule that allows for elections.</remarks>
+    internal bool HasTimeUnderFaults(TimeSpan start) => !IsPastLimit(Rules.AfterFaults.Plus(Limits.Faults - Limits.AfterFaults), start);
+
     /// <summary>Lets a client put values until a server has created a snapshot, or the log is too long.</summary>
     internal Task ForceSnapshotAsync()
     {

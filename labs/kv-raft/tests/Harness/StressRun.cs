@@ -56,7 +56,7 @@ internal sealed class StressRun(KvCluster cluster)
         var load = new KvWorkload(cluster) { Keys = [.. Enumerable.Range(0, Keys).Select(key => $"k{key}")], PauseMax = PauseMax };
         load.Start(clients);
         var start = cluster.World.Now;
-        for (var round = 1; GoesOn(load, cluster.World.Now - start); round++)
+        for (var round = 1; GoesOn(load, start); round++)
             await RoundAsync(cluster.RandomFor(round), LongerBy(cluster.World.Now - start));
         Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, "operations completed during the faults");
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Limits.Faults);
@@ -83,7 +83,8 @@ internal sealed class StressRun(KvCluster cluster)
         };
     }
 
-    private bool GoesOn(KvWorkload load, TimeSpan time) => time < Length || (load.Done < Least && time < Limits.Faults);
+    private bool GoesOn(KvWorkload load, TimeSpan start) =>
+        cluster.World.Now - start < Length || (load.Done < Least && cluster.HasTimeUnderFaults(start));
 
     // Raft's lab allows five seconds for an election, which is longer than a round. So if the clients have done too little after the usual
     // time, the rounds become longer and longer.
