@@ -15,7 +15,6 @@ public sealed class ElectionTimerTests
     // An attempt takes about two seconds and six requests, so this many of them exceed the scenario's usual limit.
     [TestCase("raft", "Any_four_of_seven_servers_elect_a_leader", 16)]
     [TestCase("raft", "A_quiet_group_sends_few_messages", 6)]
-    [TestCase("raft", "A_server_that_was_down_gets_a_snapshot_on_an_unreliable_network", 6)]
     [TestCase("kv-raft", "Clients_leave_a_leader_that_is_cut_off", 4)]
     [TestCase("shard-kv", "The_first_group_serves_all_shards", 3)]
     public void Votes_that_split_again_and_again_cost_no_points(string lab, string name, int attempts)
@@ -28,6 +27,19 @@ public sealed class ElectionTimerTests
         Assert.That(runs.Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.All.Null);
         var elections = runs.SelectMany(run => run.Margins).Where(margin => margin.What == "elections in one wait");
         Assert.That(elections.Select(margin => margin.Used), Has.Some.AtLeast(attempts));
+    }
+
+    // With this seed, lost messages spoil so many elections in a row that agreement takes over 10 s.
+    [Test]
+    public void Lost_votes_cost_no_points_with_long_timeouts()
+    {
+        var scenario = Catalog.Open("raft").Suite.Find("A_server_that_was_down_gets_a_snapshot_on_an_unreliable_network")!;
+        var subject = LowerLabTests.LoadOn("raft", "raft", Variant("rare-heartbeats").Files);
+
+        var run = TrialRunner.Run(scenario, subject, Seeds.Derive(0xeb327b7c46d1b95f, scenario.SeedName, 0)).Run;
+
+        Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
+        Assert.That(run.Margins.Single(margin => margin.What == "elections in one wait").Used, Is.AtLeast(6));
     }
 
     [Test]
@@ -52,11 +64,13 @@ public sealed class ElectionTimerTests
         Assert.That(page, Does.Contain($"up to {ElectionLog.RestartsMax} times"));
     }
 
+    private static Mutant Variant(string name) =>
+        MutantBank.Open(Catalog, Catalog.LabOf("raft")).CorrectVariants().Single(one => one.Name == name);
+
     // Its timeouts of 1,800 to 1,950 ms end at one of only two ticks.
     private static SourceFile[] PollingRaft(Func<string, string> edit)
     {
-        var variant = MutantBank.Open(Catalog, Catalog.LabOf("raft")).CorrectVariants().Single(one => one.Name == "polls-every-100-ms");
-        return [.. variant.Files.Select(file => SourceFile.OfText(file.Path, edit(Slower(file.Text()))))];
+        return [.. Variant("polls-every-100-ms").Files.Select(file => SourceFile.OfText(file.Path, edit(Slower(file.Text()))))];
 
         static string Slower(string text) => text
             .Replace("TimeoutMin = 300.", "TimeoutMin = 1800.", Exactly)
