@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security;
 using System.Text.RegularExpressions;
 
 namespace Labs.Repository.Tests;
@@ -63,7 +64,7 @@ internal sealed class FenceWiringTests
                 <PropertyGroup>
                   <Items>@(AdditionalFiles, ',')|@(ProjectReference, ',')|@(PackageReference, ',')</Items>
                 </PropertyGroup>
-                <WriteLinesToFile File="{items}" Lines="$(MSBuildProjectFullPath)|$(Items)|$(WarningsAsErrors.Replace(';', ','))" />
+                <WriteLinesToFile File="{SecurityElement.Escape(items)}" Lines="$(MSBuildProjectFullPath)|$(Items)|$(WarningsAsErrors.Replace(';', ','))" />
               </Target>
             </Project>
             """);
@@ -71,7 +72,8 @@ internal sealed class FenceWiringTests
         File.WriteAllText(all, $"""
             <Project>
               <Target Name="All">
-                <MSBuild Projects="{string.Join(';', projects)}" Targets="List" Properties="CustomAfterMicrosoftCommonTargets={targets}" />
+                <MSBuild Projects="{SecurityElement.Escape(string.Join(';', projects))}" Targets="List"
+                         Properties="CustomAfterMicrosoftCommonTargets={SecurityElement.Escape(targets)}" />
               </Target>
             </Project>
             """);

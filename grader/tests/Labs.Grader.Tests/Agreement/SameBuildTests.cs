@@ -60,7 +60,7 @@ public sealed class SameBuildTests
             <PropertyGroup><LangVersion>preview</LangVersion><AllowUnsafeBlocks>true</AllowUnsafeBlocks></PropertyGroup>
             <ItemGroup>
               <Using Include="System.Text" /><Compile Remove="Zed.cs" /><Compile Include="../../Ada's.cs" />
-              <Reference Include="{typeof(Assert).Assembly.Location}" />
+              <Reference Include="{System.Security.SecurityElement.Escape(typeof(Assert).Assembly.Location)}" />
             </ItemGroup>
             """);
 
