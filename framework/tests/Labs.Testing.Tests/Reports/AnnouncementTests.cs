@@ -112,7 +112,7 @@ public sealed class AnnouncementTests
 
     [TestCase("./labs/toy/tests/A.cs", "labs/toy/tests/A.cs:3")]
     [TestCase("/srv/labs/toy/tests/my labs/labs/toy/tests/labs/Größe 2.cs", "labs/toy/tests/labs/Größe 2.cs:3")]
-    [TestCase(@"C:\labs\Labs\Toy\tests\Optional\A.cs", "labs/toy/tests/Optional/A.cs:3")]
+    [TestCase(@"..\labs\Labs\Toy\tests\Optional\A.cs", "labs/toy/tests/Optional/A.cs:3")]
     [TestCase("toy/my-tests/Mine.cs", "labs/toy/my-tests/Mine.cs:3")]
     [TestCase("/srv/labs/common/A.cs", null)]
     [TestCase("", null)]
