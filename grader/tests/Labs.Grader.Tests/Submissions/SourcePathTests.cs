@@ -6,13 +6,14 @@ namespace Labs.Grader.Tests;
 public sealed class SourcePathTests
 {
     private const string Save = "_node.Persister.Save(new Saved(value));";
+    private const string Scenarios = "labs/keeper/tests/KeeperScenarios.cs";
 
     [TestCase("retur;")]
     [TestCase("Thread.Sleep(1);")]
-    [TestCase("if (value.Length > 0) throw new FormatException();")]
-    [TestCase("while (value.Length > 0) { }")]
+    [TestCase("if (value.Length > 0) throw new FormatException();", Scenarios)]
+    [TestCase("while (value.Length > 0) { }", Scenarios)]
     [Category("Thorough")]
-    public void Every_path_exists_from_the_root_also_in_annotations_and_reports(string statement)
+    public void Every_path_exists_from_the_root_also_in_annotations_and_reports(string statement, params string[] otherPaths)
     {
         using var course = With(statement);
 
@@ -22,7 +23,8 @@ public sealed class SourcePathTests
             ["grade", "keeper", "--scenario", "A_written*", "--trials", "1", "--jobs", "1", "--markdown", "report.md"]);
 
         string all = outcome.Output + outcome.Error + File.ReadAllText(course.PathOf("report.md"));
-        Assert.That(Regex.Matches(all, @"[\w/.-]+\.cs\b").Select(path => path.Value).Distinct(), Is.EqualTo([KeeperCourse.Server]), all);
+        var paths = Regex.Matches(all, @"[\w/.-]+\.cs\b").Select(path => path.Value).Distinct().ToList();
+        Assert.That(paths, Is.EqualTo(otherPaths.Prepend(KeeperCourse.Server)), all);
         Assert.That(outcome.Output, Does.Contain($"::error file={KeeperCourse.Server},line="));
     }
 
