@@ -238,7 +238,7 @@ public sealed partial class World
     }
 
     /// <summary>Says that a task stands for an operation, so that the report of a wait for that task shows the operation's calls.</summary>
-    /// <param name="promised">The task of a <see cref="TaskCompletionSource"/>, which is completed after the operation.</param>
+    /// <param name="promised">A task that doesn't await the operation, such as that of a <see cref="TaskCompletionSource"/>.</param>
     /// <param name="operation">The operation's task, or any task that awaits it.</param>
     public void NotePromise(Task promised, Task operation)
     {

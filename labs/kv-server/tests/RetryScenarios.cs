@@ -30,9 +30,11 @@ public sealed class RetryScenarios
             blind.CutReplies();
             cluster.Patience = null;
             var put = blind.PutAsync(key, "blind", 1);
+            var arrival = ArrivesAsync(cluster, other, key);
+            cluster.World.NotePromise(arrival, put);
             // The put, a get that just misses it, and the next get.
             var threeOperations = Rules.Operation.Plus(2 * Rules.Operation.Limit);
-            await cluster.WithinAsync(threeOperations, "the put to arrive", $"{blind}, round {round}", ArrivesAsync(cluster, other, key));
+            await cluster.WithinAsync(threeOperations, "the put to arrive", $"{blind}, round {round}", arrival);
             cluster.PatienceRule = Rules.Operation;
             if (random.Next(2) == 0)
                 await other.PutsAsync(key, "over it", 2, PutResult.Ok);

@@ -142,6 +142,17 @@ public sealed class TimelineTruthTests
     }
 
     [Test]
+    public void A_put_that_never_arrives_is_not_blamed_on_the_client_that_watches_its_key()
+    {
+        const string Request = "var request = new PutRequest";
+        var bug = new Edit("kv-server", "Clerk.cs", Request, $"await GetAsync(key); {Request}");
+
+        var run = FailureOf(bug, "A_put_whose_reply_was_lost_returns_maybe", seed: 1);
+
+        Assert.That(Diagnosis.Of(run)!.Scene.Followed?.Begin.Text, Does.Contain("\"blind\""));
+    }
+
+    [Test]
     public void A_value_that_has_arrived_is_not_blamed_on_a_timer()
     {
         var bug = new Edit("broadcast", "BroadcastServer.cs", "relay.Holder", "relay.Post.Sender");
