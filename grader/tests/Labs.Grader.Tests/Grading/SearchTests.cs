@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using Labs.Grader.Grading;
 using Spectre.Console;
 
@@ -20,7 +21,7 @@ public sealed class SearchTests
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((1, "")));
         Assert.That(outcome.Output, Does.Match(@"Smaller run: 2 steps instead of \d+\.").And.Contain("\nStart here: Search in crashes (part A)\n"));
-        string[] command = outcome.Output.Split("./lab ")[^1].Trim().Split(' ');
+        string[] command = [.. CommandLineParser.SplitCommandLine(outcome.Output.Split("./lab ")[^1].Replace('\'', '"'))];
         Assert.That(File.ReadAllText(command[3]), Does.Match("\n1\\. write \".+\"\n *2\\. .*crash keeper/0 .*\n$"));
         Assert.That(command, Does.Contain("--submission"));
         Assert.That(File.ReadAllText(command[3]), Does.Contain(" replay keeper --plan FILE\n").And.Not.Contain(folder.Path));

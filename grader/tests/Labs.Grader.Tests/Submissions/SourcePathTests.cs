@@ -25,6 +25,7 @@ public sealed class SourcePathTests
         string all = outcome.Output + outcome.Error + File.ReadAllText(course.PathOf("report.md"));
         var paths = Regex.Matches(all, @"[\w/.-]+\.cs\b").Select(path => path.Value).Distinct().ToList();
         Assert.That(paths, Is.EqualTo(otherPaths.Prepend(KeeperCourse.Server)), all);
+        Assert.That(paths.Select(course.PathOf), Has.All.Exist);
         Assert.That(outcome.Output, Does.Contain($"::error file={KeeperCourse.Server},line="));
     }
 
