@@ -83,7 +83,7 @@ internal sealed class WaitChain
     {
         var called = Run.Calls.Where(call => call.Caller == caller).Select(call => call.Target).ToList();
         var targets = called.Count > 0 ? called : Run.Calls.Select(call => call.Target);
-        var servers = targets.DistinctBy(TracedEvents.GroupOf).SelectMany(Run.GroupOf).Where(server => !Run.AreConnected(caller, server));
+        var servers = targets.DistinctBy(TracedEvents.GroupOf).SelectMany(Run.GroupOf).Where(server => !Reaches(caller, server));
         var reasons = servers.GroupBy(server => Run.AtEnd(server) switch
         {
             { IsDown: true } => "down",
@@ -96,6 +96,10 @@ internal sealed class WaitChain
         var row = new Evidence($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance };
         return [row with { Origin = EvidenceOrigin.Suite }];
     }
+
+    // If only the replies are cut, the rows of the calls say so.
+    private bool Reaches(string caller, string server) =>
+        Run.AreConnected(caller, server) || (Run.IsRunning(server) && Run.HasCrossedCut(caller, server));
 
     // The way of the demanded value has its own line in the report, so this tells only who has stopped or waits.
     private IEnumerable<Evidence> FromDemand(TraceEvent demand, string late)

@@ -207,6 +207,19 @@ public sealed class CallTreeTests
     }
 
     [Test]
+    public void A_server_that_gets_the_requests_is_within_reach_even_if_its_replies_are_cut()
+    {
+        var rows = Rows(toy =>
+        {
+            toy.Network.Cut(toy.Servers[0], toy.Clients[0]);
+            toy.Network.Cut(toy.Clients[0], toy.Servers[1]);
+            return toy.LateAsync(toy.Begin(0, node => RepeatAsync(node, "k", 0, 1)));
+        });
+
+        Assert.That(rows, Has.Some.EqualTo("client/0 can't reach server 1 (cut off)"));
+    }
+
+    [Test]
     public void Unequal_series_are_no_round_and_a_long_list_loses_only_its_middle()
     {
         var run = Run(toy => toy.WrongAsync(async node =>
