@@ -42,6 +42,21 @@ public sealed class ElectionTimerTests
         Assert.That(run.Margins.Single(margin => margin.What == "elections in one wait").Used, Is.AtLeast(6));
     }
 
+    // With this seed, votes split so often that the clients need rounds of faults that begin after the usual minute.
+    [Test]
+    public void Clients_under_faults_get_more_time_while_elections_fail()
+    {
+        var scenario = Catalog.Open("kv-raft").Suite.Find("Clients_see_one_copy_through_all_faults")!;
+        var files = PollingRaft(text => text.Replace("TimeoutMax = 1950.", "TimeoutMax = 1920.", Exactly));
+        var subject = LowerLabTests.LoadOn("kv-raft", "raft", files);
+
+        var run = TrialRunner.Run(scenario, subject, 218).Run;
+
+        Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
+        var faults = run.Margins.Single(margin => margin.What == "enough operations to complete during the faults");
+        Assert.That(TimeSpan.FromTicks(faults.Used), Is.GreaterThan(TimeSpan.FromSeconds(75)));
+    }
+
     [Test]
     public void Followers_that_sleep_for_a_whole_timeout_may_keep_a_slow_leader()
     {
