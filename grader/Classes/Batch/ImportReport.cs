@@ -78,10 +78,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         if (rules.Stored is { } stored) results.Write(ResultsLayout.Attempts, stored.Log.With(rows, rules.MaxScore));
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Adjustments))) results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
         var aboutLateDays = rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
-        var open = Questions.Concat(aboutLateDays).ToList();
-        var repeated = open.Where(one => one.IsRepeated).SelectMany(one => one.Rows);
-        if (decisions.With(open.SelectMany(one => one.Rows, (one, row) => (row, one.Problem)), repeated) is { } changed)
-            results.Write(Decisions.FileName, changed);
+        if (decisions.With(Questions.Concat(aboutLateDays)) is { } changed) results.Write(Decisions.FileName, changed);
     }
 
     private static string ZoneOf(Deadline deadline) => $"{deadline.Zone.Id}, from "

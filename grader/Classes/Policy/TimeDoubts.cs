@@ -106,7 +106,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         return AboutTime(at) is null ? Kept : Score;
     }
 
-    private OpenQuestion Ask(string problem, string fix) => new(QuestionKind.Score, $"{name} {problem}", fix, [times.Row]);
+    private OpenQuestion Ask(string problem, string fix) =>
+        new(QuestionKind.Score, $"{name} {problem}", fix, [times.Row]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => own.ScoreOf(Score, other) != Kept;
 

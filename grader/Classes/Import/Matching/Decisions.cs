@@ -79,16 +79,19 @@ internal sealed class Decisions
     public string? Ignoring(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: true } ? $"{FileName} says so" : null;
 
     /// <summary>Returns the file with a row for each open question; null if it needs no change.</summary>
-    /// <param name="questions">The names of submissions, each with what the instructor should decide.</param>
-    /// <param name="repeated">The names that get a new row even if they have one that is filled in.</param>
-    public byte[]? With(IEnumerable<(string Submission, string Question)> questions, IEnumerable<string>? repeated = null)
+    public byte[]? With(IEnumerable<OpenQuestion> questions)
     {
         var (table, head) = _columns;
         var (name, question) = (_columns.IndexOf("submission"), _columns.IndexOf("question"));
         var kept = _columns.Rows.Where(row => row.Cells.Where((_, i) => i != name && i != question).Any(cell => cell.Trim().Length > 0))
             .ToList();
-        var answered = kept.Select(row => _columns.Text(row, "submission")).Except(repeated ?? []);
-        var added = questions.ExceptBy(answered, one => one.Submission).Select(one =>
+        var filledIn = kept.Select(row => _columns.Text(row, "submission")).ToHashSet();
+        var asked =
+            from open in questions
+            from submission in open.Rows
+            where !filledIn.Contains(submission) || open.IsRepeated || DecidesSomethingElse(submission, open)
+            select (Submission: submission, Question: open.Problem);
+        var added = asked.DistinctBy(one => one.Submission).Select(one =>
             head.Cells.Select((_, i) => CsvFile.Plain(i == name ? one.Submission : i == question ? one.Question : "")));
         string text = Write(kept) + CsvFile.Write(added, table.Separator);
         // The byte order mark tells Excel the encoding.
@@ -97,6 +100,13 @@ internal sealed class Decisions
             : Encoding.UTF8.GetBytes("\uFEFF" + Write(table.Rows.Where(row => row.Line < head.Line).Append(head)) + text);
 
         string Write(IEnumerable<TableRow> rows) => CsvFile.Write(rows.Select(row => row.Cells), table.Separator);
+    }
+
+    // If a row already has the cell that a question asks for, a second row could contradict it.
+    private bool DecidesSomethingElse(string name, OpenQuestion question)
+    {
+        if (_decisions.GetValueOrDefault(name) is not { } decision) return false;
+        return question.AsksForTime ? decision.At is null : decision.Students.Length == 0;
     }
 
     private void Add(string path, TableRow row, DateOrder order, SeenWork seen)

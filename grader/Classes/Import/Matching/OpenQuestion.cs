@@ -14,6 +14,9 @@ internal sealed record OpenQuestion(
     /// <summary>Whether it asks for an answer again, so that it needs new rows beside the old one.</summary>
     public bool IsRepeated { get; init; }
 
+    /// <summary>Whether its answer goes into the column 'submitted', and not into 'student'.</summary>
+    public bool AsksForTime { get; init; }
+
     /// <summary>Whether <c>--attempts best</c> would settle it.</summary>
     public bool IsSettledByBest { get; init; }
 

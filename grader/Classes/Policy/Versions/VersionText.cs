@@ -140,7 +140,7 @@ internal static class VersionText
         string fix = $"in {Decisions.FileName}, move the time from the submission's name to the row of that {kind}";
         if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
         string problem = $"it is not clear which {kind} the time beside {name} is for: {NameList.Of(outcomes)}";
-        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. meant.Select(one => one.Row)]);
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. meant.Select(one => one.Row)]) { AsksForTime = true };
     }
 
     private static bool HasLostItsTime(WorkVersion version) =>

@@ -245,7 +245,7 @@ public sealed class MatchingTests
     {
         using var folder = new ScratchFolder();
         folder.Write(Decisions.FileName, "Lab 2;;\n\nStudent;Submission;Why\nana;'-x;by mail\n;old;\n;open;ask her\n");
-        (string, string)[] questions = [("-x", "?"), ("open", "?"), ("=new", "?")];
+        OpenQuestion[] questions = [new(QuestionKind.Author, "?", "", ["-x", "open", "=new"])];
 
         byte[] file = Decisions.Read(folder.Path).With(questions)!;
         File.WriteAllBytes(Path.Combine(folder.Path, Decisions.FileName), file);

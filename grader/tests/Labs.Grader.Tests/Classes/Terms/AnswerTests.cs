@@ -73,6 +73,36 @@ public sealed class AnswerTests
     }
 
     [Test]
+    public void Corrected_times_do_not_hide_the_question_of_which_commit_counts([Values(1, 2)] int corrected)
+    {
+        using var ana = new OneStudent { Attempts = null };
+        ana.Git("work 99 05T10:00; work 0 05T12:00");
+        ana.Grade();
+        string[] commits = ana.Rows;
+        ana.Decide([.. commits.TakeLast(corrected).Select(commit => $"{commit},,2026-11-06 10:00")]);
+
+        Assert.That(new[] { ana.Grade(), ana.Grade() }, Is.All.Empty);
+        Assert.That(ana.Rows, Has.Length.EqualTo(2).And.EqualTo(commits));
+
+        FillIn(ana, commits[1], "counts,");
+        Assert.That(ana.Grade(), Is.EqualTo("29"), ana.Output);
+    }
+
+    [Test]
+    public void A_named_author_does_not_hide_the_question_about_the_time()
+    {
+        using var ana = new OneStudent();
+        ana.Download(("rothana_LATE_11_502_Server.cs", 99));
+        ana.Decide("rothana_11,ana");
+
+        Assert.That(new[] { ana.Grade(), ana.Grade() }, Is.All.Empty);
+        Assert.That(ana.Rows, Is.EqualTo(["rothana_11"]));
+
+        FillIn(ana, "rothana_11", ",2026-11-06 10:00");
+        Assert.That(ana.Grade(), Is.EqualTo("29"), ana.Output);
+    }
+
+    [Test]
     public void An_option_that_settles_several_questions_is_named_once()
     {
         Team[] teams = [.. Enumerable.Range(0, 3).Select(id => new Team([StudentOf(2 * id)], [new History([Begun, Broken])], false))];
@@ -107,6 +137,12 @@ public sealed class AnswerTests
     {
         run.Write(term);
         run.Batch(Week);
+    }
+
+    private static void FillIn(OneStudent student, string row, string cells)
+    {
+        string decisions = student.Folder.Read("out/decisions.csv");
+        student.Folder.Write("out/decisions.csv", decisions.Replace($"\"{row}\",\"\",\"\"", $"{row},{cells}", StringComparison.Ordinal));
     }
 
     private static decimal? Answer(TermRun run, string row)
