@@ -36,7 +36,10 @@ internal sealed record GradePurpose
     public bool TrustsCache => !HasSecretSeeds && !RequiresIsolation && !Verifies;
 
     /// <summary>Whether a scenario may end as soon as its points are lost.</summary>
-    public bool EndsLostScenarios => !CountsTrials && !Verifies && !HasSecretSeeds && !WritesResult && !WritesReport;
+    public bool EndsLostScenarios => !CountsTrials && !Verifies && !WritesResult;
+
+    /// <summary>Whether a scenario may even end because its first trials are hopeless. Nobody records such points.</summary>
+    public bool EndsHopelessScenarios => EndsLostScenarios && IsOwnWork && !HasSecretSeeds && !IsPublished;
 
     /// <summary>Whether the files for students may have seeds.</summary>
     public bool ShowsSeeds => !HasSecretSeeds;

@@ -41,8 +41,8 @@ internal sealed record GradeRequest : GradeSettings
     /// <summary>Whether a scenario ends once its points are lost, and it has failed enough; see <see cref="LostScenario"/>.</summary>
     public bool EndsLostScenarios { get; init; }
 
-    /// <summary>Whether only costly failures lead to such an end, and only if the points are certainly lost.</summary>
-    public bool EndsOnlyFloods { get; init; }
+    /// <summary>Whether hopeless first trials also end a scenario, although its points are not certainly lost.</summary>
+    public bool EndsHopelessScenarios { get; init; }
 
     /// <summary>The scenarios that ended early in the grade that is being verified, by name, with their numbers of failures.</summary>
     public IReadOnlyDictionary<string, int> EarlyEnds { get; init; } = new Dictionary<string, int>();
@@ -50,26 +50,28 @@ internal sealed record GradeRequest : GradeSettings
     /// <summary>Whether a scenario may end before all its trials have run.</summary>
     public bool MayEndEarly(Scenario scenario) => EndsLostScenarios || EarlyEnds.ContainsKey(scenario.Name);
 
-    /// <summary>Whether a failure brings the early end of its scenario nearer.</summary>
-    public bool LeadsToEnd(TrialResult failure) => !EndsOnlyFloods || LostScenario.IsCostlyFailure(failure);
-
     /// <summary>Whether such a scenario ends after some failures, which are in the order of their trials.</summary>
     public bool EndsAfter(Scenario scenario, IReadOnlyList<(int Trial, TrialResult Result)> failures)
     {
         TrialResult[] results = [.. failures.Select(failure => failure.Result)];
         bool areEnough = EarlyEnds.ContainsKey(scenario.Name)
             ? failures.Count >= EarlyEnds[scenario.Name]
-            : LostScenario.HasFailedEnough([.. results.Where(LeadsToEnd)]);
+            : LostScenario.HasFailedEnough(results);
         if (!areEnough) return false;
         var tally = TrialTally.Of(results);
+        // The grade that is being verified may have given up.
+        bool mayGiveUp = EndsHopelessScenarios || EarlyEnds.ContainsKey(scenario.Name);
         // The trials that have run give the verdict, and a very tolerant scenario must not get its points for them.
         bool isGivenUp = LostScenario.IsHopeless(failures) && VerdictRule.OfGrade(scenario).Judge(tally) == Verdict.Failed;
-        return (isGivenUp && !EndsOnlyFloods) || HasLost(scenario, tally);
+        return (isGivenUp && mayGiveUp) || HasLost(scenario, tally);
     }
 
     /// <summary>Whether some trials cost a scenario its points, even if all others pass.</summary>
     public bool HasLost(Scenario scenario, TrialTally finished) =>
         VerdictRule.OfGrade(scenario).Judge(finished, trialsLeft: TrialsOf(scenario) - finished.Count) != Verdict.Passed;
+
+    /// <summary>Whether a scenario has points, and can still get them after some trials.</summary>
+    public bool CanGetPoints(Scenario scenario, TrialTally finished) => scenario.Points > 0 && !HasLost(scenario, finished);
 
     /// <inheritdoc/>
     public override int TrialsOf(Scenario scenario) =>

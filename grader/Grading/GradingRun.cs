@@ -35,6 +35,7 @@ internal sealed class GradingRun : IDisposable
             order => request.Journal?.Find(order, isAgain: false))
         {
             Skipped = Skip,
+            CanGetPoints = (name, finished) => request.CanGetPoints(_scenarios[name], finished),
         };
         foreach (var scenario in request.Scenarios.Where(request.MayEndEarly))
             _queue.Ends[scenario.Name] = new ScenarioEnd(failures => request.EndsAfter(scenario, failures));
@@ -44,7 +45,7 @@ internal sealed class GradingRun : IDisposable
         if (first is not null)
         {
             Func<TrialOrder, int> roundOf = hasDefaultBudget ? first.RoundOf : _ => 0;
-            _queue.Reorder(roundOf);
+            if (hasDefaultBudget) _queue.Reorder(roundOf);
             var order = Enumerable.Range(0, _queue.Orders.Count).OrderBy(index => roundOf(_queue.Orders[index]));
             _sequence = new TrialSequence(order, (index, result) => first.Add(ScenarioOf(index), result));
         }

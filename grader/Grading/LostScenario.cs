@@ -3,7 +3,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Decides how long a grade in a terminal goes on with a scenario whose points are lost.</summary>
+/// <summary>Decides how long a grade goes on with a scenario whose points are lost.</summary>
 internal static class LostScenario
 {
     /// <summary>The number of first trials whose costly failures end a scenario, even if it tolerates more failures.</summary>

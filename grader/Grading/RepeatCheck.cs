@@ -41,7 +41,10 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
             [.. due.Select(index => first.Orders[index])],
             (i, result) => finished(due[i], result),
             known,
-            i => first.RanIn(due[i]));
+            i => first.RanIn(due[i]))
+        {
+            CanGetPoints = (scenario, _) => first.HasPointsAtStake(scenario),
+        };
         // Otherwise, scenarios that have passed would fail if the trials of others had used up the time.
         pool.RenewBudget();
         pool.Run(again, cancel);

@@ -72,7 +72,7 @@ internal sealed class WorkEstimate(GradeRequest request)
             if (result is null) return;
             Done += EventsOfStart + result.Run.Events;
             _tally = _tally.Add(result);
-            if (result.Verdict != Verdict.Failed || !request.MayEndEarly(scenario) || !request.LeadsToEnd(result)) return;
+            if (result.Verdict != Verdict.Failed || !request.MayEndEarly(scenario)) return;
             if (!LostScenario.HasFailedEnough(_failures)) _failures.Add(result);
             bool hasOnlyCostlyFailures = _tally.Failed == Trials && LostScenario.IsCostlyFailure(result);
             IsEnding = hasOnlyCostlyFailures || request.HasLost(scenario, _tally);

@@ -5,8 +5,9 @@ namespace Labs.Grader.Grading;
 
 /// <summary>The trials of a grading with their results, shared by several workers.</summary>
 /// <remarks>A scenario is abandoned after three costly trials, or at its <see cref="ScenarioEnd"/>. Later trials don't count, even if
-/// they have already run, so the result depends neither on the order nor on the number of workers. While workers run, only
-/// <see cref="Next"/>, <see cref="Finish"/> and <see cref="RestoreOrder"/> may be called.</remarks>
+/// they have already run, so the result depends neither on the order nor on the number of workers. The trials of a scenario that can't get
+/// points run last, so that the others have the <see cref="TimeBudget"/> first. While workers run, only <see cref="Next"/>,
+/// <see cref="Finish"/> and <see cref="RestoreOrder"/> may be called.</remarks>
 internal sealed class TrialQueue
 {
     /// <summary>The number of costly trials after which a scenario is abandoned.</summary>
@@ -19,8 +20,11 @@ internal sealed class TrialQueue
     private readonly SortedDictionary<int, TrialResult> _ended = [];
     private readonly SortedSet<int> _costly = [];
     private readonly List<int> _heldBack = [];
+    private readonly List<int> _postponed = [];
+    private readonly Dictionary<string, TrialTally> _tallies = [];
     private LinkedList<int> _waiting = [];
     private bool _isReordered;
+    private bool _arePointsDecided;
 
     /// <summary>Creates the queue.</summary>
     /// <param name="job">The submission to run.</param>
@@ -63,6 +67,9 @@ internal sealed class TrialQueue
     /// <summary>Called for each trial that is not run because its scenario has ended, one call at a time.</summary>
     public Action<int>? Skipped { get; init; }
 
+    /// <summary>Whether a scenario, by name, can still get points after the trials of a tally.</summary>
+    public Func<string, TrialTally, bool> CanGetPoints { get; init; } = (_, _) => true;
+
     /// <summary>Whether there are trials to run.</summary>
     public bool IsWaiting => _waiting.Count > 0;
 
@@ -72,7 +79,10 @@ internal sealed class TrialQueue
     /// <summary>Returns the worker that ran a trial; null if it was replaced.</summary>
     public WorkerProcess? RanIn(int index) => _ranIn[index];
 
-    /// <summary>Lets the trials run in rounds, the lowest first.</summary>
+    /// <summary>Whether a scenario can still get points after the trials that have finished.</summary>
+    public bool HasPointsAtStake(string scenario) => CanGetPoints(scenario, TallyOf(scenario));
+
+    /// <summary>Lets the trials run in rounds, the lowest first. No trial is postponed until <see cref="RestoreOrder"/>.</summary>
     public void Reorder(Func<TrialOrder, int> roundOf)
     {
         _waiting = new LinkedList<int>(_waiting.OrderBy(index => roundOf(Orders[index])));
@@ -99,6 +109,7 @@ internal sealed class TrialQueue
             while (TryTake(worker, out int index))
             {
                 if (IsAfterEnd(index)) Skipped?.Invoke(index);
+                else if (MustWait(index)) _postponed.Add(index);
                 else if (CountBefore(index, _costly) + CountBefore(index, _ended.Keys) >= CostlyMax) _heldBack.Add(index);
                 else return index;
             }
@@ -124,22 +135,24 @@ internal sealed class TrialQueue
     /// <param name="retry">Gets a trial with its first result, and returns the final one.</param>
     public void RetryEnded(Func<TrialOrder, TrialResult, TrialResult> retry)
     {
-        foreach (var (index, first) in _ended)
+        foreach (var (index, first) in _ended.ToList())
         {
+            if (MustWait(index)) continue;
             if (!IsAfterEnd(index)) Note(index, retry(Orders[index], first));
+            _ended.Remove(index);
         }
-
-        _ended.Clear();
     }
 
-    /// <summary>Puts back the trials that have waited for second runs. If there are none, drops the results that don't count.</summary>
-    /// <remarks>All other trials must have ended.</remarks>
+    /// <summary>Puts back the trials that have waited for second runs, or else those that can't get points.</summary>
+    /// <remarks>All other trials must have ended. If nothing is left to run, this drops the results that don't count.</remarks>
     /// <returns>Whether there are more trials to run.</returns>
     public bool ResumeHeldBack()
     {
-        foreach (int index in _heldBack.Order()) _waiting.AddLast(index);
-        _heldBack.Clear();
-        if (_waiting.Count > 0) return true;
+        if (_heldBack.Count == 0) _arePointsDecided = true;
+        var resumed = _heldBack.Count > 0 ? _heldBack : _postponed;
+        foreach (int index in resumed.Order()) _waiting.AddLast(index);
+        resumed.Clear();
+        if (_waiting.Count > 0 || _ended.Count > 0) return true;
         for (int index = 0; index < Results.Length; index++)
             if (IsAfterEnd(index)) Results[index] = null;
         return false;
@@ -180,8 +193,13 @@ internal sealed class TrialQueue
         // Only runs with events show what the submission printed, and the output of thousands of trials would need much memory.
         Results[index] = result.Run.Trace.Count > 0 ? result : result with { Console = "" };
         if (IsCostly(result)) _costly.Add(index);
+        _tallies[Orders[index].Scenario] = TallyOf(Orders[index].Scenario).Add(result);
         Ends.GetValueOrDefault(Orders[index].Scenario)?.Add(Orders[index].Trial, result);
     }
+
+    private TrialTally TallyOf(string scenario) => _tallies.GetValueOrDefault(scenario, TrialTally.Empty);
+
+    private bool MustWait(int index) => !_isReordered && !_arePointsDecided && !HasPointsAtStake(Orders[index].Scenario);
 
     private bool IsAfterEnd(int index)
     {

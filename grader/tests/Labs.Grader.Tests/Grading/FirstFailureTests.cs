@@ -141,6 +141,19 @@ public sealed class FirstFailureTests
         Assert.That(new[] { own, whole }, Is.All.Contains(": 0 of 100 points;"));
     }
 
+    [TestCase("--markdown report.md --classroom points")]
+    [TestCase("--submission . --classroom50 result.json --markdown report.md --total-time-limit 600")]
+    [TestCase("--submission . --gradescope results.json --seed-secret secret")]
+    public void A_lost_scenario_ends_early_on_a_platform(string options)
+    {
+        using var course = DebugTests.Forgetful();
+        File.WriteAllText(course.PathOf("secret"), "0123456789abcdef0123456789abcdef");
+
+        string output = course.Grade(options.Split(' ')).Output;
+
+        Assert.That(output, Does.Contain("2 failed scenarios ended early").And.Contain(": 0 of 100 points;"));
+    }
+
     [TestCase(FailureKind.Safety, 100, 0, ExpectedResult = 10)]
     [TestCase(FailureKind.Safety, 40_000, 0, ExpectedResult = 3)]
     [TestCase(FailureKind.Safety, 100_000, 0, ExpectedResult = 1)]
@@ -150,7 +163,7 @@ public sealed class FirstFailureTests
     [TestCase(FailureKind.Liveness, 30_000, 0, ExpectedResult = 5)]
     public int Costly_failures_end_a_scenario_as_soon_as_its_points_are_lost(FailureKind kind, int events, int bytes, int every = 1)
     {
-        var request = Request("echo") with { Trials = 40, EndsLostScenarios = true };
+        var request = Request("echo") with { Trials = 40, EndsLostScenarios = true, EndsHopelessScenarios = true };
         var scenario = request.Suite.Suite.Find("It_comes_back_within_a_second")!;
         var failed = Result(kind) with { Run = Result(kind).Run with { Events = events, Bytes = bytes } };
 
@@ -159,12 +172,13 @@ public sealed class FirstFailureTests
         return Enumerable.Range(1, 40).First(count => request.EndsAfter(scenario, [.. failures.Take(count)]));
     }
 
-    [TestCase(FailureKind.Safety, 30_000, ExpectedResult = 0)]
+    [TestCase(FailureKind.Safety, 100, ExpectedResult = 10)]
+    [TestCase(FailureKind.Safety, 30_000, ExpectedResult = 4)]
     [TestCase(FailureKind.Safety, 100_000, ExpectedResult = 1)]
     [TestCase(FailureKind.Liveness, 100_000, ExpectedResult = 5)]
-    public int In_a_named_submission_only_a_flood_ends_a_scenario_and_only_if_it_is_lost(FailureKind kind, int events)
+    public int Where_points_are_recorded_a_scenario_ends_only_if_it_is_certainly_lost(FailureKind kind, int events)
     {
-        var request = Request("echo") with { Trials = 40, EndsLostScenarios = true, EndsOnlyFloods = true };
+        var request = Request("echo") with { Trials = 40, EndsLostScenarios = true };
         var scenario = request.Suite.Suite.Find("It_comes_back_within_a_second")!;
         var failed = Result(kind) with { Run = Result(kind).Run with { Events = events } };
         var failures = Enumerable.Range(0, 40).Select(trial => (trial, failed));
@@ -230,14 +244,17 @@ public sealed class FirstFailureTests
         Seeded.Check(Gen.Select(kind.Array[Trials], Gen.Int.Array[Trials], Gen.Int[1, 8]), given =>
         {
             var (kinds, rounds, jobs) = given;
-            var queue = new TrialQueue(job, orders, (_, _) => { });
+            var queue = new TrialQueue(job, orders, (_, _) => { }) { CanGetPoints = (_, finished) => finished.Failed == 0 };
             queue.Ends["One"] = new ScenarioEnd(failures => failures.Count >= Enough);
             queue.Reorder(order => rounds[order.Trial]);
+            int ordered = rounds[0] & 15;
 
             while (queue.IsWaiting || queue.ResumeHeldBack())
             {
                 var running = Enumerable.Range(0, jobs).Select(_ => queue.Next(worker: null)).OfType<int>().Reverse().ToList();
                 running.ForEach(index => queue.Finish(index, Result(kinds[index]), worker: null));
+                ordered -= jobs;
+                if (ordered < 0) queue.RestoreOrder();
                 if (!queue.IsWaiting) queue.RetryEnded((_, first) => first);
             }
 
