@@ -31,7 +31,7 @@ public sealed class AgreementScenarios
     }
 
     /// <summary>The leader sends a command to each follower only once (5.3).</summary>
-    /// <remarks>6.5840: TestRPCBytes3B, with the same limit: four times the commands' size, of which two followers need two. Usual bug: the
+    /// <remarks>6.5840: TestRPCBytes3B, which allows four times the commands' size, of which two followers need two. Usual bug: the
     /// leader sends the whole log each time.</remarks>
     [Scenario(Part = "B")]
     public async Task A_command_is_sent_to_each_follower_once(RaftCluster cluster)
@@ -283,7 +283,7 @@ public sealed class AgreementScenarios
 
     /// <summary>Servers need few messages to agree, and few when there are no new commands, also under a leader that has led before
     /// (5.3).</summary>
-    /// <remarks>6.5840: TestCount3B, with the same limits: three requests for each command, and six more. Usual bugs: a message for each
+    /// <remarks>6.5840: TestCount3B, which allows three requests for each command, and six more. Usual bugs: a message for each
     /// entry and each retry; entries that are sent again until the reply arrives; a late reply to a request of an earlier leadership, after
     /// which the leader sends requests with the old term, one after the other.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.10.0")]
@@ -292,10 +292,12 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("the leader gets 12 commands at once, and the requests are counted");
-        var before = cluster.Network.Calls;
+        var (before, start) = (cluster.Network.Calls, cluster.World.Now);
         var last = await cluster.ProposeTogetherAsync(leader, 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
-        Rules.BurstRequests.Check(cluster.World, cluster.Network.Calls - before, "requests to replicate 12 commands on 3 servers");
+        var heartbeats = Rules.HeartbeatsOfThree * (cluster.World.Now - start).Ticks / TimeSpan.TicksPerSecond;
+        Rules.BurstRequests.Plus(heartbeats).Check(
+            cluster.World, cluster.Network.Calls - before, "requests to replicate 12 commands on 3 servers");
 
         cluster.World.Announce("requests are counted for 5 s without commands or faults");
         before = cluster.Network.Calls;

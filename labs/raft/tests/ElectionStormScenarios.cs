@@ -74,26 +74,37 @@ public sealed class ElectionStormScenarios
         await Demand.FailoverAsync(cluster);
     }
 
-    // Each time, a leader that sends ten heartbeats a second loses at most one to each server.
+    // A cut of 90 ms can lose two heartbeats that are 50 ms apart. A follower with a timeout of three heartbeats may then begin an
+    // election, and if timeouts are drawn in coarse steps, that happens in half of the cuts. No count tells this from a bug. So there is
+    // a second try, with cuts that lose at most one heartbeat of any allowed leader.
     private static async Task LoseHeartbeatsAsync(RaftCluster cluster)
     {
-        const int cuts = 20;
+        const int cuts = 20, longCut = 90, shortCut = 45;
         cluster.EndFaults();
-        var elections = 0;
-        for (var i = 0; i < cuts; i++)
+        foreach (var milliseconds in new[] { longCut, shortCut })
         {
-            var leader = await cluster.LeaderAsync(Rules.Election);
-            var term = leader.Term;
-            cluster.Isolate(leader);
-            await cluster.PassAsync(90.Milliseconds());
-            cluster.Reconnect(leader);
-            await cluster.PassAsync(cluster.RandomFor(i).Between(600.Milliseconds(), 800.Milliseconds()));
-            if (!leader.LeadsIn(term))
-                elections++;
-        }
+            var kept = 0;
+            for (var i = 0; i < cuts; i++)
+            {
+                var leader = await cluster.LeaderAsync(Rules.Election);
+                var term = leader.Term;
+                cluster.Isolate(leader);
+                await cluster.PassAsync(milliseconds.Milliseconds());
+                cluster.Reconnect(leader);
+                await cluster.PassAsync(cluster.RandomFor(i).Between(600.Milliseconds(), 800.Milliseconds()));
+                if (leader.LeadsIn(term))
+                    kept++;
+            }
 
-        Rules.ShortCuts.Check(
-            cluster.World, cuts - elections, "of 20 brief partitions (90 ms) passed without an election", "check why a follower began an election");
+            if (kept >= Rules.ShortCuts.Limit || milliseconds == shortCut)
+            {
+                var what = $"of 20 brief partitions ({milliseconds} ms) passed without an election";
+                Rules.ShortCuts.Check(cluster.World, kept, what, "check why a follower began an election");
+                return;
+            }
+
+            cluster.World.Announce($"after too many elections, the leader is cut off another {cuts} times, for {shortCut} ms each");
+        }
     }
 
     // A candidate is cut off in its second election, and then gets the votes of the first.

@@ -6,6 +6,9 @@ internal static class Rules
     /// <summary>The time in which a server must meet <see cref="SavedState"/>.</summary>
     public const int SavedStateSeconds = 1;
 
+    /// <summary>The most heartbeats that the leader of three servers may send in a second, to both followers together.</summary>
+    public const int HeartbeatsOfThree = 40;
+
     // ---- Part A --------------------------------------------------------------------------------------------------------------
 
     public static readonly Rule OneLeader = Rule.Safety(
@@ -52,8 +55,14 @@ internal static class Rules
         "needless-election");
 
     public static readonly AmountRule ShortCuts = Rule.AtLeast(
-        "short-cuts", "A", "The tests cut the leader off 20 times, for 90 ms each. It keeps its term at least {} times.", 18, "needless-election") with
+        "short-cuts",
+        "A",
+        "The tests cut the leader off 20 times, for 90 ms each. It keeps its term at least {} times, or does so in a second try with cuts "
+        + "of 45 ms.",
+        18,
+        "needless-election") with
     {
+        LoosenedIn = "1.15.0",
         OnlyStaged = "it counts the outcomes of twenty equal faults",
     };
 
@@ -130,16 +139,28 @@ internal static class Rules
         LoosenedIn = "1.14.0",
     };
 
+    // A heartbeat can repeat a command that is under way. If timers tick together, that happens to each of the ten.
     public static readonly AmountRule CommandBytes = Rule.AtMost(
         "command-bytes",
         "B",
-        "Three servers send at most {} bytes for ten commands of 5,000 bytes. One copy for each follower takes half of that.",
-        200_000,
-        "budget");
+        "Three servers send at most {} bytes for ten commands of 5,000 bytes. One copy for each follower takes a third of that.",
+        300_000,
+        "budget") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
-    // 6.5840 allows the same.
+    // 6.5840 allows the same, but with the heartbeats. Here, they can use up the whole limit in the time that Commit allows.
     public static readonly AmountRule BurstRequests = Rule.AtMost(
-        "burst-requests", "B", "Three servers need at most {} requests for twelve commands that arrive together.", 42, "budget");
+        "burst-requests",
+        "B",
+        "Three servers need at most {} requests for twelve commands that arrive together, "
+        + $"plus {HeartbeatsOfThree} a second for heartbeats.",
+        42,
+        "budget") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     public static readonly AmountRule CatchUpBytes = Rule.AtMost(
         "catch-up-bytes",
@@ -188,9 +209,12 @@ internal static class Rules
         "snapshot-once",
         "D",
         "A follower doesn't get the same snapshot again and again. With a snapshot of 20,000 bytes, catching up costs at most {} times "
-        + "that size.",
+        + "that size, or twice as much if the leader changes.",
         5,
-        "budget");
+        "budget") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     // The sentence states bytes. The limit is 1, and each scenario multiplies it by the bytes that it allows.
     public static readonly AmountRule NeedlessSnapshot = Rule.AtMost(
@@ -232,13 +256,16 @@ internal static class Rules
         LoosenedIn = "1.14.0",
     };
 
-    // (4)
+    // Heartbeats alone can take 42 requests in the time that Read allows. (4)
     public static readonly AmountRule ReadRequests = Rule.AtMost(
         "read-requests",
         "E",
         "Three servers whose messages take 10 ms need at most {} requests, including heartbeats, for 100 reads within 10 ms.",
-        40,
-        "budget");
+        50,
+        "budget") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     public static readonly AmountRule ReadSaves = Rule.AtMost(
         "read-saves", "E", "A hundred reads cause {} saves on all servers. The heartbeats in that time count, too.", 0, "budget");

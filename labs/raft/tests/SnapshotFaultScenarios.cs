@@ -200,7 +200,9 @@ public sealed class SnapshotFaultScenarios
             var before = cluster.Network.Bytes;
             cluster.Reconnect(away);
             await cluster.AgreeAsync();
-            Rules.SnapshotOnce.Times(size).Check(
+            // The follower may have entered a newer term. It then refuses the first leader's snapshots, and deposes that leader.
+            var leaders = cluster.LastLedTerm > last.Term ? 2 : 1;
+            Rules.SnapshotOnce.Times(leaders * size).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes to catch up with a snapshot of 20,000 bytes");
 
             cluster.World.Announce("all servers are up to date, and get 12 more commands without faults");
