@@ -168,28 +168,29 @@ internal static class Rules
     public static readonly AmountRule PutTime = Rule.AtMost(
         "put-time", "B", "Two hundred puts, one after the other, take at most {} ms. That is 33 ms each.", 6660, "budget");
 
-    // (1.31 s)
+    // The election can end just after the clerk has gone back to the old leader. So this is Election plus Limits.SlowestResend. (1.31 s)
     public static readonly TimeRule Rerouted = Rule.Within(
         "leave-old-leader",
         "B",
         "If the client still reaches a leader that the other servers can't reach, an operation takes at most {}, including the election.",
-        6.Seconds(),
+        8.Seconds(),
         "no-answer") with
     {
         AllowsForElections = true,
-        LoosenedIn = "1.14.0",
+        LoosenedIn = "1.15.0",
     };
 
     // 6.5840 allows the same. (0.15 s)
     public static readonly TimeRule Rejoined = Rule.Within(
         "rejoin",
         "B",
-        "If the client could reach only a minority or no server, its operation returns within {} once all are connected again.",
+        "If the client could reach only a minority or no server, its operation returns within {} once all are connected again. If the "
+        + "minority's leader has stepped down, add the time for an election.",
         3.Seconds(),
         "no-answer") with
     {
         AllowsForElections = true,
-        LoosenedIn = "1.14.0",
+        LoosenedIn = "1.15.0",
     };
 
     // (1.17 s)

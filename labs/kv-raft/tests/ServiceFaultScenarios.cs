@@ -62,7 +62,7 @@ public sealed class ServiceFaultScenarios
             Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}");
             cluster.World.Announce("the replaced leader and the client that waits for it are connected to the others again");
             cluster.EndFaults();
-            await cluster.RejoinAsync("one client", get);
+            await cluster.RejoinAsync("one client", get, leader);
             await cluster.ReturnAsync("two clients", earlier);
             found = await get;
         }

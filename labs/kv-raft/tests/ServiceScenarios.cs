@@ -181,7 +181,7 @@ public sealed class ServiceScenarios
 
         cluster.World.Announce("the partition ends while three clients wait for their answers");
         cluster.EndFaults();
-        await cluster.RejoinAsync("three clients", Task.WhenAll(get, put, newest));
+        await cluster.RejoinAsync("three clients", Task.WhenAll(get, put, newest), leader);
         await cluster.ConcludeAsync();
     }
 

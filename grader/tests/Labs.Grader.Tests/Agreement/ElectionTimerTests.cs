@@ -71,6 +71,48 @@ public sealed class ElectionTimerTests
         Assert.That(runs.SelectMany(run => run.Trace).Count(one => one.Text == "the followers have kept their slow leader"), Is.Positive);
     }
 
+    // With the seeds of the first case, three cuts of 90 ms meet a timeout of exactly 150 ms. In the second case, about eight do.
+    [TestCase("_node.Random.Next(150, 300)", new[] { 0xd7fffde0e2466539, 0x1c8724aa7f050d39UL, 0xf9c369066ea938b7 })]
+    [TestCase("(50 * _node.Random.Next(3, 6))", new[] { 1UL, 2UL })]
+    public void Timeouts_of_exactly_three_heartbeats_survive_the_short_cuts(string draw, ulong[] seeds)
+    {
+        var scenario = Catalog.Open("raft").Suite.Find("Leaders_are_elected_on_an_unreliable_network")!;
+        var files = Edited("timeouts-of-the-paper", text => text.Replace("_node.Random.Next(150, 300)", draw, Exactly));
+        var subject = LowerLabTests.LoadOn("raft", "raft", files);
+
+        var runs = seeds.Select(seed => TrialRunner.Run(scenario, subject, seed).Run).ToList();
+
+        Assert.That(runs.Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.All.Null);
+        Assert.That(runs.Select(run => run.Margins.Count(margin => margin.What.Contains("(45 ms)", Exactly))), Is.All.EqualTo(1));
+    }
+
+    [Test]
+    public void Heartbeats_do_not_use_up_the_requests_for_commands_that_are_applied_late()
+    {
+        var scenario = Catalog.Open("raft").Suite.Find("Agreement_costs_few_messages")!;
+        var files = Edited("applies-on-a-timer", text => text
+            .Replace("Every(50.", "Every(850.", Exactly)
+            .Replace("HeartbeatInterval = 100.", "HeartbeatInterval = 50.", Exactly)
+            .Replace("_followers.Where(follower => follower.IsIdle)", "_followers", Exactly));
+
+        var run = TrialRunner.Run(scenario, LowerLabTests.LoadOn("raft", "raft", files), 1).Run;
+
+        Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
+        Assert.That(run.Margins.Single(margin => margin.What == "requests to replicate 12 commands on 3 servers").Used, Is.GreaterThan(42));
+    }
+
+    [Test]
+    public void Clients_that_rejoin_get_time_for_the_election_that_a_resigned_leader_causes()
+    {
+        var scenario = Catalog.Open("kv-raft").Suite.Find("A_minority_completes_no_operation")!;
+
+        var run = TrialRunner.Run(scenario, LowerLabTests.LoadOn("kv-raft", "raft", Variant("check-quorum").Files), 1).Run;
+
+        Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
+        var rejoin = run.Margins.Single(margin => margin.What == "the operations of a reconnected client");
+        Assert.That(TimeSpan.FromTicks(rejoin.Limit), Is.EqualTo(TimeSpan.FromSeconds(3 + 5)));
+    }
+
     [Test]
     public void The_page_states_the_number_of_restarts([Values("raft", "kv-raft", "shard-kv")] string lab)
     {
@@ -82,10 +124,13 @@ public sealed class ElectionTimerTests
     private static Mutant Variant(string name) =>
         MutantBank.Open(Catalog, Catalog.LabOf("raft")).CorrectVariants().Single(one => one.Name == name);
 
+    private static SourceFile[] Edited(string variant, Func<string, string> edit) =>
+        [.. Variant(variant).Files.Select(file => SourceFile.OfText(file.Path, edit(file.Text())))];
+
     // Its timeouts of 1,800 to 1,950 ms end at one of only two ticks.
     private static SourceFile[] PollingRaft(Func<string, string> edit)
     {
-        return [.. Variant("polls-every-100-ms").Files.Select(file => SourceFile.OfText(file.Path, edit(Slower(file.Text()))))];
+        return Edited("polls-every-100-ms", text => edit(Slower(text)));
 
         static string Slower(string text) => text
             .Replace("TimeoutMin = 300.", "TimeoutMin = 1800.", Exactly)

@@ -7,6 +7,8 @@ namespace Labs.KvRaftLab.Tests;
 /// checks all operations together.</remarks>
 public sealed class KvCluster : ServiceCluster
 {
+    private const string RejoinedOperations = "the operations of a reconnected client";
+
     private readonly List<KvClient> _clients = [];
 
     /// <summary>Starts the servers.</summary>
@@ -50,8 +52,16 @@ public sealed class KvCluster : ServiceCluster
         WithinAsync(Rules.AfterFaults, "the pending operations after the end of all faults", of, operations);
 
     /// <summary>Waits for operations of clients that were cut off and are connected again.</summary>
-    internal Task RejoinAsync(string of, Task operations) =>
-        WithinAsync(Rules.Rejoined, "the operations of a reconnected client", of, operations);
+    internal Task RejoinAsync(string of, Task operations) => WithinAsync(Rules.Rejoined, RejoinedOperations, of, operations);
+
+    /// <summary>Waits for operations of clients that were cut off together with a leader, and are connected again.</summary>
+    /// <remarks>A leader may step down if it has no majority. It then enters newer terms, and deposes its successor when it is
+    /// back.</remarks>
+    internal Task RejoinAsync(string of, Task operations, Server oldLeader)
+    {
+        var rule = oldLeader.Leads ? Rules.Rejoined : Rules.Rejoined.Plus(Rules.Election.Limit);
+        return WithinAsync(rule, RejoinedOperations, of, operations);
+    }
 
     /// <summary>Whether clients that began at this time may still complete the operations of <see cref="Rules.UnderFaults"/>.</summary>
     /// <remarks>That rule is an amount, so its minute takes the form of a time rule that allows for elections.</remarks>

@@ -9,6 +9,9 @@ internal sealed class ServiceSearch : GroupSearch
     // Four of these make an operation, which must be faster than any sensible timeout of a clerk.
     private static readonly TimeSpan BadLinkDelay = 80.Milliseconds();
 
+    // Most operations return in this time, even after a change of the leader. It is a part of the plans, and no limit.
+    private static readonly TimeSpan AnswerWait = 6.Seconds();
+
     private readonly KvCluster _cluster;
     private readonly VersionedSteps<GetReply, PutResult> _clerks;
     private IReadOnlyList<KvClient> _active = [];
@@ -120,7 +123,7 @@ internal sealed class ServiceSearch : GroupSearch
         var (sleeper, other) = (_cluster.Clients[0], _cluster.Clients[1]);
         // A clerk that still looks for the leader would fall asleep before its put arrives.
         _clerks.Get(sleeper, "resent");
-        WaitForAnswersUpTo(Rules.Rerouted.Limit);
+        WaitForAnswersUpTo(AnswerWait);
         Faults.CutLink(leader.Node, sleeper.Node, SearchFaults.Forever);
         _clerks.Put(sleeper, "resent", "once");
         Faults.Pause(sleeper.Node, SearchFaults.Forever);
@@ -165,9 +168,9 @@ internal sealed class ServiceSearch : GroupSearch
         _clerks.Put(one, "k", "old");
         Connect(_cluster.Except(Leaders));
         _clerks.Put(one, "k", "new");
-        WaitForAnswersUpTo(Rules.Rerouted.Limit);
+        WaitForAnswersUpTo(AnswerWait);
         _clerks.Get(other, "k");
-        WaitForAnswersUpTo(Rules.Rerouted.Limit);
+        WaitForAnswersUpTo(AnswerWait);
     });
 
     private void NameSituations()
