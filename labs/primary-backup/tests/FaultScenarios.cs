@@ -99,8 +99,10 @@ public sealed class FaultScenarios
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
-        await cluster.PassAsync(20.Seconds());
-        Rules.SilentLosses.Check(cluster.World, load.Done, "operations in 20 s");
+        var usual = 20.Seconds();
+        await cluster.PassAsync(usual);
+        await cluster.PassUntilAsync(Durations.SilentLosses - usual, () => load.Done >= Rules.SilentLosses.Limit);
+        Rules.SilentLosses.Check(cluster.World, load.Done, "operations in 30 s");
         cluster.EndFaults();
         await load.FinishAsync();
         await service.ConcludeAsync();

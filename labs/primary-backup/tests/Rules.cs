@@ -112,12 +112,16 @@ internal static class Rules
         15.Seconds(),
         "no-view");
 
+    // The count depends on luck. With the longest timeouts, about one trial in 10,000 needs more than 20 s.
     public static readonly AmountRule SilentLosses = Rule.AtLeast(
         "silent-losses",
         "B",
-        "If one message in ten is silently lost each way, three clients complete at least {} operations in 20 s.",
+        "If one message in ten is silently lost each way, three clients complete at least {} operations in 30 s.",
         20,
-        "no-answer");
+        "no-answer") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
@@ -149,13 +153,16 @@ internal static class Rules
         300,
         "budget");
 
-    // 330
+    // 330. A primary may retry each resent request by itself. With the shortest timeouts and pauses, it sends up to 2,500.
     public static readonly AmountRule ReplacedPrimaryRequests = Rule.AtMost(
         "replaced-primary-requests",
         "B",
         "While its former backup refuses them, a replaced primary sends at most {} requests in 3 s.",
-        2000,
-        "budget");
+        3000,
+        "budget") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     // 0
     public static readonly AmountRule ViewServiceWork = Rule.AtMost(

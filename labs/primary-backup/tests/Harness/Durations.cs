@@ -18,6 +18,9 @@ internal static class Durations
     /// <summary>The time for which an operation that can't have a right answer must not return.</summary>
     public static readonly TimeSpan NoAnswer = 3.Seconds();
 
+    /// <summary>The time for the operations that <see cref="Rules.SilentLosses"/> demands.</summary>
+    public static readonly TimeSpan SilentLosses = 30.Seconds();
+
     /// <summary>The time of a message on a slow link. The handout says that a reply can take 100 ms.</summary>
     public static readonly TimeSpan SlowLink = 45.Milliseconds();
 

@@ -161,10 +161,10 @@ internal static class ServiceLimits
         service.Cluster.Profile = NetworkProfile.LabrpcSilent;
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
-        await service.Cluster.PassUntilAsync(20.Seconds(), () => load.Done >= Rules.SilentLosses.Limit);
+        await service.Cluster.PassUntilAsync(Durations.SilentLosses, () => load.Done >= Rules.SilentLosses.Limit);
         // The wait ends at the limit, so a passing run has no margin to note.
         if (load.Done < Rules.SilentLosses.Limit)
-            Rules.SilentLosses.Check(service.Cluster.World, load.Done, "operations in 20 s");
+            Rules.SilentLosses.Check(service.Cluster.World, load.Done, "operations in 30 s");
         service.Cluster.EndFaults();
         await load.FinishAsync();
     }
