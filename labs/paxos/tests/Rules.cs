@@ -154,13 +154,16 @@ internal static class Rules
         2.Seconds(),
         "slow-operations");
 
-    // 1.02 s
+    // 1.02 s. The slowest clerk spends 7 s with two servers that can't answer.
     public static readonly TimeRule OtherServer = Rule.Within(
         "other-server",
         "C",
         "If a minority can't answer, an operation returns within {}, even if its clerk asks these servers first.",
         8.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     // 0.24 s
     public static readonly TimeRule Throughput = Rule.Within(
@@ -175,7 +178,10 @@ internal static class Rules
         "C",
         "After the end of all faults, each operation returns within {}, even one that was already under way. The same holds if a minority stays down or cut off, or if the client reaches only one server of a connected majority.",
         20.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     // The reference needs 3.4 s.
     public static readonly AmountRule WorkDuringFaults = Rule.AtLeast(
@@ -235,7 +241,7 @@ internal static class Rules
         20_000,
         "saved-state") with
     {
-        LoosenedIn = "1.9.0",
+        LoosenedIn = "1.15.0",
     };
 
     // 199

@@ -220,7 +220,7 @@ public sealed class ServiceFaultScenarios
         {
             cluster.World.Announce("five clients append while two of five servers are cut off from the other servers");
             cluster.ConnectOnly([.. cluster.Draw(cluster.RandomFor(round), 3)]);
-            cluster.PatienceRule = Rules.OtherServer;
+            cluster.PatienceRule = Rules.OtherServer.Plus(cluster.CatchUpTime);
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{round};")));
             cluster.World.Announce("all servers are connected again, and five clients get the key");
             cluster.EndFaults();

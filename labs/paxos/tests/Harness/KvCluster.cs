@@ -21,6 +21,19 @@ public sealed class KvCluster : PaxosGroup
 
     internal ClientHistory History { get; }
 
+    /// <summary>The time that a server may now need to learn the decisions that it has missed, except for the newest one.</summary>
+    /// <remarks>It may learn them one by one, and need a second ballot for each, after the longest pause.</remarks>
+    internal TimeSpan CatchUpTime
+    {
+        get
+        {
+            var older = DecisionLog.Begun.Where(sequence => DecisionLog.Decided(sequence) is not null).SkipLast(1).ToList();
+            return Servers.Max(Missed) * Durations.PauseMax;
+
+            int Missed(PaxosServer server) => older.Count(one => !DecisionLog.IsDone(server, one) && !server.HasDecided(one));
+        }
+    }
+
     /// <summary>Starts clients.</summary>
     public IReadOnlyList<KvClient> AddClients(int clients)
     {
@@ -51,7 +64,10 @@ public sealed class KvCluster : PaxosGroup
 
     /// <summary>Waits for operations that were under way at the end of the faults.</summary>
     public Task ReturnAsync(params IReadOnlyList<Task> operations) => WithinAsync(
-        Rules.AnswerAfterFaults, "the pending operations after the end of all faults", "all clients", Task.WhenAll(operations));
+        Rules.AnswerAfterFaults.Plus(CatchUpTime),
+        "the pending operations after the end of all faults",
+        "all clients",
+        Task.WhenAll(operations));
 
     /// <summary>Ends all faults, waits for all clients and all late messages, and then gets every key from every server. The values must
     /// match what the clients were told.</summary>
@@ -64,7 +80,7 @@ public sealed class KvCluster : PaxosGroup
             await ReturnAsync(load.StopAsync());
 
         await PassAsync(Durations.LateMessages);
-        PatienceRule = Rules.AnswerAfterFaults;
+        PatienceRule = Rules.AnswerAfterFaults.Plus(CatchUpTime);
         foreach (var server in Servers)
         {
             _clients[0].ReachOnly(server);

@@ -165,22 +165,31 @@ internal static class ServiceLimits
     public static async Task SettleAsync(
         KvCluster cluster, KvClient client, IReadOnlyList<PaxosServer> asked, bool isReading = false)
     {
-        // The other servers may look for new operations only once a second.
-        for (var i = 0; i < 10; i++)
+        // If a server may still have been catching up when the operations began, they can be repeated.
+        var caughtUp = cluster.World.Now + cluster.CatchUpTime;
+        bool mayRepeat;
+        do
         {
-            foreach (var server in asked)
+            mayRepeat = cluster.World.Now < caughtUp;
+            // The other servers may look for new operations only once a second.
+            for (var i = 0; i < 10; i++)
             {
-                client.ReachOnly(server);
-                if (isReading)
-                    await client.GetAsync("short");
-                else
-                    await client.PutAsync("short", $"{i}");
-                await cluster.PassAsync(300.Milliseconds());
+                foreach (var server in asked)
+                {
+                    client.ReachOnly(server);
+                    if (isReading)
+                        await client.GetAsync("short");
+                    else
+                        await client.PutAsync("short", $"{i}");
+                    await cluster.PassAsync(300.Milliseconds());
+                }
             }
-        }
 
-        // As in part B, a server may remove forgotten instances a second later.
-        await cluster.PassUntilAsync(1.Seconds(), () => asked.All(server => server.Node.PersistedSize <= Rules.ServiceState.Limit));
+            // As in part B, a server may remove forgotten instances a second later.
+            await cluster.PassUntilAsync(1.Seconds(), AreSmall);
+        }
+        while (mayRepeat && !AreSmall());
+
         foreach (var server in asked)
         {
             Rules.ServiceState.CheckDisk(
@@ -189,5 +198,7 @@ internal static class ServiceLimits
                 "bytes of saved state without the snapshot, after ten short operations",
                 $"look at the last save of {server}");
         }
+
+        bool AreSmall() => asked.All(server => server.Node.PersistedSize <= Rules.ServiceState.Limit);
     }
 }

@@ -36,7 +36,8 @@ internal sealed class ServiceSearch : KvSearch
             ServiceOdds.EndingWithoutMinority,
             Servers,
             away => Servers.Count - away.Count >= cluster.Majority,
-            away => ServeAsync(away[0].IsPaused ? Rules.LastingFaults.WithHints("no-answer") : Rules.AnswerAfterFaults));
+            away => ServeAsync(
+                away[0].IsPaused ? Rules.LastingFaults.WithHints("no-answer") : Rules.AnswerAfterFaults.Plus(cluster.CatchUpTime)));
         if (Servers.Count >= 3)
         {
             Endings.OverBadLinks(
@@ -88,7 +89,7 @@ internal sealed class ServiceSearch : KvSearch
         Repair();
         await _cluster.ReturnAsync(Operations);
         // Each server has its own copy, so each must answer once.
-        _cluster.PatienceRule = Rules.AnswerAfterFaults;
+        _cluster.PatienceRule = Rules.AnswerAfterFaults.Plus(_cluster.CatchUpTime);
         foreach (var server in Servers)
         {
             Clients[0].ReachOnly(server);
