@@ -44,13 +44,17 @@ internal static class Rules
     public static readonly AmountRule QuietCalls = Rule.AtMost(
         "quiet-requests", "A", "Up to five servers that have the same data send at most {} requests a second.", 300, "budget");
 
-    // 5,000
+    // 5,000. At the shortest interval, there are 200 calls a second, each perhaps with two version vectors and all shares of the total.
+    // The limits for an element and for a put include this one.
     public static readonly AmountRule QuietBytes = Rule.AtMost(
         "quiet-bytes",
         "A",
         "Up to five servers that have the same data send at most {} bytes a second, in requests and replies.",
-        40_000,
-        "budget");
+        60_000,
+        "budget") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     // 385, with all other traffic
     public static readonly AmountRule BytesPerElement = Rule.AtMost(
@@ -61,6 +65,7 @@ internal static class Rules
         "budget") with
     {
         OnlyStaged = NeedsKnownDifference,
+        LoosenedIn = "1.15.0",
     };
 
     public static readonly TimeRule BadLinks = Rule.Within(
@@ -91,6 +96,7 @@ internal static class Rules
         "bytes-per-put", "B", "A put of a short value adds at most {} bytes of traffic, however much data is stored.", 1_000, "budget") with
     {
         OnlyStaged = NeedsKnownDifference,
+        LoosenedIn = "1.15.0",
     };
 
     public static readonly Rule OlderValues = Rule.Safety(
