@@ -134,7 +134,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
             checkedOne.Files,
             checkedOne.SourceHash,
             new WorkerJob(suite.Files, checkedOne.Images) { Models = models },
-            new ReplayLine(lab, choice.Given?.Shown, choice.WithReference) { Plans = suite.Plans }.On(suite.Suite.Lab, models))
+            ReplayLine.Of(suite.Suite.Lab, choice) with { Plans = suite.Plans })
         {
             Root = root,
             FromHere = new SourcePaths(choice, root).FromHere,

@@ -30,6 +30,10 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
 
     private string Launcher { get; init; } = ShellWord.Launcher;
 
+    /// <summary>Returns a writer of commands that choose the same submission, models and references.</summary>
+    public static ReplayLine Of(Lab lab, SubmissionChoice choice) =>
+        new ReplayLine(lab.Name, choice.Given?.Shown, choice.WithReference).On(lab, choice.ModelsOf(lab));
+
     /// <summary>Returns a writer of commands for report files, which are the same on each system and for each folder.</summary>
     public static ReplayLine InFiles(Lab lab, IReadOnlyList<string> models, IReadOnlyList<string> references) =>
         new ReplayLine(lab.Name, Submission: null, references) { Launcher = "./lab" }.On(lab, models);
@@ -88,7 +92,7 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     /// <summary>Writes the command that runs the submission whenever a file is saved.</summary>
     public string Watch() => Complete(DueParts is null ? $"watch {Lab}" : $"watch {Lab} --part {DueParts}");
 
-    /// <summary>Writes the command that lists all warnings.</summary>
+    /// <summary>Writes the command that lists all errors and warnings.</summary>
     public string Check() => Complete($"check {Lab}");
 
     private string Command(string verb, string scenario, ulong seed) =>

@@ -14,17 +14,13 @@ namespace Labs.Grader.Grading;
 /// <param name="lab">The lab's name.</param>
 internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, string lab)
 {
-    private const int ErrorLinesMax = 18;
     private const int WarningsMax = 3;
 
     // The title and the reason.
     private const int LinesOfReminder = 2;
-
-    // The last line, a line that is added later, and the cursor.
-    private const int RowsBelow = 4;
     private const string NextStep = "Save a file to run it again. Press Ctrl-C to stop.";
 
-    private readonly bool _isTerminal = console.Profile.Capabilities.Interactive;
+    private readonly WatchScreen _screen = new(console);
     private long _begin;
 
     // These lines are on each screen until the next save.
@@ -37,11 +33,13 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>Whether the tests in <c>my-tests</c> are still those that came with the lab.</summary>
     public bool IsMineExample { get; set; }
 
+    private string[] Standing => [.. Passed.Concat(_mine).Select(console.Fit)];
+
     /// <summary>Starts the clock for the time that the screen shows.</summary>
     public void Begin()
     {
         (_begin, _warnings, _mine) = (Stopwatch.GetTimestamp(), [], []);
-        if (_isTerminal) ShowLine("Compiling ...");
+        _screen.ShowMeanwhile($"{lab}: Compiling ...");
     }
 
     /// <summary>Puts the first warnings of a submission on the next screens.</summary>
@@ -66,7 +64,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>Adds a line about the student's own tests to this screen and the next ones.</summary>
     public void AddMine(LoadedSubmission submission, string problem)
     {
-        string tests = IsMineExample ? $"The example in {MyTests.Folder}" : "Your own tests";
+        // A student may never have heard of that folder.
+        string tests = IsMineExample ? $"The example for tests of your own, in labs/{lab}/{MyTests.Folder}" : "Your own tests";
         _mine = [$"{tests}: {problem}; see {submission.Replay.Watch()} --mine"];
         console.Print(_mine[0]);
     }
@@ -80,12 +79,21 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>Shows that the last failure is fixed.</summary>
     public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
 
-    /// <summary>Shows why the submission can't run.</summary>
-    public void ShowRefusal(string reason)
+    /// <summary>Shows why code can't run, with as many whole errors as fit on the screen, and at least one.</summary>
+    /// <param name="reason">The errors.</param>
+    /// <param name="command">The command that lists them all.</param>
+    public void ShowRefusal(string reason, string command)
     {
-        string[] lines = PlainText.Lines(reason).TrimEnd('\n').Split('\n');
-        string[] more = lines.Length > ErrorLinesMax ? [$"... and {lines.Length - ErrorLinesMax} more lines"] : [];
-        Show([.. lines.Take(ErrorLinesMax), .. more], NextStep);
+        string[] errors = ProblemText.Split(reason);
+        int count = errors.Length;
+        while (count > 1 && !_screen.Fits(Heading(), RowsOf(count), Standing)) count--;
+        ShowRows(RowsOf(count), NextStep, reminder: []);
+
+        string[] RowsOf(int shown)
+        {
+            var parts = shown == errors.Length ? errors : errors.Take(shown).Append($"... and more errors; see {command}");
+            return [.. string.Join("\n\n", parts).Split('\n').Select(console.Fit)];
+        }
     }
 
     /// <summary>Shows a failure.</summary>
@@ -103,7 +111,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         shown.StartHere();
         string whose = IsMineExample ? $"The example in {MyTests.Folder}: " : "Your own test: ";
         var lines = shown.Lines(scenario.IsMine ? whose : "");
-        ShowRows(console.Rows(lines), NextStep, reminder: [.. console.Rows(lines.Take(LinesOfReminder))]);
+        ShowRows([.. console.Rows(lines)], NextStep, reminder: [.. console.Rows(lines.Take(LinesOfReminder))]);
     }
 
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
@@ -120,32 +128,18 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         ],
         NextStep);
 
-    private void ShowLine(string line)
+    private string[] Heading() => [$"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s"];
+
+    private void Show(IEnumerable<string> lines, string end) => ShowRows([.. lines.Select(console.Fit)], end, reminder: []);
+
+    // The top scrolls out of a small terminal. So the warnings then come first, and a report that is too long ends with its reminder.
+    private void ShowRows(string[] rows, string end, string[] reminder)
     {
-        console.Clear();
-        console.Print($"{lab}: {line}");
-    }
-
-    private void Show(IEnumerable<string> lines, string end) => ShowRows(lines.Select(console.Fit), end, reminder: []);
-
-    // A command is not wrapped, so it may take several rows. An empty row follows each block.
-    private int HeightOf(string[] block) => block.Length == 0 ? 0 : block.Sum(row => (row.Length / console.Profile.Width) + 1) + 1;
-
-    // Writes the whole screen at once, because writing it line by line would flicker.
-    private void ShowRows(IEnumerable<string> rows, string end, string[] reminder)
-    {
-        if (_isTerminal) console.Clear();
-        console.Print($"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s");
-        console.Print("");
-        string[] standing = [.. Passed.Concat(_mine).Select(console.Fit)];
-        List<string[]> blocks = [[.. rows], [.. _warnings.Select(console.Fit)], standing];
-        // The top of a long report scrolls out of a small terminal.
-        if (_isTerminal && blocks.Sum(HeightOf) + RowsBelow > console.Profile.Height) blocks.Add(reminder);
-        foreach (string[] block in blocks)
-        {
-            if (block.Length > 0) console.PrintFitted(string.Join(Environment.NewLine, block.Append("")));
-        }
-
-        if (end.Length > 0) console.Print(end);
+        string[] heading = Heading();
+        string[] warnings = [.. _warnings.Select(console.Fit)];
+        if (!_screen.Scrolls(heading, rows, warnings, Standing))
+            _screen.Show([heading, rows, warnings, Standing], end);
+        else
+            _screen.Show([warnings, heading, rows, Standing, _screen.Scrolls(rows, Standing) ? reminder : []], end);
     }
 }

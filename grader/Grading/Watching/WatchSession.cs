@@ -16,6 +16,7 @@ internal sealed class WatchSession : IDisposable
     private readonly SubmissionChoice _choice;
     private readonly IReadOnlyList<Scenario> _scenarios;
     private readonly WatchReport _report;
+    private readonly ReplayLine _commands;
     private readonly SavedFiles _files;
     private readonly WatchTrials _labTrials;
     private readonly WatchTrials _myTrials;
@@ -31,6 +32,7 @@ internal sealed class WatchSession : IDisposable
     /// <param name="jobs">The number of trials that run at the same time.</param>
     public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report, int jobs)
     {
+        _commands = ReplayLine.Of(suite.Suite.Lab, choice);
         _pool = new WorkerPool(jobs, WorkerLimits.Default);
         (_suite, _choice, _scenarios, _report) = (suite, choice, scenarios, report);
         _compiler = Compiler.For(choice);
@@ -90,7 +92,7 @@ internal sealed class WatchSession : IDisposable
         }
         catch (InputException error)
         {
-            _report.ShowRefusal(error.Message);
+            _report.ShowRefusal(error.Message, _commands.Check());
         }
     }
 
@@ -102,7 +104,8 @@ internal sealed class WatchSession : IDisposable
         if (failure is null && _files.HaveChanged) return;
         if (failure is { } first) Show(submission, first.Scenario, first.Result, cancel);
         else _report.ShowQuickPass();
-        if (isMineDue) RunMineAside(submission, isQuick: failure is not null, cancel);
+        // Beside a failure, the result of the lab's example is no news, and would push the report up.
+        if (isMineDue && (failure is null || !IsMineExample())) RunMineAside(submission, isQuick: failure is not null, cancel);
         if (failure is not null || _files.HaveChanged) return;
 
         Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOut.Contains(scenario.Part))];
@@ -179,7 +182,7 @@ internal sealed class WatchSession : IDisposable
         }
         catch (InputException error)
         {
-            _report.ShowRefusal(error.Message);
+            _report.ShowRefusal(error.Message, $"{_commands.Grade()} --mine");
         }
 
         if (_scenarios.Count == 0) return false;
@@ -196,7 +199,7 @@ internal sealed class WatchSession : IDisposable
         {
             if (_files.HaveChanged) return;
             var (withMine, mine) = LoadMine(submission, cancel);
-            if (RunMine(withMine, mine, isQuick, cancel) is { } failure) _report.AddMine(submission, $"{failure.Scenario.Title} fails");
+            if (RunMine(withMine, mine, isQuick, cancel) is { } failure) _report.AddMine(submission, $"'{failure.Scenario.Title}' fails");
         }
         catch (InputException)
         {
@@ -204,9 +207,11 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
+    private bool IsMineExample() => Skeleton.HasOnlyExamples(Path.Combine(_choice.Catalog.DefaultSubmission, _suite.Suite.Lab.Name));
+
     private (LoadedSubmission Submission, IReadOnlyList<Scenario> Scenarios) LoadMine(LoadedSubmission submission, CancellationToken cancel)
     {
-        _report.IsMineExample = Skeleton.HasOnlyExamples(Path.Combine(_choice.Catalog.DefaultSubmission, _suite.Suite.Lab.Name));
+        _report.IsMineExample = IsMineExample();
         _mine ??= MyTestsBuild.Load(_compiler, _choice.Catalog, _suite, cancel);
         return (_mine.AddTo(submission), ChooseMine(_mine));
     }

@@ -17,6 +17,9 @@ internal static class ProblemText
     public static IEnumerable<string> Lines(IEnumerable<SourceProblem> problems, string severity) =>
         problems.SelectMany(problem => Lines(problem, severity).Prepend("")).Skip(1).Select(line => PlainText.Line(line, LineMax));
 
+    /// <summary>Splits a text at the empty lines that separate its problems. A heading stays with the first problem.</summary>
+    public static string[] Split(string text) => [.. text.TrimEnd('\n').Split("\n\n").Select(problem => PlainText.Lines(problem))];
+
     /// <summary>Formats a problem as one line, without its code.</summary>
     public static string Line(SourceProblem problem, string severity) =>
         PlainText.Line(Headline(problem, severity) + (problem.Help.Length == 0 ? "" : $"; {problem.Help}"), LineMax);

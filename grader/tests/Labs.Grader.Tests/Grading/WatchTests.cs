@@ -57,6 +57,39 @@ public sealed class WatchTests
     }
 
     [Test]
+    public void Warnings_that_would_push_the_report_out_of_sight_come_before_it()
+    {
+        using var submission = EchoSubmission.Saying("int one; int two; int three; int four; return \"no\";");
+        var choice = new SubmissionChoice(new LabCatalog(LabsProcess.Root), submission.PathOf(""), []);
+        using var watch = new Watching(choice, "echo", terminalRows: 16);
+
+        watch.Wait("1 more warning;");
+        watch.Wait("echo, ");
+        watch.Wait("It says back what it hears (part A)\n");
+    }
+
+    // Each error takes four rows and an empty one, because its help is wrapped.
+    [TestCase(8, 1)]
+    [TestCase(17, 1)]
+    [TestCase(18, 2)]
+    [TestCase(20, 2)]
+    [TestCase(21, 3)]
+    public void A_screen_has_only_whole_errors_and_names_the_command_for_the_others(int rows, int shown)
+    {
+        string help = string.Join(' ', Enumerable.Repeat("word", 45));
+        var errors = Enumerable.Range(1, 3).Select(number => $"A.cs:{number}:1: error CS1: wrong\n  help: {help} end");
+        using var output = new StringWriter();
+        var report = new WatchReport(TerminalOn(output, rows), new LabCatalog(LabsProcess.Root), "echo");
+
+        report.ShowRefusal($"it does not compile:\n{string.Join("\n\n", errors)}", "./lab check echo");
+
+        string screen = output.ToString();
+        Assert.That(screen.AsSpan().Count("error CS1"), Is.EqualTo(shown), screen);
+        Assert.That(screen.AsSpan().Count(" end"), Is.EqualTo(shown), screen);
+        Assert.That(screen.Contains("... and more errors; see ./lab check echo", StringComparison.Ordinal), Is.EqualTo(shown < 3), screen);
+    }
+
+    [Test]
     public void A_part_that_has_passed_is_named_until_it_fails()
     {
         var passed = new PassedParts();
@@ -130,6 +163,15 @@ public sealed class WatchTests
         Assert.That(course.Run("status").Output, Does.Not.Contain("watch"));
     }
 
+    private static IAnsiConsole TerminalOn(TextWriter output, int rows)
+    {
+        var console = TestConsole.On(new AnsiConsoleOutput(output), AnsiSupport.Yes);
+        console.Profile.Height = rows;
+        console.Profile.Width = 80;
+        console.Profile.Capabilities.Interactive = true;
+        return console;
+    }
+
     /// <summary>A running session and its screen.</summary>
     private sealed class Watching : IDisposable
     {
@@ -143,14 +185,7 @@ public sealed class WatchTests
         public Watching(SubmissionChoice choice, string lab, int? terminalRows = null)
         {
             _output = TextWriter.Synchronized(_screen);
-            var console = TestConsole.On(new AnsiConsoleOutput(_output), terminalRows is null ? AnsiSupport.No : AnsiSupport.Yes);
-            if (terminalRows is { } rows)
-            {
-                console.Profile.Height = rows;
-                console.Profile.Width = 80;
-                console.Profile.Capabilities.Interactive = true;
-            }
-
+            var console = terminalRows is { } rows ? TerminalOn(_output, rows) : TestConsole.On(new AnsiConsoleOutput(_output));
             var suite = choice.Catalog.Open(lab);
             _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab), jobs: 2)
             {
