@@ -156,7 +156,8 @@ public sealed class ForgettingScenarios
             }
 
             await cluster.PassAsync(100.Milliseconds());
-            Rules.FinishedInstanceCalls.Check(cluster.World, cluster.Network.Calls - before, "calls for forgotten instances");
+            Rules.FinishedInstanceCalls.Check(
+                cluster.World, cluster.Network.Calls - before, "calls for forgotten instances", cluster.DescribeForgetting());
             cluster.CheckMemory();
         }
     }

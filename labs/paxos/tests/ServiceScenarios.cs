@@ -221,7 +221,7 @@ public sealed class ServiceScenarios
                 server.Node,
                 (_, snapshot) => snapshot,
                 "bytes in a snapshot of three short values",
-                $"look at the last save of {server}");
+                cluster.AdviceOnDisk(server));
         cluster.CrashAll();
         await cluster.ConcludeAsync();
     }

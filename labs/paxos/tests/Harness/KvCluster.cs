@@ -94,7 +94,7 @@ public sealed class KvCluster : PaxosGroup
     protected override bool ListsAllServers => true;
 
     public override string Describe() => string.Join(", ", Servers.Select(server => server.IsUp
-        ? $"{server} knows of instances up to {server.Max} and has forgotten those below {server.Min}"
+        ? $"{server} knows of instances up to {server.Max} and has forgotten those below its Min of {server.Min}"
         : $"{server} is down"));
 
     private protected override object Create(INode node, PaxosServer server) =>

@@ -85,11 +85,11 @@ public class PaxosCluster : PaxosGroup
     {
         var decided = DecisionLog.Begun.Where(server.HasDecided).ToList();
         if (decided.Count == 0)
-            return "knows no decision";
+            return server.LastMin == 0 ? "knows no decision" : $"knows no decision from instance {server.LastMin} on";
         if (decided.Count <= InstancesListedMax)
             return $"knows the decision of {(decided.Count == 1 ? "instance" : "instances")} {string.Join(' ', decided)}";
 
-        var unknown = DecisionLog.Begun.Except(decided).ToList();
+        var unknown = DecisionLog.Begun.Except(decided).Where(sequence => sequence >= server.LastMin).ToList();
         string gap = unknown.Count == 0 ? "" : $" (not that of instance {unknown[0]})";
         return $"knows {decided.Count} decisions{gap}";
     }

@@ -25,6 +25,17 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
     /// written the saves.</remarks>
     internal void DemandSaves() => DecisionLog.Majority.DemandsSaves = true;
 
+    /// <summary>Lists each server's Min and Done, for a message about forgetting.</summary>
+    internal string DescribeForgetting()
+    {
+        var mins = Servers.Select(server => server.LastMin);
+        var dones = Servers.Select(server => DecisionLog.HighestDone(server) is { } done ? $"{done}" : "none");
+        return $"the servers' Min is {string.Join(", ", mins)}, and their highest Done is {string.Join(", ", dones)}";
+    }
+
+    /// <summary>Returns the end of a message about a server that has saved too much.</summary>
+    internal string AdviceOnDisk(PaxosServer server) => $"{DescribeForgetting()}; look at the last save of {server}";
+
     /// <summary>Creates the program of a server, in each incarnation.</summary>
     /// <param name="node">The node.</param>
     /// <param name="server">The server, whose Paxos already exists.</param>
@@ -41,7 +52,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         decisions.Majority.DemandsSaves = DecisionLog.Majority.DemandsSaves;
         (Servers, DecisionLog) = (servers, decisions);
         World.ShowState(node => servers.FirstOrDefault(server => server.Node == node) is { Paxos: not null } server
-            ? ShownState.Of(server, decisions)
+            ? ShownState.Of(server, decisions, _isSequence)
             : null);
         _ = new Watch(World, servers, decisions, _isSequence);
     }

@@ -14,6 +14,10 @@ public sealed class PaxosServer : NodeHandle
     /// <summary>The server's current Min; <see langword="null"/> while it is down.</summary>
     public int? Min => Look<int?>(static paxos => paxos.Min);
 
+    /// <summary>The Min that the server reported after its last event; 0 in part A.</summary>
+    /// <remarks>Messages use this value, because reading it runs none of the student's code.</remarks>
+    internal int LastMin { get; set; }
+
     /// <summary>The student's object in the current incarnation.</summary>
     internal IPaxos? Paxos { get; set; }
 

@@ -65,7 +65,10 @@ public sealed class SequenceCluster : PaxosCluster
 
     /// <summary>Waits until Min has this value on every server.</summary>
     public Task MinIsAsync(int min) => UntilAsync(
-        Rules.MinRises, "every server to report the right Min", $"{min}", () => AllHave(Servers, server => server.Min == min));
+        Rules.MinRises,
+        "every server to report the right Min",
+        $"it should be {min}",
+        () => AllHave(Servers, server => server.Min == min, ShownState.Min));
 
     /// <summary>Checks that no server has saved too much.</summary>
     public void CheckMemory()
@@ -75,7 +78,7 @@ public sealed class SequenceCluster : PaxosCluster
                 server.Node,
                 (state, _) => state,
                 "bytes of saved state after nearly all instances were forgotten",
-                $"look at the last save of {server}");
+                AdviceOnDisk(server));
     }
 
     /// <summary>Ends all faults, starts each instance on the servers that don't know its decision, and waits until all servers know all
@@ -94,6 +97,8 @@ public sealed class SequenceCluster : PaxosCluster
             $"{DecisionLog.Begun.Count} instances",
             () => DecisionLog.Begun.All(sequence => AllHave(Servers, server => Knows(server, sequence), ShownState.NameOf(sequence))));
     }
+
+    public override string Describe() => $"{DescribeForgetting()}; {base.Describe()}";
 
     private static bool Knows(PaxosServer server, int sequence) => server.Status(sequence) is { Fate: not Fate.Pending };
 }

@@ -1,12 +1,17 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The state of a server in the picture of a run: the newest instances, as its probe shows them.</summary>
+/// <summary>The state of a server in the picture of a run: its Min, and the newest instances as its probe shows them.</summary>
 internal static class ShownState
 {
+    /// <summary>The name of the value that shows Min.</summary>
+    public const string Min = nameof(IPaxos.Min);
+
     private const int InstancesMax = 3;
 
-    public static IEnumerable<StateValue> Of(PaxosServer server, DecisionLog decisions)
+    public static IEnumerable<StateValue> Of(PaxosServer server, DecisionLog decisions, bool isSequence)
     {
+        if (isSequence)
+            yield return new(Min, $"{server.Min}");
         var highest = 0L;
         foreach (var sequence in decisions.ByBeginning.TakeLast(InstancesMax))
         {
@@ -39,6 +44,8 @@ internal static class ShownState
     private static (long Promised, string Text) Look(IPaxos paxos, int sequence)
     {
         var status = paxos.Status(sequence);
+        if (status.Fate == Fate.Forgotten)
+            return (0, "forgotten");
         var fate = status.Fate == Fate.Decided ? $"decided \"{status.Value}\"" : "";
         try
         {

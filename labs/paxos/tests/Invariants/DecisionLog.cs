@@ -57,6 +57,10 @@ internal sealed class DecisionLog
     /// <summary>Returns the highest value that Min may have, based on the Done calls of all servers.</summary>
     public int MinMax(int servers) => _done.Count < servers ? 0 : _done.Values.Min() + 1;
 
+    /// <summary>Returns the highest instance with which a server's service has called Done; <see langword="null"/> if there is
+    /// none.</summary>
+    public int? HighestDone(PaxosServer server) => _done.TryGetValue(server.Id, out var done) ? done : null;
+
     /// <summary>Returns the value that was decided in an instance; <see langword="null"/> if no server has reported a decision.</summary>
     public string? Decided(int sequence) => _decided.TryGetValue(sequence, out var decision) ? decision.Value : null;
 

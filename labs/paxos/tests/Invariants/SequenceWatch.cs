@@ -49,7 +49,8 @@ internal sealed class SequenceWatch
         foreach (var sequence in old)
             await _cluster.StartAsync(_cluster.Servers, sequence);
         await _cluster.PassAsync(100.Milliseconds());
-        Rules.FinishedInstanceCalls.Check(_cluster.World, _cluster.Network.Calls - before, "calls for forgotten instances");
+        Rules.FinishedInstanceCalls.Check(
+            _cluster.World, _cluster.Network.Calls - before, "calls for forgotten instances", _cluster.DescribeForgetting());
     }
 
     /// <summary>Waits until all servers know all decisions, and have the Min that the calls of Done demand.</summary>

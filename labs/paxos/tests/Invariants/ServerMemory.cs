@@ -12,9 +12,6 @@ internal sealed class ServerMemory
     private int _begun;
     private int _rechecked;
 
-    /// <summary>The server's highest Min so far, in all incarnations.</summary>
-    public int Min { get; set; }
-
     /// <summary>The last incarnation that reported its Min.</summary>
     public int MinLife { get; set; } = 1;
 

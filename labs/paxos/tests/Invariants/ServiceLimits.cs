@@ -112,7 +112,7 @@ internal static class ServiceLimits
                 server.Node,
                 (_, snapshot) => Math.Max(0, snapshot - data),
                 "extra bytes in a snapshot after operations that add no data",
-                $"look at the last save of {server}");
+                cluster.AdviceOnDisk(server));
         }
     }
 
@@ -196,7 +196,7 @@ internal static class ServiceLimits
                 server.Node,
                 (state, _) => state,
                 "bytes of saved state without the snapshot, after ten short operations",
-                $"look at the last save of {server}");
+                cluster.AdviceOnDisk(server));
         }
 
         bool AreSmall() => asked.All(server => server.Node.PersistedSize <= Rules.ServiceState.Limit);

@@ -49,12 +49,13 @@ internal sealed class Watch
     {
         var life = server.Node.Incarnation;
         Rules.Min.Check(
-            min >= memory.Min, $"Min of {server} went back from {memory.Min} to {min}{(memory.MinLife < life ? " after a restart" : "")}");
+            min >= server.LastMin,
+            $"Min of {server} went back from {server.LastMin} to {min}{(memory.MinLife < life ? " after a restart" : "")}");
         var most = _decisions.MinMax(_servers.Count);
         Rules.Min.Check(
             min <= most || server.Node.World.IsFaultSuppressed,
             $"Min of {server} is {min}, but the servers' Done calls allow at most {most}");
-        (memory.Min, memory.MinLife) = (min, life);
+        (server.LastMin, memory.MinLife) = (min, life);
     }
 
     private void Check(PaxosServer server, ServerMemory memory, int sequence, PaxosStatus? status, int min)
