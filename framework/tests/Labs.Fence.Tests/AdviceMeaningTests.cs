@@ -13,11 +13,11 @@ internal sealed class AdviceMeaningTests
     // In the code, «old|new» is the change that the advice asks for. Times are in milliseconds.
     private static readonly Idiom[] Idioms =
     [
-        new("use node.Delay(time)", "done at 100", """
-            await «Task.Delay(100)|node.Delay(Ms(100))»;
+        new("use node.Delay(100.Milliseconds())", "done at 100", """
+            await «Task.Delay(100)|node.Delay(100.Milliseconds())»;
             """),
-        new("use await node.Delay(time);", "done at 100", """
-            «Thread.Sleep|await node.Delay»(Ms(100));
+        new("use await node.Delay(100.Milliseconds());", "done at 100", """
+            «Thread.Sleep(100)|await node.Delay(100.Milliseconds())»;
             """),
         new("TimeSpan.MaxValue for an infinite time", "cancelled at 70, done at 70", """
             At(70, stop.Cancel);
@@ -69,7 +69,7 @@ internal sealed class AdviceMeaningTests
             await Work(70);
             «timer.Stop(); timer.Start()|timer.Change(Ms(100), Never)»;
             """),
-        new("as the due time stops it", "tick at 10, tick at 110, done at 150", """
+        new("use the ITimer of node.Clock.CreateTimer", "tick at 10, tick at 110, done at 150", """
             var timer = «new Timer|node.Clock.CreateTimer»(_ => see("tick"), null, Ms(10), Ms(100));
             await Work(150);
             timer.Change(Never, Never);
