@@ -29,13 +29,16 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         target.Node.World.CompleteForTester(() => _returned.SetException(down));
     }
 
-    // A declared suite calls its nodes as plain objects.
-    private static string ContractOf(TService service)
+    private static string Describe(TService service)
     {
+        if (typeof(TService).IsInterface)
+            return $"a call of {typeof(TService).Name}";
+        // A class that a suite can name is its own wrapper, which the student has never seen.
         if (typeof(TService) != typeof(object))
-            return typeof(TService).Name;
+            return "a method that the tests called";
+        // A declared suite calls its nodes as plain objects.
         var type = service.GetType();
-        return type.GetInterfaces().Where(ValueText.IsOfContract).ToList() is [var contract] ? contract.Name : type.Name;
+        return $"a call of {(type.GetInterfaces().Where(ValueText.IsOfContract).ToList() is [var contract] ? contract.Name : type.Name)}";
     }
 
     private void NoteReturn()
@@ -54,7 +57,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         catch (Exception error)
         {
             NoteReturn();
-            target.Escaped(error, $"a call of {ContractOf(service)}");
+            target.Escaped(error, Describe(service));
             return;
         }
 

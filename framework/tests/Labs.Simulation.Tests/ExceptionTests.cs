@@ -127,7 +127,7 @@ public sealed class ExceptionTests
     {
         var (world, node) = WithServant();
         var result = world.Run(() => node.InvokeAsync((Servant s) => s.Do(() => throw new FormatException("boom"))));
-        Assert.That(result.Failure?.Reason, Is.EqualTo("n/0 threw FormatException from a call of Servant: boom"));
+        Assert.That(result.Failure?.Reason, Is.EqualTo("n/0 threw FormatException from a method that the tests called: boom"));
     }
 
     [Test]

@@ -57,7 +57,7 @@ public sealed class WaitingInvokeTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(run.Failure?.Kind, Is.EqualTo(FailureKind.Exception));
-            Assert.That(run.Failure?.Reason, Is.EqualTo("n/0 threw FormatException from a call of Servant: boom"));
+            Assert.That(run.Failure?.Reason, Is.EqualTo("n/0 threw FormatException from a method that the tests called: boom"));
             Assert.That(run.VirtualTime, Is.EqualTo(4.Milliseconds()));
         }
     }
@@ -75,7 +75,7 @@ public sealed class WaitingInvokeTests
         var run = world.Run(() => call(node));
         Assert.That(
             run.Failure?.Reason,
-            Is.EqualTo("n/0 threw InvalidOperationException from a call of Servant: it returned null instead of a task"));
+            Is.EqualTo("n/0 threw InvalidOperationException from a method that the tests called: it returned null instead of a task"));
     }
 
     [Test]
