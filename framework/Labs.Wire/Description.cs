@@ -9,9 +9,13 @@ internal sealed class Description(StringBuilder text)
     private const int ItemsMax = 8;
     private const int LastItems = 3;
 
+    // The room for the end of a dictionary, such as ", ... 50 more }", and for the dots of a cut after it.
+    private const int CountLength = 28;
+
     private static readonly Notation Leaves = new(TextMax: 64, BytesMax: 32, StructureMax: 140);
 
     private readonly int _end = text.Length + LengthMax;
+    private int _openDictionaries;
 
     /// <summary>Whether the text is longer than allowed, so that any more would be cut off.</summary>
     public bool IsFull => text.Length > _end;
@@ -47,32 +51,48 @@ internal sealed class Description(StringBuilder text)
         text.Append(']');
     }
 
+    /// <summary>Appends the first entries that fit, and counts the others.</summary>
     public void AppendEntries<TKey, TValue>(IEnumerable<KeyValuePair<TKey, TValue>> entries, Shape<TKey> key, Shape<TValue> value)
     {
         text.Append('{');
-        int count = 0;
+        _openDictionaries++;
+        int end = _end - (_openDictionaries * CountLength);
+        var (count, shown) = (0, 0);
         foreach (var entry in entries)
         {
-            if (count++ >= ItemsMax || IsFull)
+            count++;
+            if (count > shown + 1 || count > ItemsMax || IsFull)
                 continue;
+            int start = text.Length;
             text.Append(count == 1 ? " " : ", ");
             key.Describe(entry.Key, this);
             text.Append(": ");
             value.Describe(entry.Value, this);
+            // A part of the first entry stays, because it shows what the others are like.
+            if (text.Length > end && count == 1)
+                Cut(start + 1, end);
+            if (text.Length <= end)
+                shown++;
+            else
+                text.Length = start;
         }
 
-        if (count > ItemsMax)
-            text.Append(", ... ").Append(count - ItemsMax).Append(" more");
+        _openDictionaries--;
+        if (count > shown)
+            text.Append(shown == 0 ? " ... " : ", ... ").Append(count - shown).Append(" more");
         text.Append(" }");
     }
 
     /// <summary>Cuts the text to its maximum length.</summary>
     public void Finish()
     {
-        if (!IsFull)
-            return;
-        int start = _end - LengthMax;
-        string cut = Ellipsis.AtEnd(text.ToString(start, text.Length - start), LengthMax);
+        if (IsFull)
+            Cut(_end - LengthMax, _end);
+    }
+
+    private void Cut(int start, int end)
+    {
+        string cut = Ellipsis.AtEnd(text.ToString(start, text.Length - start), end - start);
         text.Length = start;
         text.Append(cut);
     }

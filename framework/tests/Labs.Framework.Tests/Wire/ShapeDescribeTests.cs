@@ -116,6 +116,25 @@ internal sealed class ShapeDescribeTests
     }
 
     [Test]
+    public void A_dictionary_counts_all_entries_that_it_leaves_out([Values(2, 9, 51)] int count)
+    {
+        for (int items = 1; items <= 8; items++)
+        {
+            for (int letters = 1; letters <= 64; letters++)
+            {
+                List<string> value = [.. Enumerable.Repeat(new string('x', letters), items)];
+                var entries = Enumerable.Range(0, count).ToDictionary(i => i, _ => value);
+
+                string text = Content.Describe(new Has<Dictionary<int, List<string>>>(entries));
+
+                int left = count - text.AsSpan().Count(": [");
+                Assert.That(text, Has.Length.AtMost(400).And.Contains("{ 0: ["));
+                Assert.That(text, Does.EndWith(left == 0 ? "] } }" : $", ... {left} more }} }}"));
+            }
+        }
+    }
+
+    [Test]
     public void The_description_of_a_record_that_contains_itself_is_truncated()
     {
         var tree = new Tree(1, []);
