@@ -155,7 +155,8 @@ public sealed class LockScenarios
         // Before the holder can look at the lock again, the other client has acquired it.
         holder.SlowDown(30.Milliseconds(), 60.Milliseconds());
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("alone"));
-        await cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"alone\"", waiting);
+        // This wait includes the release, which has the same limit.
+        await cluster.WithinAsync(Rules.FreeLock.Plus(Rules.FreeLock.Limit), "a lock that was released", "\"alone\"", waiting);
         await cluster.WithinAsync(Rules.FreeLock, "a release to return", $"{holder}, \"alone\"", releasing);
         cluster.Network.Heal();
     }

@@ -115,15 +115,21 @@ internal static class Rules
         "On a fast link without faults, each of these takes at most {}: acquiring a free lock that no other client wants, releasing a "
             + "lock, and the time from a release until a waiting client has the lock.",
         5.Seconds(),
-        "no-lock");
+        "no-lock") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
-    // 2.95 s
+    // 2.95 s. Ten turns have about 85 operations, each of which may take a second, and another second after each loss.
     public static readonly TimeRule EverybodysTurn = Rule.Within(
         "every-turn",
         "C",
         "Up to ten waiting clients get the lock once each within {}, even if messages are lost, or other waiting clients have crashed. Each holder does up to four operations before it releases the lock.",
-        60.Seconds(),
-        "no-lock");
+        180.Seconds(),
+        "no-lock") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     // About 675
     public static readonly AmountRule RequestsWhileWaiting = Rule.AtMost(
