@@ -44,11 +44,16 @@ public sealed class MoveScenarios
             var joining = cluster.AddGroup();
             await joining.LeaderAsync();
             using var story = cluster.World.Announce($"{joining} joins while clients work; then they get all keys");
-            // Each operation has a limit, even if its shard is moving.
-            var load = new KvWorkload(cluster) { PauseMax = 10.Milliseconds() };
-            load.Start(cluster.Clients);
-            await cluster.JoinAsync(controller, joining);
-            await load.StopAsync();
+            using (var watch = new OperationWatch(cluster, Rules.Operation))
+            {
+                var load = new KvWorkload(cluster) { PauseMax = 10.Milliseconds() };
+                load.Start(cluster.Clients);
+                var change = cluster.JoinAsync(controller, joining);
+                watch.AllowFor(change);
+                await change;
+                await load.StopAsync();
+            }
+
             await cluster.GetAllAsync();
         }
 
@@ -324,7 +329,7 @@ public sealed class MoveScenarios
     public async Task Clients_get_answers_without_a_minority_of_each_group(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(3, 5);
-        cluster.PatienceRule = Rules.Rerouted;
+        var watch = new OperationWatch(cluster, Rules.Rerouted);
         // Each key soon has a newer value.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Where((_, i) => i % 4 == 0)] };
         load.Start(cluster.Clients);
@@ -342,12 +347,14 @@ public sealed class MoveScenarios
             }
 
             var change = controller.MoveAsync(random.Next(Shards.Count), cluster.Groups[random.Next(3)]);
+            watch.AllowFor(change);
             await cluster.ChangedAsync($"{controller}", change, Rules.SlowChange);
             // The first round is longer than the limit, for clerks that wait too long for a server that doesn't answer.
             var time = round == 0 ? Rules.Rerouted.Limit + 500.Milliseconds() : random.Between(500.Milliseconds(), 2000.Milliseconds());
             await cluster.PassAsync(time);
         }
 
+        watch.Dispose();
         await cluster.ConcludeAsync(load.StopAsync());
     }
 
@@ -364,9 +371,10 @@ public sealed class MoveScenarios
         var joining = cluster.AddGroup();
         await joining.LeaderAsync();
         cluster.World.Announce("a second group joins, and takes over six shards with values of 1,000 bytes");
-        var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
+        var (calls, bytes, start) = (cluster.Network.Calls, cluster.Network.Bytes, cluster.World.Now);
         await cluster.JoinAsync(controller, joining);
-        Rules.CallsOfMove.Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards");
+        var time = cluster.World.Now - start;
+        Rules.CallsOfMoveIn(time).Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards");
         Rules.BytesOfMove.Check(cluster.World, cluster.Network.Bytes - bytes, "bytes sent to move 12 values of 1,000 bytes");
 
         cluster.World.Announce("after a move, a client puts all keys twice, and the test measures the disks");
@@ -403,7 +411,7 @@ public sealed class MoveScenarios
     /// <remarks>6.5840: TestManyJoinLeaveReliable5A, TestOneConcurrentClerkReliable5A, TestManyConcurrentClerkReliable5A.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.9.0")]
     public Task Clients_see_one_copy_while_eight_groups_join_and_leave(ShardCluster cluster) =>
-        ComeAndGoAsync(cluster, groups: 8, (_, controller) =>
+        ComeAndGoAsync(cluster, groups: 8, Rules.SlowChange, (_, controller) =>
         {
             // Clients can do something between any two orders.
             foreach (var server in cluster.Groups.SelectMany(group => group.Servers))
@@ -414,12 +422,14 @@ public sealed class MoveScenarios
     /// back, and then all orders for these moves arrive again.</summary>
     /// <remarks>6.5840: TestManyJoinLeaveUnreliable5A, TestOneConcurrentClerkUnreliable5A, TestManyConcurrentClerkUnreliable5A. Usual
     /// bugs: an order that arrives again, or after the next one, is obeyed; the snapshot lacks the numbers of the orders.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.9.0")]
+    [Scenario(Part = "A", LimitSeconds = 1200, ChangedIn = "1.9.0")]
     public Task Duplicated_and_late_orders_undo_nothing(ShardCluster cluster)
     {
         // A snapshot every few commands.
         cluster.LogLimit = 500;
-        return ComeAndGoAsync(cluster, groups: 4, Worsen, controller => RepeatedOrders.MoveAwayAndBackAsync(cluster, controller));
+        return ComeAndGoAsync(cluster, groups: 4, Rules.ChangeWithLateMessages, Worsen, MoveAwayAndBackAsync);
+
+        Task MoveAwayAndBackAsync(Controller controller) => RepeatedOrders.MoveAwayAndBackAsync(cluster, controller);
 
         void Worsen(Random random, Controller controller) => cluster.Profile = random.Next(3) switch
         {
@@ -438,7 +448,7 @@ public sealed class MoveScenarios
     }
 
     private static async Task ComeAndGoAsync(
-        ShardCluster cluster, int groups, Action<Random, Controller> worsen, Func<Controller, Task>? between = null)
+        ShardCluster cluster, int groups, TimeRule rule, Action<Random, Controller> worsen, Func<Controller, Task>? between = null)
     {
         var controller = await cluster.StartAsync(1, 6);
         cluster.Patience = null;
@@ -448,7 +458,7 @@ public sealed class MoveScenarios
         while (cluster.Groups.Count < groups)
         {
             worsen(cluster.RandomFor(cluster.Groups.Count), controller);
-            await cluster.JoinAsync(controller, cluster.AddGroup(), Rules.SlowChange);
+            await cluster.JoinAsync(controller, cluster.AddGroup(), rule);
             await cluster.PassAsync(200.Milliseconds());
         }
 
@@ -457,7 +467,7 @@ public sealed class MoveScenarios
         foreach (var group in cluster.Groups.SkipLast(1))
         {
             worsen(cluster.RandomFor(groups + group.Id), controller);
-            await cluster.LeaveAsync(controller, group, Rules.SlowChange);
+            await cluster.LeaveAsync(controller, group, rule);
             group.CrashAll();
             await cluster.PassAsync(200.Milliseconds());
         }

@@ -7,6 +7,9 @@ internal static class Rules
     /// <summary>The time in which a server must meet <see cref="DiskAfterMove"/>.</summary>
     public const int DiskSeconds = 1;
 
+    // Two leaders send each of their two followers as many as the README of Raft allows.
+    private const int HeartbeatsPerSecond = 2 * 2 * 20;
+
     public static readonly Rule OneCopy = Rule.Safety(
         "one-copy",
         "all",
@@ -50,12 +53,12 @@ internal static class Rules
         "fast-operation",
         "A",
         "While nothing is wrong with its groups, an operation or an uncontended transaction takes at most {}. This also holds if its "
-        + "shard has moved away from a group that is down now, or is moving in a change whose groups all work.",
+        + "shard has moved away from a group that is down now. If it waits for a change, its time begins when the change returns.",
         2.Seconds(),
         "no-answer") with
     {
         AllowsForElections = true,
-        LoosenedIn = "1.14.0",
+        LoosenedIn = "1.15.0",
     };
 
     // 0.046 s
@@ -70,12 +73,13 @@ internal static class Rules
     public static readonly TimeRule Rerouted = Rule.Within(
         "new-leader",
         "A",
-        "An operation takes at most {} if its group loses up to three leaders, or if old commands of a controller arrive late.",
+        "An operation takes at most {} if its group loses its leader, or if old commands of a controller arrive late. Its time starts "
+        + "again when a change returns.",
         6.Seconds(),
         "no-answer") with
     {
         AllowsForElections = true,
-        LoosenedIn = "1.14.0",
+        LoosenedIn = "1.15.0",
     };
 
     // 0.713 s, including the election in a new group
@@ -87,7 +91,7 @@ internal static class Rules
         "no-change") with
     {
         AllowsForElections = true,
-        LoosenedIn = "1.14.0",
+        LoosenedIn = "1.15.0",
     };
 
     // 8.7 s for four controllers. One that waits a second before it repeats an order, and moves one shard at a time, can need over 30 s.
@@ -95,12 +99,12 @@ internal static class Rules
         "slow-change",
         "A",
         "A change or an operation takes at most {} while messages are lost or delayed, a minority of each group is unreachable, or "
-        + "several controllers work at once.",
+        + "several controllers work at once. If many messages are seconds late, a change has four times as long.",
         120.Seconds(),
         "no-change") with
     {
         AllowsForElections = true,
-        LoosenedIn = "1.14.0",
+        LoosenedIn = "1.15.0",
     };
 
     // 2.1 s
@@ -113,7 +117,7 @@ internal static class Rules
         "no-answer") with
     {
         AllowsForElections = true,
-        LoosenedIn = "1.14.0",
+        LoosenedIn = "1.15.0",
     };
 
     public static readonly TimeRule BadLinks = Rule.Within(
@@ -138,7 +142,14 @@ internal static class Rules
 
     // 57
     public static readonly AmountRule CallsOfMove = Rule.AtMost(
-        "move-requests", "A", "While 6 shards move, all nodes send at most {} requests, including heartbeats.", 400, "budget");
+        "move-requests",
+        "A",
+        $"While 6 shards move, all nodes send at most {{}} requests, plus {HeartbeatsPerSecond} a second for heartbeats.",
+        400,
+        "budget") with
+    {
+        LoosenedIn = "1.15.0",
+    };
 
     // 95,814
     public static readonly AmountRule BytesOfMove = Rule.AtMost(
@@ -159,13 +170,16 @@ internal static class Rules
     public static readonly AmountRule CallsOfWaiting = Rule.AtMost(
         "waiting-requests", "A", "While a client waits 2 s for a moving shard, all nodes send at most {} requests.", 2000, "budget");
 
+    // A clerk that pauses for 100 ms between two requests keeps no group busy. Four times as many clients then do a little less than four
+    // times as much.
     public static readonly AmountRule Speedup = Rule.AtLeast(
         "speedup",
         "A",
         "If each group executes only 100 commands a second, eight groups do at least {} times as many operations as one.",
-        4,
+        3,
         "one-group-does-it-all") with
     {
+        LoosenedIn = "1.15.0",
         OnlyStaged = "It needs eight groups and 24 clients, and a search has three of each.",
     };
 
@@ -222,8 +236,15 @@ internal static class Rules
     /// <summary>The rule for the first operations after groups have joined, when a clerk also has to find each leader (0.074 s).</summary>
     public static TimeRule FirstOperation => Operation.Plus(3.Seconds());
 
+    /// <summary>The rule for a change while up to two messages in three are seconds late.</summary>
+    /// <remarks>A controller that waits only 300 ms can then need 9 s for an average order, and may send 18, one after the other.</remarks>
+    public static TimeRule ChangeWithLateMessages => SlowChange.Plus(3 * SlowChange.Limit);
+
     /// <summary>The rule for a wrong answer to a single operation.</summary>
     public static Rule RightAnswer => OneCopy.WithHints("wrong-answer");
+
+    /// <summary>Returns <see cref="CallsOfMove"/> for a move that has taken this time.</summary>
+    public static AmountRule CallsOfMoveIn(TimeSpan time) => CallsOfMove.Plus(HeartbeatsPerSecond * (time.Ticks / TimeSpan.TicksPerSecond));
 
     /// <summary>Returns the rule that a check of the history belongs to.</summary>
     public static Rule OfHistory(string check) => check switch

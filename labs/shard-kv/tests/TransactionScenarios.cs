@@ -212,7 +212,7 @@ public sealed class TransactionScenarios
             var next = log.TransactAsync(other, free, _ => true);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, time));
             slow.Node.Resume();
-            await cluster.FinishAsync($"{slow} and {other}", transaction, next);
+            await FinishAmongLocksAsync(cluster, Rules.OldLocks, $"{slow} and {other}", transaction, next);
         }
 
         // The last group takes a snapshot every few commands.
@@ -351,6 +351,10 @@ public sealed class TransactionScenarios
     internal static Task UseLockedAsync(ShardCluster cluster, Client client, Task use) => cluster.WithinAsync(
         Rules.OldLocks, "access to keys that an unresponsive client has locked", $"{client}", use);
 
+    /// <summary>Waits for the operations of clients that compete for keys, after the end of the faults.</summary>
+    private static Task FinishAmongLocksAsync(ShardCluster cluster, TimeRule rule, string of, params IReadOnlyList<Task> underWay) =>
+        cluster.WithinAsync(rule, "the pending transactions after all faults", of, Task.WhenAll(underWay));
+
     /// <summary>Returns an unused key in the shard of a transaction's home. Most clerks take the first key in this order.</summary>
     private static string NewKeyAtHome()
     {
@@ -456,7 +460,9 @@ public sealed class TransactionScenarios
         await cluster.PassUntilAsync(Limits.SlowWork, () => log.Committed - before >= least);
         Rules.Transactions.Times(least / Rules.Transactions.Limit)
             .Check(cluster.World, log.Committed - before, "transactions while the clients worked");
-        await cluster.FinishAsync("all clients", load.StopAsync(), stop?.Invoke() ?? Task.CompletedTask);
+        // The clients may wait for the locks of crashed ones, and for the last change.
+        var limit = stop is null ? Rules.OldLocks : Rules.OldLocks.Plus(Rules.Change.Limit);
+        await FinishAmongLocksAsync(cluster, limit, "all clients", load.StopAsync(), stop?.Invoke() ?? Task.CompletedTask);
         await cluster.ConcludeAsync();
         cluster.World.Announce("after the leader of each group has crashed, a client reads all lists twice", line: 0);
         // The second reads show half a transaction, whichever half is missing.

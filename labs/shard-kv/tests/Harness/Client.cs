@@ -8,6 +8,10 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
     private readonly ShardCluster _cluster = cluster;
+    private ClerkCall? _lastCall;
+
+    /// <summary>The get or put that has not returned yet; null if there is none.</summary>
+    internal ClerkCall? OpenCall => _lastCall is { Result.IsCompleted: false } ? _lastCall : null;
 
     /// <summary>Whether a search has duplicated one of its requests during its current operation.</summary>
     internal bool WasDuplicated { get; set; }
@@ -16,10 +20,11 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
 
     private long UnansweredCalls => Node.Calls - Node.CallsAnswered;
 
-    public override Task<GetReply> GetAsync(string key) => OneAtATimeAsync(() => GetAsync(key, (IShardClerk clerk) => clerk.GetAsync(key)));
+    public override Task<GetReply> GetAsync(string key) =>
+        BeginAsync("gets", key, () => GetAsync(key, (IShardClerk clerk) => clerk.GetAsync(key)));
 
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
-        OneAtATimeAsync(() => PutAsync(key, value, version, (IShardClerk clerk) => clerk.PutAsync(key, value, version)));
+        BeginAsync("puts", key, () => PutAsync(key, value, version, (IShardClerk clerk) => clerk.PutAsync(key, value, version)));
 
     /// <summary>Puts a value with the right version, without faults and without other clients that put this key.</summary>
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
@@ -72,18 +77,25 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
 
     /// <summary>Gets a key without recording it in the history, which can't represent transactions.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
-    public Task<GetReply> LookAsync(string key) => CallAsync(clerk => clerk.GetAsync(key));
+    public Task<GetReply> LookAsync(string key) =>
+        BeginAsync("gets", key, () => Node.InvokeAsync((IShardClerk clerk) => clerk.GetAsync(key)));
 
     /// <summary>Puts a value without recording it in the history.</summary>
     internal Task<PutResult> PutUnrecordedAsync(string key, string value, long version) =>
-        CallAsync(clerk => clerk.PutAsync(key, value, version));
+        BeginAsync("puts", key, () => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, value, version)));
 
     /// <summary>Does several puts as one transaction.</summary>
     /// <returns>Whether the puts were done.</returns>
     /// <exception cref="NodeDownException">The client crashed before the transaction returned.</exception>
-    public Task<bool> PutAllAsync(IReadOnlyList<Put> puts) => CallAsync(clerk => clerk.PutAllAsync([.. puts]));
+    public Task<bool> PutAllAsync(IReadOnlyList<Put> puts) =>
+        OneAtATimeAsync(() => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAllAsync([.. puts])));
 
-    private Task<T> CallAsync<T>(Func<IShardClerk, Task<T>> call) => OneAtATimeAsync(() => Node.InvokeAsync(call));
+    private Task<T> BeginAsync<T>(string verb, string key, Func<Task<T>> call) => OneAtATimeAsync(() =>
+    {
+        var result = call();
+        _lastCall = new ClerkCall(this, verb, key, _cluster.World.Now, result);
+        return result;
+    });
 
     /// <summary>Checks the result of a put with a wrong version. Returns the words for a suspect <c>Maybe</c>, or null.</summary>
     private string? WrongMaybe(string key, string value, long version, PutResult result)

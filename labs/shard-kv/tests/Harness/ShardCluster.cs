@@ -184,6 +184,15 @@ public sealed class ShardCluster : Cluster
     public Task FinishAsync(string of, params IReadOnlyList<Task> underWay) =>
         WithinAsync(Rules.AfterFaults, "the pending operations after all faults", of, Task.WhenAll(underWay));
 
+    /// <summary>Whether the time of a rule is up, for a check that keeps the time itself.</summary>
+    internal bool IsLate(TimeRule rule, TimeSpan start) => IsPastLimit(rule, start);
+
+    /// <summary>Creates the exception for something that <see cref="IsLate"/>.</summary>
+    internal Exception TimedOutSince(TimeRule rule, TimeSpan start, string what) => TimedOut(ExtendedSince(rule, start), what);
+
+    /// <summary>Records how near something that returns now has come to the limit of a rule.</summary>
+    internal void NoteReturn(TimeRule rule, TimeSpan start, string what) => NoteEndOfWait(rule, start, what);
+
     /// <summary>Checks the disks of groups that serve twelve values of 1,000 bytes each, and have taken snapshots since a move.</summary>
     internal void CheckDisks()
     {

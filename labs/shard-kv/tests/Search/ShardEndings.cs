@@ -33,10 +33,14 @@ internal sealed class ShardEndings(
         await cluster.WithinAsync(Rules.Operation, "a put while nothing is wrong", $"{client}", history.PutAsync(client, new(key, "last")));
 
         var move = cluster.RunAsync(() => ChangeAsync(new Change.Move(Shards.Of(key), second)));
-        for (var pause = BetweenGets; !move.IsCompleted; pause += BetweenGets)
+        using (var watch = new OperationWatch(cluster, Rules.Operation))
         {
-            await cluster.PassAsync(pause);
-            await GetAsync(Rules.Operation, "a get of a shard that moves", client, key);
+            watch.AllowFor(move);
+            for (var pause = BetweenGets; !move.IsCompleted; pause += BetweenGets)
+            {
+                await cluster.PassAsync(pause);
+                await GetAsync(Rules.Operation.Plus(Rules.Change.Limit), "a get of a shard that moves", client, key);
+            }
         }
 
         await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));
@@ -61,9 +65,10 @@ internal sealed class ShardEndings(
         var (node, owners) = (old.Servers[0].Node, changes.Known.With(joining.Contract).Owners);
         long earlier = node.PersistedSize + node.SnapshotSize;
         await PutLongAsync(joining, "a", "b", "c", "d");
-        long calls = cluster.Network.Calls;
+        var (calls, start) = (cluster.Network.Calls, cluster.World.Now);
         await ChangeAsync(new Change.Join(joining));
-        Rules.CallsOfMove.Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards between single servers");
+        Rules.CallsOfMoveIn(cluster.World.Now - start)
+            .Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards between single servers");
 
         // The old owner takes a snapshot without the keys that have moved.
         await PutLongAsync(old, "a", "b", "a", "b");

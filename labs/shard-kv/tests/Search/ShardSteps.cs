@@ -125,7 +125,9 @@ internal abstract class ShardSteps : PlanSearch
             string.Join(", ", Controllers.Where(controller => !IsReady(controller))),
             () => Controllers.All(HasReturned));
         var last = Controllers[0];
-        await Cluster.ChangedAsync($"{last}", Changes.NeedsRecovery ? Changes.RecoverAsync(last) : Changes.QueryAsync(last));
+        // A recovery may have to wait for elections, and then move all twelve shards.
+        var recovery = Changes.NeedsRecovery ? Changes.RecoverAsync(last) : Changes.QueryAsync(last);
+        await Cluster.ChangedAsync($"{last}", recovery, Rules.AfterFaults.WithHints("no-change"));
         if (Changes.Known.Groups.Count == 0)
             await Cluster.ChangedAsync($"{last}", MakeAsync(last, new Change.Join(Groups[0])));
         await WithinAsync("all clients", Operations);
