@@ -19,6 +19,9 @@ public sealed class SpreadScenarios
             await cluster.CountAsync(server, 1 << server.Id);
         }
 
+        cluster.World.Announce(
+            $"changes must travel along the chain of servers {string.Join('-', chain.Select(server => server.Id))} and back: "
+            + "one link after the other works for 1 s, and at the end none does");
         var links = chain.Zip(chain.Skip(1)).ToList();
         foreach (var (one, other) in links.Concat(links.AsEnumerable().Reverse()))
         {

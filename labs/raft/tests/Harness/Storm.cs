@@ -14,6 +14,7 @@ internal static class Storm
         cluster.HandOverOldSnapshots();
         cluster.DemandRestore();
         await cluster.PassUntilAsync(Rules.Election.Limit, () => cluster.LastLedTerm > 0);
+        using var story = cluster.World.Announce("leaders get commands and the calls of this part, during a random mix of faults", line: 0);
         var faults = cluster.Faults();
         for (var round = 1; round <= Faults; round++)
         {
@@ -29,6 +30,7 @@ internal static class Storm
             }
         }
 
+        cluster.World.Announce("a random mix of faults has ended, and its last messages arrive", line: 0);
         cluster.EndFaults();
         await cluster.PassAsync(Waits.LateMessages);
     }

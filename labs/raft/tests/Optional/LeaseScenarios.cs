@@ -13,6 +13,7 @@ public sealed class LeaseScenarios
         cluster.UseLeases();
         await cluster.ResumeReadsAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
+        using var story = cluster.World.Announce("the leader gets a read every 20 ms, and may use a lease; each message takes 5 ms");
         cluster.SlowDown(delay, delay);
         var slow = 0;
         for (var i = 0; i < 100; i++)
@@ -38,6 +39,8 @@ public sealed class LeaseScenarios
         {
             var leader = await SettleAsync(cluster, round);
             var (term, followers) = (leader.Term, cluster.Except(leader).ToList());
+            using var story = cluster.World.Announce(
+                $"clocks drift; {FaultOfLease(round)}, and it gets a read after the next election");
             switch (round % 4)
             {
                 case 0:
@@ -80,6 +83,9 @@ public sealed class LeaseScenarios
         {
             var leader = await SettleAsync(cluster, round);
             var (term, rival, voter) = (leader.Term, cluster.Except(leader)[0], cluster.Except(leader)[1]);
+            using var story = cluster.World.Announce(round % 2 == 0
+                ? "clocks drift; the leader loses one follower, then the other, and gets a read after the next election"
+                : "clocks drift; the leader loses one follower, then the other, which restarts; it gets a read after the next election");
             cluster.Separate(leader, rival);
             cluster.Network.SetLatency(rival.Node, voter.Node, 5.Milliseconds(), 5.Milliseconds());
             var calls = rival.Node.Calls;
@@ -108,6 +114,7 @@ public sealed class LeaseScenarios
         await cluster.ResumeReadsAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (leader.Term, cluster.Except(leader));
+        cluster.World.Announce("one server is down, and the leader reaches only one of the other three");
         others[3].Crash();
         cluster.Separate(leader, others[1]);
         cluster.Separate(leader, others[2]);
@@ -131,6 +138,8 @@ public sealed class LeaseScenarios
         for (var round = 0; round < 4; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.LeaseElection);
+            using var story = cluster.World.Announce(
+                "a paused follower misses an election; it resumes, and meets only the winner, which has been cut off");
             var sleeper = cluster.Except(leader)[round % 2];
             cluster.Isolate(sleeper);
             await cluster.PassAsync(2.Milliseconds());
@@ -154,6 +163,8 @@ public sealed class LeaseScenarios
     {
         await (cluster.HasReads ? cluster.ResumeReadsAsync() : cluster.ConvergeAsync());
         var leader = await cluster.LeaderAsync(Rules.Election);
+        using var story = cluster.World.Announce(
+            "the leader's clock runs 10 % slow, and the others 10 % fast, without other faults", line: 0);
         cluster.DriftAgainst(leader);
         await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 500.Milliseconds()));
         if (cluster.HasReads)
@@ -161,4 +172,12 @@ public sealed class LeaseScenarios
         await cluster.PassAsync(2.Milliseconds());
         return leader;
     }
+
+    private static string FaultOfLease(int round) => (round % 4) switch
+    {
+        0 => "the leader is cut off from a majority",
+        1 => "replies take 150 ms, the leader's own messages are cut",
+        2 => "the leader is paused",
+        _ => "the leader is cut off, its time of day goes back an hour",
+    };
 }

@@ -12,6 +12,7 @@ public sealed class MembershipScenarios
     {
         cluster.BeginWith(members: 3, spares: 3);
         await cluster.MembersAgreeAsync();
+        cluster.World.Announce("three times, a server is added, and an old member is removed and switched off");
         for (var old = 0; old < 3; old++)
         {
             await cluster.AddAsync(cluster.Servers[old + 3]);
@@ -19,6 +20,7 @@ public sealed class MembershipScenarios
             cluster.Servers[old].Crash();
         }
 
+        cluster.World.Announce("all first members are replaced and down; the others get a command, and then their leader crashes");
         (await cluster.MembersAgreeAsync()).Crash();
         await cluster.MembersAgreeAsync();
         await cluster.MembersConvergeAsync();
@@ -34,16 +36,19 @@ public sealed class MembershipScenarios
         var leader = await cluster.MembersAgreeAsync();
         var (members, newcomer) = (cluster.Members, cluster.Servers[3]);
         List<RaftServer> pair = [leader, members.First(member => member != leader)];
+        cluster.World.Announce("only two of three members are connected, and their leader is asked to add a fourth");
         cluster.ConnectOnly(pair);
         leader = await cluster.MembersAgreeAsync(pair);
         var change = await cluster.AcceptsChangeAsync(leader, [.. members, newcomer]);
         await cluster.LacksMajorityAsync(change, "only two of the four new members were connected");
+        cluster.World.Announce("all servers are connected again, and a fourth member is added and removed");
         cluster.EndFaults();
         await cluster.MembersAgreeAsync();
         await cluster.AddAsync(newcomer);
 
         // The leader and the server that it has removed would be two of three.
         leader = await cluster.RemoveAsync(newcomer);
+        cluster.World.Announce("the leader reaches only servers that are not members; it gets a command, and later restarts");
         cluster.ConnectOnly([leader, .. cluster.Except(members)]);
         await cluster.LacksMajorityAsync(await cluster.ProposeAsync(leader), "its leader could reach no other member");
         var term = cluster.LastLedTerm;
@@ -64,11 +69,13 @@ public sealed class MembershipScenarios
         cluster.BeginWith(members: 3, spares: 2);
         var leader = await cluster.MembersAgreeAsync();
         var followers = cluster.Members.Except([leader]).ToList();
+        cluster.World.Announce("a follower is asked for a change, and the leader for five that are not allowed");
         // Each answer is checked: all of these must be refused.
         await followers[0].ChangeAsync([0, 1, 2, 3]);
         foreach (var members in new int[][] { [0, 1, 2], [0, 1, 2, 3, 4], [0, 1, 3], [leader.Id], [0, 1, 2, cluster.Servers.Count] })
             await leader.ChangeAsync(members);
 
+        cluster.World.Announce("the leader is cut off, and is asked to remove one follower after the other");
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, [leader, followers[0]]);
         var second = await leader.ChangeAsync([leader.Id]);
@@ -79,7 +86,9 @@ public sealed class MembershipScenarios
 
         if (cluster.HasTransfers)
         {
+            cluster.World.Announce("");
             leader = await cluster.MembersAgreeAsync();
+            using var story = cluster.World.Announce("the leader is cut off, and is asked for a transfer, and then for a change");
             cluster.Isolate(leader);
             await leader.TransferAsync(cluster.Members.First(member => member != leader).Id);
             var change = await leader.ChangeAsync(RaftCluster.Ids([.. cluster.Members, cluster.Servers[3]]));
@@ -87,6 +96,7 @@ public sealed class MembershipScenarios
             await cluster.MembersConvergeAsync();
         }
 
+        cluster.World.Announce("two of three members are removed; the last is asked to remove itself, and then to add a server");
         // The last member can't leave.
         await cluster.RemoveAsync(cluster.Members[0]);
         leader = await cluster.RemoveAsync(cluster.Members[0]);
@@ -106,6 +116,9 @@ public sealed class MembershipScenarios
             cluster.SnapshotEvery(round < 2 ? 0 : 1);
             var leader = await cluster.MembersAgreeAsync();
             var (members, followers) = (cluster.Members, cluster.Members.Except([leader]).ToList());
+            using var story = cluster.World.Announce(round % 2 == 0
+                ? "the leader is cut off, and is asked to add a server, while the others get commands"
+                : "the leader is cut off, and is asked to remove itself, while the others get commands");
             cluster.Isolate(leader);
             await cluster.AcceptsChangeAsync(leader, round % 2 == 0 ? [.. members, cluster.Servers[3]] : followers);
             await cluster.MembersAgreeAsync(followers);
@@ -121,21 +134,26 @@ public sealed class MembershipScenarios
     public async Task Members_survive_snapshots_and_restarts(RaftCluster cluster)
     {
         cluster.BeginWith(members: 3, spares: 2);
+        cluster.World.Announce("a server is added, without faults");
         await cluster.AddAsync(cluster.Servers[3]);
         await RestartAsync();
+        cluster.World.Announce("a member is removed, while services create a snapshot after each command");
         cluster.SnapshotEvery(1);
         await cluster.RemoveAsync(cluster.Servers[0]);
         await RestartAsync();
 
         // The server misses its own addition, and learns of it from a snapshot.
+        cluster.World.Announce("a server is added while it is down, and the others create snapshots");
         cluster.Servers[4].Crash();
         await cluster.AddAsync(cluster.Servers[4]);
         await cluster.MembersConvergeAsync();
         await RestartAsync();
 
+        cluster.World.Announce("");
         cluster.SnapshotEvery(0);
         var leader = await cluster.MembersAgreeAsync();
         var followers = cluster.Members.Except([leader]).ToList();
+        cluster.World.Announce("the leader is cut off, is asked to remove a follower, and gets a snapshot; the others go on");
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, [leader, .. followers.Skip(1)]);
         cluster.TakeSnapshot(leader, leader.LastApplied);
@@ -157,6 +175,7 @@ public sealed class MembershipScenarios
     {
         cluster.BeginWith(members: 3);
         var leader = await cluster.MembersAgreeAsync();
+        cluster.World.Announce("the leader is asked to remove itself, without faults");
         var change = await cluster.AcceptsChangeAsync(leader, cluster.Except(leader));
         await cluster.UntilAsync(
             Rules.OwnRemoval,
@@ -165,8 +184,10 @@ public sealed class MembershipScenarios
             () => cluster.LastCommitted >= change.Index && !leader.LeadsIn(change.Term));
         await cluster.MembersAgreeAsync();
 
+        cluster.World.Announce("the leader that has removed itself is added again");
         leader = await cluster.AddAsync(leader);
         var followers = cluster.Except(leader);
+        cluster.World.Announce("the leader is asked to remove itself, while one of the other two members is down");
         followers[0].Crash();
         change = await cluster.AcceptsChangeAsync(leader, followers);
         await cluster.LacksMajorityAsync(change, "one of the two remaining members was down");
@@ -182,6 +203,7 @@ public sealed class MembershipScenarios
     {
         cluster.BeginWith(members: 2);
         var leader = await cluster.MembersAgreeAsync();
+        cluster.World.Announce("the leader of two members is cut off, is asked to remove itself, and crashes");
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, cluster.Members.Except([leader]));
         await cluster.PassAsync(Waits.InFlight);
@@ -197,9 +219,11 @@ public sealed class MembershipScenarios
         cluster.BeginWith(members: 3, spares: 2);
         var (all, late) = (cluster.Servers, cluster.Servers[2]);
         await cluster.MembersAgreeAsync();
+        cluster.World.Announce("two servers are added while one of three members is down");
         late.Crash();
         await cluster.AddAsync(all[3]);
         await cluster.AddAsync(all[4]);
+        cluster.World.Announce("only two newcomers are up, and a member that has missed their addition");
         all[0].Crash();
         all[1].Crash();
         late.Restart();
@@ -217,10 +241,12 @@ public sealed class MembershipScenarios
         cluster.BeginWith(members: 3, spares: 2);
         var old = await cluster.MembersAgreeAsync();
         var (followers, connected) = (cluster.Members.Except([old]).ToList(), cluster.Except(old));
+        cluster.World.Announce("the leader is cut off, and the others add two servers");
         cluster.Isolate(old);
         await cluster.AddAsync(cluster.Servers[3], connected);
         await cluster.AddAsync(cluster.Servers[4], connected);
 
+        cluster.World.Announce("the old leader returns, and meets only the two servers that were added while it was cut off");
         // The old leader and the newcomers are three of five members.
         foreach (var follower in followers)
             follower.Crash();
@@ -239,12 +265,15 @@ public sealed class MembershipScenarios
         var leader = await cluster.MembersAgreeAsync();
         var removed = cluster.Except(leader).Take(2).ToList();
         var members = cluster.Except(removed);
+        cluster.World.Announce("two of five members are cut off, and are removed");
         cluster.Isolate(removed);
         foreach (var server in removed)
             leader = await cluster.RemoveAsync(server, members);
         await cluster.PassAsync(2.Seconds());
+        cluster.World.Announce("two servers that don't know of their removal are connected again");
         cluster.EndFaults();
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), members);
+        cluster.World.Announce("a server that has missed its removal is added again");
         // The newcomer's term is far ahead now.
         await cluster.AddAsync(removed[0]);
     }
@@ -259,6 +288,7 @@ public sealed class MembershipScenarios
         var first = await cluster.MembersAgreeAsync();
         var (others, newcomer) = (cluster.Members.Except([first]).ToList(), cluster.Servers[4]);
 
+        cluster.World.Announce("the leader reaches only a newcomer, and is asked to add it; the others must elect a leader");
         // The first leader adds a server, and only that one gets the entry.
         cluster.Partition([first, newcomer], others);
         await cluster.AcceptsChangeAsync(first, [.. cluster.Members, newcomer]);
@@ -266,10 +296,12 @@ public sealed class MembershipScenarios
         // The others elect a second leader. If it removes the first one, two servers can commit that.
         var second = await cluster.LeaderAsync(Rules.LongElection, others);
         var (ally, undecided) = (others.Except([second]).First(), others.Except([second]).Last());
+        cluster.World.Announce("the second leader reaches only one follower, and is asked to remove the first leader");
         cluster.Partition([first, newcomer], [second, ally], [undecided]);
         if (await second.ChangeAsync(RaftCluster.Ids(others)) is { } change)
             await cluster.PassUntilAsync(Rules.Commit.Limit, () => cluster.LastCommitted >= change.Index);
 
+        cluster.World.Announce("after two leaders were asked for different changes, the first reaches its newcomer and one more server");
         // The other three are a majority of the first leader's five members.
         cluster.Partition([first, newcomer, undecided], [second, ally]);
         await cluster.MembersAgreeAsync([first, newcomer, undecided]);
@@ -288,6 +320,7 @@ public sealed class MembershipScenarios
             cluster.World.Tester.Start(() => leader.ChangeAsync(next, isNeeded: false));
         });
         await cluster.MembersConvergeAsync();
+        cluster.World.Announce("the members are changed, after the end of a random mix of faults");
         await cluster.AddOrRemoveAsync();
     }
 }

@@ -13,10 +13,12 @@ public sealed class ReadScenarios
     {
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
+        cluster.World.Announce("each server is asked for a read index, without faults");
         await cluster.ReadsAsync(leader);
         foreach (var follower in cluster.Except(leader))
             await cluster.ReadSoonAsync(follower);
 
+        cluster.World.Announce("the leader gets commands and reads, while only a bare majority is up");
         var down = cluster.Except(leader).Take(cluster.Servers.Count - cluster.Majority).ToList();
         down.ForEach(server => server.Crash());
         for (var round = 0; round < 5; round++)
@@ -37,6 +39,7 @@ public sealed class ReadScenarios
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
         await cluster.PassAsync(500.Milliseconds());
 
+        cluster.World.Announce("the leader gets 100 reads within 10 ms, and requests and saves are counted");
         var (calls, saves) = (cluster.Network.Calls, Saves());
         var reads = new List<Task>();
         for (var i = 0; i < 100; i++)
@@ -48,6 +51,7 @@ public sealed class ReadScenarios
         await Task.WhenAll(reads);
         Rules.ReadRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests for 100 reads");
         Rules.ReadSaves.Check(cluster.World, Saves() - saves, "saves during 100 reads", "check which node saves");
+        cluster.World.Announce("the leader gets a command after 100 reads");
         // This command must get the next index.
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
 
@@ -66,6 +70,7 @@ public sealed class ReadScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (term, others) = (leader.Term, cluster.Except(leader));
+            using var story = cluster.World.Announce(StoryOfDeposedLeader(round));
             if (round == 0)
                 cluster.Isolate(leader);
             else if (round == 1)
@@ -93,6 +98,9 @@ public sealed class ReadScenarios
             var old = await cluster.LeaderAsync(Rules.Election);
             // The leader crashes before the others learn of its last commit. If all crash, all forget their commit index.
             await cluster.CommittedAsync(await cluster.ProposeAsync(old), Rules.Commit, [old]);
+            using var story = cluster.World.Announce(round % 2 == 0
+                ? "the leader restarts just after a commit, and the next leader is asked for a read index"
+                : "all servers restart just after a commit, and the next leader is asked for a read index");
             if (round % 2 == 0)
                 old.Crash();
             else
@@ -117,6 +125,8 @@ public sealed class ReadScenarios
             await cluster.ResumeReadsAsync();
             var leader = await cluster.LeaderAsync(Rules.Election);
             var term = leader.Term;
+            using var story = cluster.World.Announce(
+                "replies reach the leader 4 s late; its own messages are cut, and it gets a read after the next election");
             foreach (var follower in cluster.Except(leader))
                 cluster.Network.SetLatency(follower.Node, leader.Node, LateReplies, LateReplies);
             cluster.BeginRead(leader);
@@ -137,4 +147,11 @@ public sealed class ReadScenarios
         await Storm.RunAsync(cluster, (leader, _) => cluster.BeginRead(leader));
         await cluster.ResumeReadsAsync();
     }
+
+    private static string StoryOfDeposedLeader(int round) => round switch
+    {
+        0 => "the leader is cut off, and gets a read after the next election",
+        1 => "the leader reaches only one follower, and gets a read after the next election",
+        _ => "the leader is paused, and gets a read after the next election",
+    };
 }

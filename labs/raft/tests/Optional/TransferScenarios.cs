@@ -15,11 +15,13 @@ public sealed class TransferScenarios
             // In the first round, the logs are empty.
             var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Shuffled(cluster.RandomFor(round)).Except([leader]).ToList();
+            using var story = cluster.World.Announce("servers are asked for transfers that are impossible");
             // None of these transfers can begin.
             await others[0].TransferAsync(others[1].Id);
             await leader.TransferAsync(leader.Id);
             await leader.TransferAsync(cluster.Servers.Count);
 
+            cluster.World.Announce("the leader is asked for a transfer without faults, and its successor gets a command");
             await cluster.TransferAsync(leader, others[0]);
             await cluster.CommittedAsync(await cluster.ProposeAsync(others[0]), Rules.Commit, cluster.Servers);
         }
@@ -38,6 +40,8 @@ public sealed class TransferScenarios
             // The other follower has the newest command, but it isn't committed yet, and is lost on its way to the target.
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (target, other) = (cluster.Except(leader)[round], cluster.Except(leader)[1 - round]);
+            using var story = cluster.World.Announce(
+                "a transfer begins while its target lacks the newest command, which isn't committed yet");
             cluster.CutOneWay(leader, target);
             cluster.Network.SetLatency(other.Node, leader.Node, 20.Milliseconds(), 20.Milliseconds());
             await cluster.ProposeAsync(leader);
@@ -71,6 +75,9 @@ public sealed class TransferScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (dead, other) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
             await cluster.PassAsync(Waits.InFlight);
+            using var story = cluster.World.Announce(round == 0
+                ? "the leader is asked for a transfer to a server that has just crashed"
+                : "the leader is asked for a transfer to a server that is down, and has missed a command");
             dead.Crash();
             // The target is up to date in the first round, and lags in the second.
             if (round == 1)
@@ -83,6 +90,7 @@ public sealed class TransferScenarios
                 place => place is not null,
                 _ => $"{leader} accepts no command");
             await cluster.CommittedAsync(proposal!, Rules.Commit, [leader, other]);
+            cluster.World.Announce("after a transfer to a server that is down, the leader is asked for one to the other follower");
             await cluster.TransferAsync(leader, other);
         }
 
@@ -100,6 +108,8 @@ public sealed class TransferScenarios
             await cluster.ConvergeAsync();
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (term, target) = (leader.Term, cluster.Except(leader)[round]);
+            using var story = cluster.World.Announce(
+                "during a transfer over a slow link, the leader gets commands, and is asked for impossible transfers");
             cluster.Network.SetLatency(leader.Node, target.Node, 40.Milliseconds(), 40.Milliseconds());
             if (!await leader.TransferAsync(target.Id))
                 continue;
@@ -129,6 +139,7 @@ public sealed class TransferScenarios
         await cluster.AgreeAsync();
         var first = await cluster.LeaderAsync(Rules.Election);
         var (second, third) = (cluster.Except(first)[0], cluster.Except(first)[1]);
+        cluster.World.Announce("two transfers follow each other; each request during the first one arrives again 3 s later");
         cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = new(3.Seconds(), 3.Seconds()) };
         await cluster.TransferAsync(first, second);
         cluster.Profile = cluster.Reliable;
@@ -148,14 +159,17 @@ public sealed class TransferScenarios
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var other = cluster.Except(leader)[0];
+        cluster.World.Announce("the leadership is transferred to a follower and back, and the leader gets a command");
         await cluster.TransferAsync(leader, other);
         await ReturnFromAsync(other);
 
+        cluster.World.Announce("the leader is cut off, and is asked for a transfer; the others must elect a leader");
         // This transfer is interrupted by an ordinary election.
         cluster.Isolate(leader);
         await leader.TransferAsync(other.Id);
         await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
         await cluster.ConvergeAsync();
+        cluster.World.Announce("a server whose transfer was interrupted is made leader again, and gets a command");
         await ReturnFromAsync(await cluster.LeaderAsync(Rules.Election));
 
         async Task ReturnFromAsync(RaftServer successor)
@@ -181,6 +195,9 @@ public sealed class TransferScenarios
         {
             var leader = await LeaseScenarios.SettleAsync(cluster, round);
             var (term, target) = (leader.Term, cluster.Except(leader)[round % 2]);
+            using var story = cluster.World.Announce(round < 3
+                ? "clocks drift; the leader is asked for a transfer, and is the last to learn of the election"
+                : "clocks drift; the first messages of a transfer reach its target seconds late");
             // The leader is the last one to learn of the election.
             foreach (var follower in cluster.Except(leader))
                 cluster.Network.SetLatency(follower.Node, leader.Node, 30.Milliseconds(), 30.Milliseconds());
@@ -208,6 +225,7 @@ public sealed class TransferScenarios
                 cluster.World.Tester.Start(() => leader.TransferAsync(random.Next(cluster.Servers.Count), isNeeded: false));
         });
         await cluster.ConvergeAsync();
+        cluster.World.Announce("the leader is asked for a transfer, after the end of a random mix of faults");
         var last = await cluster.LeaderAsync(Rules.Election);
         await cluster.TransferAsync(last, cluster.Except(last)[0]);
     }
@@ -218,6 +236,8 @@ public sealed class TransferScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         var target = cluster.Except(leader)[0];
         await cluster.PassAsync(Waits.InFlight);
+        using var story = cluster.World.Announce(
+            "a follower is down and misses 20 commands; it restarts, and is at once the target of a transfer");
         target.Crash();
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader, commands: 20), Rules.Commit, cluster.Except(target));
         await cluster.PassAsync(Waits.InFlight);
