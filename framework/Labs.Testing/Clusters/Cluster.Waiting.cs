@@ -25,7 +25,7 @@ public abstract partial class Cluster
     public Task WithinAsync(TimeRule rule, string what, string of, Task task)
     {
         var limit = Apply(rule);
-        return WaitAsync(limit, what, of, task, () => TimedOut(limit.Extend(rule), $"{what} ({of})"));
+        return WaitAsync(limit, what, of, task, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({of})"));
     }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long. The failure links to the section
@@ -41,7 +41,7 @@ public abstract partial class Cluster
     public Task UntilAsync(TimeRule rule, string what, string of, Func<bool> holds)
     {
         var limit = Apply(rule);
-        return PollAsync(limit, what, of, holds, () => TimedOut(limit.Extend(rule), $"{what} ({of})"));
+        return PollAsync(limit, what, of, holds, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({of})"));
     }
 
     /// <summary>Waits until a condition holds, and fails the trial if it takes too long. The failure links to the section
@@ -59,7 +59,7 @@ public abstract partial class Cluster
     public Task<T> UntilAsync<T>(TimeRule rule, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null)
     {
         var limit = Apply(rule);
-        return AskAsync(limit, what, ask, isRight, answer => TimedOut(limit.Extend(rule), WithAnswer(what, answer, describe)));
+        return AskAsync(limit, what, ask, isRight, answer => TimedOut(limit.Extend(rule, Grace), WithAnswer(what, answer, describe)));
     }
 
     /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long. The failure links to the
@@ -111,7 +111,7 @@ public abstract partial class Cluster
 
     /// <summary>Returns a rule with the time that failed elections have added, for the timeout of a wait with its own loop.</summary>
     /// <inheritdoc cref="IsPastLimit"/>
-    protected TimeRule ExtendedSince(TimeRule rule, TimeSpan start) => LimitSince(rule, start).Extend(rule);
+    protected TimeRule ExtendedSince(TimeRule rule, TimeSpan start) => LimitSince(rule, start).Extend(rule, Grace);
 
     /// <summary>Ends a wait with its own loop, and records how near it came to its limit.</summary>
     /// <param name="rule">The rule with the time limit.</param>

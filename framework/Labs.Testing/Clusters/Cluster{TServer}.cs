@@ -157,7 +157,7 @@ public abstract class Cluster<TServer> : Cluster
     public Task UntilAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<bool> holds)
     {
         var limit = Apply(rule);
-        return PollAsync(limit, what, Name(needed), holds, () => TimedOut(limit.Extend(rule), $"{what} ({Name(needed)})", needed));
+        return PollAsync(limit, what, Name(needed), holds, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({Name(needed)})", needed));
     }
 
     /// <summary>Waits until these servers have together made a condition true, and fails the trial if it takes too long. The failure links

@@ -52,11 +52,12 @@ internal sealed class ElectionObserver(
 
     private void NoteCandidate(int term, TimeSpan now)
     {
-        var gap = term > _askedTerm ? GapMin : GapInSameTermMin;
+        bool isNewTerm = term > _askedTerm;
+        var gap = isNewTerm ? GapMin : GapInSameTermMin;
         _askedTerm = term;
         if (_open is not null && now - _open.At < gap)
             return;
-        _open = new Election { At = now, IsRepeat = _open is not null };
+        _open = new Election { At = now, IsRepeat = _open is not null, FollowsFailure = _open is not null && isNewTerm };
         log.Add(_open);
     }
 

@@ -9,20 +9,22 @@ namespace Labs.Testing;
 internal readonly record struct WaitLimit(TimeSpan Usual, TimeSpan Start, ElectionLog? Elections = null)
 {
     /// <summary>Returns the time that failed elections have added so far.</summary>
-    public TimeSpan Extension() => Elections?.RestartsSince(Start) is [.., var last] ? last - Start : TimeSpan.Zero;
+    public TimeSpan Extension() => LastRestart()?.At - Start ?? TimeSpan.Zero;
 
     /// <summary>Returns the wait's rule with the limit that holds now, in whole tenths of a second for its message.</summary>
-    public TimeRule Extend(TimeRule rule)
+    /// <param name="rule">The rule.</param>
+    /// <param name="grace">The time that a large trial adds.</param>
+    public TimeRule Extend(TimeRule rule, TimeSpan grace)
     {
         const long Tenth = TimeSpan.TicksPerSecond / 10;
         var extension = TimeSpan.FromTicks(Extension().Ticks / Tenth * Tenth);
-        return extension == TimeSpan.Zero ? rule : rule with { Limit = Usual + extension, IsExtended = true };
+        return rule with { Limit = Usual + extension, Restart = extension == TimeSpan.Zero ? null : LastRestart(), Grace = grace };
     }
 
     /// <summary>Records how near a wait that ends now has come to its time limit, and to the last restart of that limit.</summary>
     public void NoteMargins(World world, string what)
     {
-        var restarts = Elections?.RestartsSince(Start) ?? [];
+        var restarts = Elections?.RestartsSince(Start).ConvertAll(election => election.At) ?? [];
         if (restarts.Count == 0)
         {
             world.NoteMargin(what, world.Now - Start, Usual);
@@ -33,4 +35,6 @@ internal readonly record struct WaitLimit(TimeSpan Usual, TimeSpan Start, Electi
         world.NoteMargin(what, stretches.Max(), Usual);
         world.NoteMargin("elections in one wait", restarts.Count, ElectionLog.RestartsMax);
     }
+
+    private Election? LastRestart() => Elections?.RestartsSince(Start).LastOrDefault();
 }

@@ -16,18 +16,29 @@ public sealed record TimeRule : Rule
     /// <summary>Whether the time starts again when an election fails. The cluster must call <c>ObserveElections</c>.</summary>
     public bool AllowsForElections { get; init; }
 
-    /// <summary>Whether failed elections have made the limit longer.</summary>
-    internal bool IsExtended { get; init; }
+    /// <summary>The last election that has made the limit longer; null if none has.</summary>
+    internal Election? Restart { get; init; }
+
+    /// <summary>The time that a large trial has given a wait besides the limit.</summary>
+    internal TimeSpan Grace { get; init; }
 
     /// <summary>The time in the rule's sentence.</summary>
     internal TimeSpan Stated { get; init; }
 
-    private protected override string LimitRemark => Limit.CompareTo(Stated) switch
+    private protected override string LimitRemark =>
+        Reason is null ? "" : $" Here the limit is {TraceText.Seconds(Limit + Grace)}, because {Reason}.";
+
+    private string? Reason => this switch
     {
-        _ when IsExtended => $" Here the limit is {TraceText.Seconds(Limit)}, because the time starts again when an election fails.",
-        > 0 => $" Here the limit is {TraceText.Seconds(Limit)}, because this test adds time for its other steps or faults.",
-        < 0 => $" Here the limit is {TraceText.Seconds(Limit)}, because this wait covers only a part of that.",
-        _ => "",
+        { Restart.FollowsFailure: true } => "the time starts again when an election fails",
+        // These may be pre-votes, but also the heartbeats of a leader whose status is wrong.
+        { Restart: not null } => "the time starts again while a server sends requests, and reaches none that says that it leads",
+        { Grace.Ticks: > 0 } => "a large trial gets more time",
+        // A scenario checks without any time if it has already given that time in its own steps.
+        { Limit.Ticks: 0 } => null,
+        _ when Limit > Stated => "this test adds time for its other steps or faults",
+        _ when Limit < Stated => "this test sets a shorter one",
+        _ => null,
     };
 
     /// <summary>Returns the same rule with more time, for a wait that also includes something else.</summary>

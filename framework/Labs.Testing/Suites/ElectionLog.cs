@@ -13,9 +13,9 @@ internal sealed class ElectionLog
 
     public void Add(Election election) => _elections.Add(election);
 
-    /// <summary>Returns the times at which the limit of a wait has started again, in their order.</summary>
-    public List<TimeSpan> RestartsSince(TimeSpan start) =>
-        [.. Since(start).Where(election => election.IsRepeat || !election.HasWinner).Take(RestartsMax).Select(election => election.At)];
+    /// <summary>Returns the elections at which the limit of a wait has started again, in their order.</summary>
+    public List<Election> RestartsSince(TimeSpan start) =>
+        [.. Since(start).Where(election => election.IsRepeat || !election.HasWinner).Take(RestartsMax)];
 
     /// <summary>Counts the elections that have followed a failed one.</summary>
     public int CountRepeatsSince(TimeSpan start) => Since(start).Count(election => election.IsRepeat);
@@ -30,6 +30,9 @@ internal sealed class Election
 
     /// <summary>Whether the group's election before this one had no winner.</summary>
     public required bool IsRepeat { get; init; }
+
+    /// <summary>Whether it is a repeat in a newer term. Only then is it certain that an election has failed.</summary>
+    public required bool FollowsFailure { get; init; }
 
     public bool HasWinner { get; set; }
 }

@@ -304,13 +304,13 @@ public sealed class AgreementScenarios
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
         Rules.IdleRequests.Times(3 * 5).Check(cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands");
 
-        cluster.World.Announce("one leader after the other is replaced, because its messages take 3 to 4 s");
+        cluster.World.Announce("a leader's messages take 3 to 4 s, so that the others can replace it; its successors get the same fault");
         await LeadAgainAsync(cluster, leader);
-        cluster.World.Announce("requests are counted for 5 s without commands, while late messages of earlier terms arrive");
+        cluster.World.Announce("requests are counted for 5 s without commands, while the last slow messages arrive");
         before = cluster.Network.Calls;
         await cluster.PassAsync(5.Seconds());
         Rules.IdleRequests.Times(3 * 5).Check(
-            cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands, after the same leader was elected again");
+            cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands, after a leader's messages had been slow");
     }
 
     // Replaces the leader until it leads again. Only then do its last requests of the earlier term arrive.

@@ -34,7 +34,22 @@ public sealed class RepeatedElectionTests
         var run = Run(new Candidate { IsPreVote = isPreVote }, group => WaitForever(group, Patient));
 
         Assert.That(run.Failure!.Violation.Text, Does.StartWith("timed out after 305 s"));
-        Assert.That(run.Failure.Violation.Demand, Does.EndWith("is 305 s, because the time starts again when an election fails."));
+        // Requests in one term may also be the heartbeats of a leader whose status is wrong.
+        string reason = isPreVote ? "while a server sends requests, and reaches none that says that it leads" : "when an election fails";
+        Assert.That(run.Failure.Violation.Demand, Does.EndWith($"is 305 s, because the time starts again {reason}."));
+    }
+
+    [Test]
+    public void The_limit_of_a_large_trial_is_the_time_that_it_has_waited()
+    {
+        var run = Run(new Candidate(), group =>
+        {
+            group.Grace = 60.Seconds();
+            return WaitForever(group, Strict.Plus(1.Seconds()));
+        });
+
+        Assert.That(run.Failure!.Violation.Text, Does.StartWith("timed out after 66 s"));
+        Assert.That(run.Failure.Violation.Demand, Does.EndWith("Here the limit is 66 s, because a large trial gets more time."));
     }
 
     [TestCase(1, "5 s")]
