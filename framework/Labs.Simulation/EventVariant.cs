@@ -102,4 +102,7 @@ public enum EventVariant
 
     /// <summary>A note says that the run has failed while a call of the scenario was waiting for a busy client.</summary>
     QueuedCall,
+
+    /// <summary>A wall clock jumps to an earlier time.</summary>
+    Backward,
 }

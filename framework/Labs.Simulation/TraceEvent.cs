@@ -20,7 +20,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     public EventVariant Variant { get; init; }
 
     /// <summary>The thing that the text is about: a message, a saved state or a call as a record, such as <c>Vote { Term = 3 }</c>; the
-    /// reason why a message was lost; or the key of a deviation. It is <see langword="null"/> for other events.</summary>
+    /// reason why a message was lost; a clock's drift; or the key of a deviation. It is <see langword="null"/> for other events.</summary>
     public string? Value { get; init; }
 
     /// <summary>The facts of a client's operation; <see langword="null"/> for other events, and if the suite gives none.</summary>

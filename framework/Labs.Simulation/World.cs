@@ -466,12 +466,12 @@ public sealed partial class World
     internal void CompleteForTester(Action complete) =>
         _tester.Live!.ScheduleCompletion(Kernel.Now, new CancelableEvent(static run => ((Action)run!)(), complete));
 
-    internal void TraceFault(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default)
+    internal void TraceFault(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default, string? value = null)
     {
         Kernel.Trace.Add(TraceKind.Fault, node?.Index ?? 0, 0);
         if (!Kernel.Trace.IsKept)
             return;
-        NoteCuts(Kernel.Trace.Note(TraceEvent.Of(Now, node?.Address ?? "world", kind, text) with { Variant = variant }));
+        NoteCuts(Kernel.Trace.Note(TraceEvent.Of(Now, node?.Address ?? "world", kind, text) with { Variant = variant, Value = value }));
     }
 
     /// <summary>Adds changes of links to the trace. Even a suppressed partition restores the links within its sides.</summary>

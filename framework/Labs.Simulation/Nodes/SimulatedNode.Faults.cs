@@ -110,7 +110,10 @@ public sealed partial class SimulatedNode
             _drift.Inject(Happens("drift", () => $"the clock of {Address} runs {DescribeRate(partsPerMillion)} from now on"));
         var rate = _drift.IsInForce ? partsPerMillion : 0;
         Clock.SetRate(rate);
-        World.TraceFault(this, EventKind.Drift, $"{rate} parts in a million", rate == 0 ? EventVariant.EndsFault : EventVariant.None);
+        if (rate == 0)
+            World.TraceFault(this, EventKind.Drift, "0 parts in a million", EventVariant.EndsFault);
+        else
+            World.TraceFault(this, EventKind.Drift, $"{rate} parts in a million", value: DescribeRate(rate));
     }
 
     /// <summary>Changes the node's wall-clock time (<c>GetUtcNow</c>), but not its timers and timestamps.</summary>
@@ -119,7 +122,8 @@ public sealed partial class SimulatedNode
         if (!Happens("jump", () => $"the wall clock of {Address} jumps by {by.TotalMilliseconds} ms"))
             return;
         Clock.Jump(by);
-        World.TraceFault(this, EventKind.Clock, $"jumps by {by.TotalMilliseconds} ms");
+        var direction = by < TimeSpan.Zero ? EventVariant.Backward : EventVariant.None;
+        World.TraceFault(this, EventKind.Clock, $"jumps by {by.TotalMilliseconds} ms", direction);
     }
 
     /// <summary>Crashes the node if a crash was planned on this side of the effect, and returns whether it did.</summary>

@@ -2,23 +2,62 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the last jump of the time of day on a late node that reads it, and a long sleep or timer that has not ended.</summary>
+/// <summary>Finds the jumps of the time of day on nodes that read it, the drift of clocks, and a long sleep that has not ended.</summary>
 internal static class ClockFinder
 {
     private const int NodesMax = 3;
+    private const int JumpsMax = 3;
 
-    public static IEnumerable<Evidence> Find(FailureScene scene)
+    public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Jumps(scene), .. Drift(scene), .. Sleep(scene)];
+
+    // A time can be saved or sent, so a jump may take effect much later, and on another node.
+    private static IEnumerable<Evidence> Jumps(FailureScene scene)
+    {
+        var readers = scene.Fields.Log.TimeOfDayReaders;
+        var jumps = scene.Index.Events
+            .Where(jump => jump.Event == EventKind.Clock && jump.Id < scene.Moment.Id && readers.Contains(jump.Node))
+            .ToList();
+        var latest = jumps.AsEnumerable().Reverse().DistinctBy(jump => (jump.Node, jump.Variant)).ToList();
+        var ofFailingNode = latest.Where(jump => jump.Node == scene.Nodes.ElementAtOrDefault(0)).Take(1);
+        // More code breaks if the time goes back.
+        var shown = latest.OrderByDescending(jump => jump.Variant == EventVariant.Backward).Take(JumpsMax).Union(ofFailingNode).ToList();
+        var rows = shown.ConvertAll(jump => new Evidence($"its time of day {jump.Text}", jump) { Origin = EvidenceOrigin.Suite });
+        if (jumps.Count > shown.Count)
+        {
+            string nodes = scene.Words.Names(jumps.Select(jump => jump.Node));
+            rows[0] = rows[0].And($"it jumps {scene.Words.Times(jumps.Count)}{scene.Words.InAll} on {nodes}");
+        }
+
+        return rows;
+    }
+
+    // Drift matters in comparison with other clocks, so the row has those of the whole group.
+    private static IEnumerable<Evidence> Drift(FailureScene scene)
+    {
+        var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);
+        var nodes = scene.Nodes.Take(NodesMax).ToList();
+        var groups = nodes.Select(TracedEvents.GroupOf).ToList();
+        var drifts = nodes.Union(scene.Index.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node))))
+            .Select(node => FaultPeriod.Last(scene, changes[node], change => change.Variant != EventVariant.EndsFault))
+            .OfType<FaultPeriod>()
+            .ToList();
+        if (drifts is not [var first, ..])
+            yield break;
+        var others = drifts.Skip(1).Take(NodesMax + 1)
+            .GroupBy(drift => drift.Begin.Value, (rate, alike) => $"{rate} on {scene.Words.Names(alike.Select(one => one.Begin.Node))}");
+        yield return new Evidence($"its clock runs {first.Begin.Value}{first.Until}", first.Begin)
+        {
+            Details = drifts.Count == 1 ? [] : [$"other clocks: {string.Join("; ", others)}"],
+            Relevance = Relevance.Background,
+            Origin = EvidenceOrigin.Suite,
+        };
+    }
+
+    private static IEnumerable<Evidence> Sleep(FailureScene scene)
     {
         if (!scene.IsStall || scene.Chain is not { } chain)
             yield break;
         var nodes = scene.Nodes.Count > 0 ? scene.Nodes : scene.Index.Nodes;
-        var readers = scene.Fields.Log.TimeOfDayReaders;
-        var jumps = scene.Index.Events.Where(happened => happened.Event == EventKind.Clock && readers.Contains(happened.Node)).ToList();
-        var jump = nodes.Select(node => jumps.FindLast(one => one.Node == node)).FirstOrDefault(one => one is not null);
-        // Without a timeout, a jump can only explain what has followed it at once.
-        if (jump is not null && (chain.Run.Expected is not null || scene.End.At - jump.At < TimeSpan.FromSeconds(1)))
-            yield return new Evidence($"its time of day {jump.Text}", jump);
-
         var sleeps = scene.Index.Events
             .Where(wait => wait is { Event: EventKind.Waits, Variant: EventVariant.ForDelay, Wait.Lasted: null });
         var longest = sleeps.Where(wait => nodes.Take(NodesMax).Contains(wait.Node) && chain.Run.IsCurrent(wait)).MinBy(wait => wait.At);

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the last crash, restart or step-down of the nodes that a failure is about.</summary>
+/// <summary>Finds the last crash, restart, step-down, pause and cut of the nodes that a failure is about.</summary>
 internal static class TurningPointFinder
 {
     private const int NodesMax = 2;
@@ -20,13 +20,54 @@ internal static class TurningPointFinder
     {
         foreach (string node in scene.Nodes.Take(NodesMax))
         {
-            var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.Moment.Id).ToList();
-            var points = conditions.Zip(conditions.Skip(1), (before, after) => Describe(scene, before, after));
-            if (points.OfType<Evidence>().LastOrDefault() is not { } last || IsInChain(scene, last))
-                continue;
-            var relevance = node == scene.Nodes[0] ? Relevance.Supporting : Relevance.Background;
-            yield return last with { Relevance = relevance, Origin = EvidenceOrigin.Suite, Source = null };
+            foreach (var point in OfNode(scene, node).OfType<Evidence>().Where(point => !IsInChain(scene, point)))
+            {
+                var relevance = node == scene.Nodes[0] ? point.Relevance : Relevance.Background;
+                yield return point with { Relevance = relevance, Origin = EvidenceOrigin.Suite, Source = null };
+            }
         }
+    }
+
+    private static IEnumerable<Evidence?> OfNode(FailureScene scene, string node)
+    {
+        var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.Moment.Id).ToList();
+        var points = conditions.Zip(conditions.Skip(1), (before, after) => Describe(scene, before, after)).OfType<Evidence>().ToList();
+        yield return points.LastOrDefault();
+        // A step-down doesn't bring back what a restart has lost.
+        if (points.FindLast(point => point.Event.Event is EventKind.Crash or EventKind.Start) is { } outage && outage != points[^1])
+            yield return outage with { Relevance = Relevance.Background };
+        yield return Pause(scene, node);
+        // The rows of a stall name the cuts that hold it up.
+        if (!scene.IsStall && node == scene.Nodes[0])
+            yield return Cut(scene, node);
+    }
+
+    private static Evidence? Pause(FailureScene scene, string node)
+    {
+        var conditions = scene.Index.ConditionsOf(node);
+        var changes = conditions.Skip(1).Where((after, place) => after.IsPaused != conditions[place].IsPaused).Select(after => after.Since);
+        var pause = FaultPeriod.Last(scene, changes, change => change.Event == EventKind.Pause);
+        // Code feels a pause only when it runs again.
+        return pause?.End?.Event == EventKind.Resume ? new Evidence($"is paused{pause.Until}", pause.Begin) : null;
+    }
+
+    private static Evidence? Cut(FailureScene scene, string node)
+    {
+        var changes = scene.Index.Events.Where(change => change.Node == node && change.CutOff is not null);
+        if (FaultPeriod.Last(scene, changes, change => change.CutOff!.Count > 0) is not { } cut)
+            return null;
+        var others = cut.Begin.CutOff!;
+        var messages = scene.Index.Events.Where(one => one.Id <= scene.Moment.Id && cut.Contains(one))
+            .Where(one => (one.Node == node && others.Contains(one.Peer)) || (one.Peer == node && others.Contains(one.Node)))
+            .ToList();
+        // Code feels a cut only by the messages that are lost.
+        if (!messages.Exists(message => message.Variant == EventVariant.AtCut))
+            return null;
+        var peers = others.Where(other => TracedEvents.GroupOf(other) == TracedEvents.GroupOf(node)).ToList();
+        var named = peers.Count > 0 ? peers : others;
+        bool isCrossed = messages.Exists(message => message.Event == EventKind.Receive && message.Cause > cut.Begin.Id);
+        string way = isCrossed ? " in at least one direction" : "";
+        return new Evidence($"is cut off from {scene.Words.Names(named)}{way}{cut.Until}", cut.Begin) { Relevance = Relevance.Background };
     }
 
     private static Evidence? Describe(FailureScene scene, NodeCondition before, NodeCondition after)
@@ -45,8 +86,13 @@ internal static class TurningPointFinder
         return hasSteppedDown ? new Evidence($"steps down as {before.RoleName}", change) : null;
     }
 
-    // The roles of nodes that serve no calls, such as workers, are just colours in the picture.
-    private static bool IsServer(FailureScene scene, string node) => scene.Index.Calls.Any(call => call.Target == node);
+    // Groups that only call others, such as workers, need no disk, and their roles are just colours in the picture.
+    private static bool IsServer(FailureScene scene, string node)
+    {
+        string group = TracedEvents.GroupOf(node);
+        return scene.Index.Calls.Any(call => TracedEvents.GroupOf(call.Target) == group)
+            || scene.Index.Calls.All(call => TracedEvents.GroupOf(call.Caller) != group);
+    }
 
     private static Evidence Restart(FailureScene scene, TraceEvent start)
     {

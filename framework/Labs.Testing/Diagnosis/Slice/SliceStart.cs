@@ -19,7 +19,7 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         if (scene.Task is { } task)
             return From(SliceGoal.Guess, [task.End]);
         if (scene.Breach is { } breach)
-            return From(GoalFor(breach, scene), [breach, .. scene.Citations.Select(citation => citation.Event)]);
+            return From(GoalFor(breach, scene), [ActionBehind(breach, scene), .. scene.Citations.Select(citation => citation.Event)]);
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.Followed is null)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
 
@@ -29,6 +29,13 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
 
     private static SliceStart From(SliceGoal goal, IEnumerable<TraceEvent?> actions) =>
         new([.. actions.OfType<TraceEvent>().Where(TracedEvents.IsAtNode).DistinctBy(action => action.Id)], goal);
+
+    // The first state of an incarnation shows what its constructor has done.
+    private static TraceEvent ActionBehind(TraceEvent breach, FailureScene scene)
+    {
+        var cause = breach.Event == EventKind.State ? scene.Index.CauseOf(breach) : null;
+        return cause is { Event: EventKind.Start, Incarnation: > 1 } && cause.At == breach.At ? cause : breach;
+    }
 
     // A check may cite a node's last message, although it has refused something that the node has done later.
     private static SliceGoal GoalFor(TraceEvent breach, FailureScene scene)

@@ -24,6 +24,8 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         ("arrival", $@"(?:^|, )gets [A-Z].* from {Nodes}", (run, row, words) => run.Arrives(row, words)),
         ("late", @"late: it was sent (?<age>[^ ]+ m?s) earlier", (run, row, words) => run.HasAge(row.Event, words.Groups["age"].Value)),
         ("restart", "^restarts", (run, row, _) => run.Restarts(row)),
+        ("pause", @"^is paused, until (?<last>\S+ s)", (run, row, words) => run.Resumes(row, words.Groups["last"].Value)),
+        ("cut", $"^is cut off from {Nodes}(?:,|$)", (run, row, words) => run.IsCutOff(row, run.NodesIn(words))),
         ("wait", "^continues after a wait", (run, row, _) => run.HasNoInput(row)),
         ("step-down", "^steps down|stops leading", (run, row, _) => run.StepsDown(row)),
         ("standing", @"^as \w+ in \w+ \d+, gets", (run, row, _) => run.HasShownLead(row.Node, row.Event.Id - 1)),
@@ -90,6 +92,12 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         var starts = _index.Events.Where(happened => happened.Event == EventKind.Start && happened.Node == row.Node);
         return HasGaps || starts.Skip(1).Any(start => start.At == row.At);
     }
+
+    private bool Resumes(Evidence row, string time) =>
+        Wording.When(_index.Events.First(one => one.Id > row.Event.Id && one.Node == row.Node && one.Event == EventKind.Resume)) == time;
+
+    private bool IsCutOff(Evidence row, List<string> others) =>
+        others.TrueForAll(_index.ConditionAt(row.Node, row.Event.Id)!.CutOff.Contains);
 
     private bool HasNoInput(Evidence row) =>
         !HasGaps && !_index.Events.Any(happened => happened.Node == row.Node && happened.At == row.At && happened.Is(EventRoles.Input));
