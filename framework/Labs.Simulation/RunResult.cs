@@ -52,7 +52,10 @@ public sealed record RunResult(
     /// <summary>The changes of the scenario's story, oldest first; empty if no events were kept.</summary>
     internal IReadOnlyList<Announcement> Announcements { get; init; } = [];
 
+    /// <summary>The whole values behind the nodes' last states; empty unless the run has stalled, and has kept its events.</summary>
+    internal IReadOnlyList<FinalValue> FinalValues { get; init; } = [];
+
     /// <summary>Returns this result with the events of another run of its trial, and with all that refers to their numbers.</summary>
     internal RunResult WithEventsOf(RunResult traced) =>
-        this with { Trace = traced.Trace, Fields = traced.Fields, Announcements = traced.Announcements };
+        this with { Trace = traced.Trace, Fields = traced.Fields, Announcements = traced.Announcements, FinalValues = traced.FinalValues };
 }

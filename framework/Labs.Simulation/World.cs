@@ -374,6 +374,7 @@ public sealed partial class World
         {
             Fields = Kernel.Fields?.ToLog(events),
             Announcements = Kernel.Announcer?.ToList() ?? [],
+            FinalValues = failure?.Kind == FailureKind.Liveness ? Kernel.States.FinalValues : [],
             Deviations = Kernel.Deviations?.Used ?? [],
             UnusedKeys = Kernel.Deviations?.Unused ?? [],
             Traffic = Network.Meter?.Explain(failure),

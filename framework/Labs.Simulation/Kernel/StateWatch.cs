@@ -6,6 +6,10 @@ internal sealed class StateWatch(Trace trace)
     private readonly List<Func<SimulatedNode, IEnumerable<StateValue>?>> _stateReaders = [];
     private readonly List<Func<SimulatedNode, object, IEnumerable<StateValue>?>> _messageReaders = [];
     private readonly Dictionary<(int Node, string Name, bool IsOwn), string> _known = [];
+    private readonly OrderedDictionary<(string Node, string Name), StateValue> _wholeValues = [];
+
+    /// <summary>The newest values that have more than their text.</summary>
+    public IReadOnlyList<FinalValue> FinalValues => [.. _wholeValues.Select(last => new FinalValue(last.Key.Node, last.Value))];
 
     public void Add(Func<SimulatedNode, IEnumerable<StateValue>?> read) => _stateReaders.Add(read);
 
@@ -56,12 +60,23 @@ internal sealed class StateWatch(Trace trace)
         {
             // The suite and the node's code may show different values under one name.
             var key = (node.Index, value.Name, value.Role == StateRole.Own);
+            if (value.Role != StateRole.Own)
+                KeepWhole(node, value);
             if (value.Text == _known.GetValueOrDefault(key, ""))
                 continue;
             _known[key] = value.Text;
-            changed.Add(value);
+            // A copy of a growing set in each event would fill the memory.
+            changed.Add(value with { Whole = null, Elements = null });
         }
 
         return changed;
+    }
+
+    private void KeepWhole(SimulatedNode node, StateValue value)
+    {
+        if (value is { Whole: null, Elements: null })
+            _wholeValues.Remove((node.Address, value.Name));
+        else
+            _wholeValues[(node.Address, value.Name)] = value;
     }
 }

@@ -61,6 +61,9 @@ public static class TraceText
         return Plain(Notation.Of($"{(start > 0 ? "... " : "")}{text[start..end]}{(end < text.Length ? " ..." : "")}"));
     }
 
+    /// <summary>Formats a text in quotation marks. A long text is cut to the part in which it begins to differ from another.</summary>
+    internal static string Contrast(string text, string other) => Excerpt(text, text.AsSpan().CommonPrefixLength(other));
+
     /// <summary>Makes a student's text safe to print, as one line without control characters.</summary>
     public static string Plain(string text)
     {

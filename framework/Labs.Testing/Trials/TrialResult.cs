@@ -22,6 +22,10 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     [JsonInclude]
     internal IReadOnlyList<Announcement> Announcements { get => Run.Announcements; init => Run = Run with { Announcements = value }; }
 
+    /// <summary>The run's final values, for the same purpose.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<FinalValue> FinalValues { get => Run.FinalValues; init => Run = Run with { FinalValues = value }; }
+
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
 

@@ -251,19 +251,12 @@ internal sealed class KeyFinder
         var nodes = running.Where(node => groups.Contains(TracedEvents.GroupOf(node)));
         // A machine that has just restarted is still catching up.
         var settled = nodes.Where(node => node == first || changes.FindLast(one => one.Node == node) is not { } last || !IsAtRestart(last));
-        var holders = settled.OrderBy(node => node != first).GroupBy(node => Values(node, entries)).Take(HoldersMax).ToList();
-        if (holders.Count < 2)
+        var clauses = new HolderText(_scene, entries).Clauses(settled.OrderBy(node => node != first));
+        if (clauses.Count < 2)
             return null;
-        var clauses = holders.Select(equal => $"{equal.Key} on {_scene.Words.Names(equal)}");
         string names = $"{string.Join(" and ", entries.Select(_fields.NameOf))} {(entries.Count == 1 ? "is" : "are")}";
-        string text = $"{names} {string.Join("; ", clauses)}";
+        string text = $"{names} {string.Join("; ", clauses.Take(HoldersMax))}";
         return new Evidence(text, _scene.Moment) { Node = "", Source = null, Paths = _entries, Origin = EvidenceOrigin.TestedLab };
-    }
-
-    private string Values(string node, List<int> entries)
-    {
-        var state = _scene.StateOf(node);
-        return entries.Exists(state.Has) ? string.Join(" and ", entries.Select(entry => state.Describe(entry))) : "absent";
     }
 
     private Evidence Describe(EntryChange change, List<EntryChange> changes)

@@ -12,7 +12,7 @@ internal sealed class WaitChain
     private readonly ActivityClues _activities;
     private readonly ServerClues _servers;
 
-    private WaitChain(StalledRun run)
+    private WaitChain(StalledRun run, IReadOnlyList<FinalValue> finalValues)
     {
         Run = run;
         _words = new Wording(run.Index);
@@ -23,7 +23,7 @@ internal sealed class WaitChain
         string[] key = operation?.Begin.Type is { } name ? [name, $"\"{name}\""] : [];
         // A call that has only just begun is one of many that are too slow together.
         Operation = run.End - _pending?.At >= run.Long && demand?.Event is not > 0 ? operation : null;
-        State = new AwaitedState(run, _words, demand?.State ?? key, demand?.Nodes is [var first, ..] ? first : null);
+        State = new AwaitedState(run, finalValues, _words, demand?.State ?? key, demand?.Nodes is [var first, ..] ? first : null);
         _activities = new ActivityClues(run, _words);
         _servers = new ServerClues(run, _words, _activities, State);
         Links = [.. Follow().Select(link => link.Kind == FactKind.Other ? link with { Kind = FactKind.Wait } : link)];
@@ -44,7 +44,7 @@ internal sealed class WaitChain
     public static WaitChain? Of(RunResult run)
     {
         bool hasStalled = run is { Failure.Kind: FailureKind.Liveness, Explanation: null, Trace.Count: > 0 };
-        return hasStalled ? new WaitChain(new StalledRun(RunIndex.Of(run))) : null;
+        return hasStalled ? new WaitChain(new StalledRun(RunIndex.Of(run)), run.FinalValues) : null;
     }
 
     private IEnumerable<Evidence> Follow()

@@ -129,6 +129,21 @@ public sealed class StateFactTests
         Assert.That(report, Does.Match("the key \"k\" is in shard 3\n +server 0 has _used.3. = true"));
     }
 
+    [Test]
+    public void Long_values_that_differ_only_in_the_middle_have_different_holders()
+    {
+        string side = new('.', 45);
+
+        string report = Report(async servers =>
+        {
+            await ApplyAsync(servers[0], 1, $"put k {side}a{side}");
+            await ApplyAsync(servers[1], 1, $"put k {side}b{side}");
+            await AnswerWronglyAsync(servers[0]);
+        });
+
+        Assert.That(report, Does.Match(@"contains .*\.a\..* on server 0; .* contains .*\.b\..* on server 1"));
+    }
+
     [TestCase("k", true)]
     [TestCase("other", false)]
     public void A_difference_is_marked_only_in_the_key_of_the_failure(string key, bool isMarked)

@@ -45,6 +45,7 @@ public sealed class TimelineTruthTests
     [TestCase("raft", "no-heartbeats-while-commands-arrive", "loss")]
     [TestCase("raft", "back-up-off-by-one", "series")]
     [TestCase("raft", "snapshot-not-given-after-a-restart", "together")]
+    [TestCase("raft", "lease-ended-by-a-timer", "pause")]
     [TestCase("broadcast", "delivers-the-counter", "arrival")]
     [TestCase("primary-backup", "refused-forward-counts-as-done", "standing")]
     [TestCase("primary-backup", "dead-backup-waits-for-the-acknowledgement", "calls")]
@@ -72,6 +73,7 @@ public sealed class TimelineTruthTests
     }
 
     [TestCase("primary-backup", "acknowledgement-of-any-view-counts", @"Primary: null -> \(Address=", @"in view \d+, gets Ping")]
+    [TestCase("eventual", "waits-for-a-server-that-is-cut-off", @"is connected with server \d until", "such as")]
     [TestCase("paxos", "min-leaves-the-unheard-out", "gets AcceptReply", "in ballot")]
     [TestCase("paxos", "kv-paxos-waits-for-all-votes", "for Task.WhenAny", "(?m)^in other code|^answers AcceptReply")]
     [TestCase("kv-raft", "length-of-a-key-in-one-byte", @"adds _waiters", "SubmitAsync.* at index")]

@@ -17,7 +17,7 @@ public sealed class EventualCluster : Cluster<Server>
     private bool _isCounting;
 
     // The first link that has had its time, and has not carried an element.
-    private string? _missedLink;
+    private MissedLink? _missedLink;
 
     /// <summary>Starts the servers.</summary>
     public EventualCluster(Trial trial)
@@ -136,11 +136,10 @@ public sealed class EventualCluster : Cluster<Server>
     /// <summary>Notes that a link has had its time. If an element has not got across, a later failure says so.</summary>
     internal void NoteEnd(OpenLink link)
     {
-        string when = $"from {TraceText.Seconds(link.Start)} to {TraceText.Seconds(World.Now)}";
         foreach (var server in new[] { link.One, link.Other })
         {
             if (link.Held.Except(server.Elements ?? link.Held).FirstOrDefault() is { } element)
-                _missedLink ??= $"{link.One} and {link.Other} were connected {when}, but {server} did not get \"{element}\"";
+                _missedLink ??= new MissedLink(link, World.Now, server, element);
         }
     }
 
@@ -163,9 +162,16 @@ public sealed class EventualCluster : Cluster<Server>
     // It is enough if one link works after the other.
     protected override bool NeedsMajority => false;
 
-    protected override Exception TimedOut(TimeRule rule, string what) => rule.Id == Rules.Link.Id && _missedLink is not null
-        ? rule.Broken($"{_missedLink}. At the end, {Describe()}")
-        : base.TimedOut(rule, what);
+    protected override Exception TimedOut(TimeRule rule, string what)
+    {
+        if (rule.Id != Rules.Link.Id || _missedLink is not var (link, end, server, element))
+            return base.TimedOut(rule, what);
+        var partner = server == link.One ? link.Other : link.One;
+        server.Node.Remark(link.Start, $"is connected with {partner} until {TraceText.Seconds(end)}, but doesn't get \"{element}\"");
+        string when = $"from {TraceText.Seconds(link.Start)} to {TraceText.Seconds(end)}";
+        return rule.Broken(
+            $"{link.One} and {link.Other} were connected {when}, but {server} did not get \"{element}\". At the end, {Describe()}");
+    }
 
     private Task AgreeAsync(
         TimeRule rule,
@@ -233,3 +239,6 @@ public sealed class EventualCluster : Cluster<Server>
 
 /// <summary>A link between two servers, with the elements that they held when it was connected.</summary>
 internal sealed record OpenLink(Server One, Server Other, TimeSpan Start, string[] Held);
+
+/// <summary>A link that has ended before one of its servers got an element.</summary>
+internal sealed record MissedLink(OpenLink Link, TimeSpan End, Server Lacking, string Element);

@@ -10,20 +10,23 @@ internal static class ShownState
     /// <summary>Returns the parts of a server's state that the student has already implemented.</summary>
     public static IEnumerable<StateValue> Of(Server server, IReadOnlyList<string> keys, bool isCounting)
     {
-        if (Try(() => server.Elements) is { Count: > 0 } elements)
-            yield return new("set", Describe(elements));
+        if (Try(() => server.Elements) is { } elements)
+            yield return new("set", elements.Count == 0 ? "" : Describe(elements)) { Elements = elements };
         if (Try(() => server.Total) is { } total)
             yield return new("total", total == 0 && !isCounting ? "" : $"{total}");
         foreach (var key in keys.TakeLast(KeysMax))
-        {
-            var found = Try(() => server.Find(key));
-            var text = found is not { Stamp: > 0 } ? "" : found.Value is { } value ? $"\"{Shorten(value)}\", stamp {found.Stamp}" : $"deleted, stamp {found.Stamp}";
-            yield return new(NameOf(key), text);
-        }
+            yield return Of(NameOf(key), Try(() => server.Find(key)));
     }
 
     /// <summary>Returns the name of a key's state.</summary>
     public static string NameOf(string key) => $"\"{Shorten(key)}\"";
+
+    private static StateValue Of(string name, StampedValue? found) => found switch
+    {
+        not { Stamp: > 0 } => new(name, ""),
+        { Value: { } value } => new(name, $"\"{Shorten(value)}\", stamp {found.Stamp}") { Whole = $"{value}, stamp {found.Stamp}" },
+        _ => new(name, $"deleted, stamp {found.Stamp}"),
+    };
 
     private static string Describe(IReadOnlyList<string> elements)
     {

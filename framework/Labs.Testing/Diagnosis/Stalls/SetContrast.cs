@@ -1,0 +1,41 @@
+using Labs.Checking.Models;
+
+namespace Labs.Testing;
+
+/// <summary>Describes several sets by the same few elements, which are chosen so that they tell all unequal sets apart.</summary>
+internal sealed class SetContrast
+{
+    private const int HeadLength = 12;
+    private const int TailLength = 6;
+
+    private readonly SortedSet<string> _examples = new(StringComparer.Ordinal);
+
+    public SetContrast(IEnumerable<IEnumerable<string>> collections)
+    {
+        List<HashSet<string>> sets = [.. collections.Select(elements => elements.ToHashSet())];
+        foreach (var (one, other) in sets.SelectMany(_ => sets, (one, other) => (one, other)))
+        {
+            if (_examples.All(example => one.Contains(example) == other.Contains(example)))
+                _examples.UnionWith([.. FirstOnlyIn(one, other), .. FirstOnlyIn(other, one)]);
+        }
+    }
+
+    /// <summary>Describes one of the sets, such as <c>of 4 elements, with "a", without "b"</c>.</summary>
+    public string Describe(IReadOnlyList<string> elements)
+    {
+        string size = elements.Count == 1 ? "of 1 element" : FormattableString.Invariant($"of {elements.Count:N0} elements");
+        return $"{size}{Clause("with", _examples.Intersect(elements))}{Clause("without", _examples.Except(elements))}";
+    }
+
+    private static IEnumerable<string> FirstOnlyIn(HashSet<string> one, HashSet<string> other) =>
+        one.Except(other).Order(StringComparer.Ordinal).Take(1);
+
+    private static string Clause(string word, IEnumerable<string> examples) =>
+        examples.Select(Quoted).ToList() is [_, ..] texts ? $", {word} {TraceText.List(texts)}" : "";
+
+    private static string Quoted(string element)
+    {
+        bool isLong = element.Length > HeadLength + "...".Length + TailLength;
+        return TraceText.Excerpt(isLong ? ContentText.Short(element, HeadLength, TailLength) : element, 0);
+    }
+}
