@@ -28,6 +28,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         scene => new EndStateFinder(scene).Find(),
         TurningPointFinder.Find,
         scene => new SliceFinder(scene).OfCaller(),
+        ClockFinder.Drift,
     ];
 
     /// <summary>The type of the exception that a finder or the chain of waits has thrown; null if there was none.</summary>

@@ -20,13 +20,16 @@ public sealed record AmountRule : Rule
     private protected override string LimitRemark =>
         Limit == Stated ? "" : $" Here the limit is {Write(Limit)}{Factor}, because it depends on this test's length, size or settings.";
 
-    private string Factor => Stated > 1 && Limit > Stated && Limit % Stated == 0 ? $" ({Write(Limit / Stated)} times {Write(Stated)})" : "";
+    // A sum may be a multiple of the stated number by chance.
+    private bool IsSum { get; init; }
+
+    private string Factor => Stated > 1 && Limit > Stated && !IsSum ? $" ({Write(Limit / Stated)} times {Write(Stated)})" : "";
 
     /// <summary>Returns the same rule for several units, if the handout states its limit for each operation, server or second.</summary>
     public AmountRule Times(long units) => this with { Limit = Limit * units };
 
     /// <summary>Returns the same rule with an addition that the handout states, such as the size of the data itself.</summary>
-    public AmountRule Plus(long amount) => this with { Limit = Limit + amount };
+    public AmountRule Plus(long amount) => this with { Limit = Limit + amount, IsSum = IsSum || amount != 0 };
 
     /// <inheritdoc/>
     public override AmountRule WithHints(string anchor) => (AmountRule)base.WithHints(anchor);

@@ -8,7 +8,7 @@ internal static class ClockFinder
     private const int NodesMax = 3;
     private const int JumpsMax = 3;
 
-    public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Jumps(scene), .. Drift(scene), .. Sleep(scene)];
+    public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Jumps(scene), .. Sleep(scene)];
 
     // A time can be saved or sent, so a jump may take effect much later, and on another node.
     private static IEnumerable<Evidence> Jumps(FailureScene scene)
@@ -25,14 +25,14 @@ internal static class ClockFinder
         if (jumps.Count > shown.Count)
         {
             string nodes = scene.Words.Names(jumps.Select(jump => jump.Node));
-            rows[0] = rows[0].And($"it jumps {scene.Words.Times(jumps.Count)}{scene.Words.InAll} on {nodes}");
+            rows[0] = rows[0].And($"on {nodes}, the time of day jumps {scene.Words.Times(jumps.Count)}{scene.Words.InAll}");
         }
 
         return rows;
     }
 
-    // Drift matters in comparison with other clocks, so the row has those of the whole group.
-    private static IEnumerable<Evidence> Drift(FailureScene scene)
+    /// <summary>Finds the drift of a failing node's clock. It matters in comparison, so the row has those of its group, too.</summary>
+    public static IEnumerable<Evidence> Drift(FailureScene scene)
     {
         var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);
         var nodes = scene.Nodes.Take(NodesMax).ToList();

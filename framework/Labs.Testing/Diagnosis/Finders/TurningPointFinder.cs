@@ -48,7 +48,11 @@ internal static class TurningPointFinder
         var changes = conditions.Skip(1).Where((after, place) => after.IsPaused != conditions[place].IsPaused).Select(after => after.Since);
         var pause = FaultPeriod.Last(scene, changes, change => change.Event == EventKind.Pause);
         // Code feels a pause only when it runs again.
-        return pause?.End?.Event == EventKind.Resume ? new Evidence($"is paused{pause.Until}", pause.Begin) : null;
+        if (pause?.End?.Event != EventKind.Resume)
+            return null;
+        // The servers of a stall have had their whole time since then.
+        var relevance = scene.IsStall ? Relevance.Background : Relevance.Supporting;
+        return new Evidence($"is paused{pause.Until}", pause.Begin) { Relevance = relevance };
     }
 
     private static Evidence? Cut(FailureScene scene, string node)

@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <summary>Describes several sets by the same few elements, which are chosen so that they tell all unequal sets apart.</summary>
 internal sealed class SetContrast
 {
+    private const int ListedMax = 2;
     private const int HeadLength = 12;
     private const int TailLength = 6;
 
@@ -20,10 +21,12 @@ internal sealed class SetContrast
         }
     }
 
-    /// <summary>Describes one of the sets, such as <c>of 4 elements, with "a", without "b"</c>.</summary>
+    /// <summary>Describes one of the sets, such as <c>of 4 elements, with "a", without "b"</c>. A small one is listed.</summary>
     public string Describe(IReadOnlyList<string> elements)
     {
-        string size = elements.Count == 1 ? "of 1 element" : FormattableString.Invariant($"of {elements.Count:N0} elements");
+        if (elements.Count <= ListedMax)
+            return $"{{{string.Join(", ", elements.Order(StringComparer.Ordinal).Select(Quoted))}}}";
+        string size = FormattableString.Invariant($"of {elements.Count:N0} elements");
         return $"{size}{Clause("with", _examples.Intersect(elements))}{Clause("without", _examples.Except(elements))}";
     }
 

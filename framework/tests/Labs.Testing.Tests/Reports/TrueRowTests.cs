@@ -114,6 +114,7 @@ public sealed class TrueRowTests
         using var scope = Assert.EnterMultipleScope();
         Assert.That(few.Times(1).Describe("").Demand, Is.EqualTo("At most 3,000 calls."));
         Assert.That(few.Plus(69).Describe("").Demand, Does.Contain("Here the limit is 3,069, because"));
+        Assert.That(few.Times(2).Plus(6000).Describe("").Demand, Does.Contain("Here the limit is 12,000, because"));
         Assert.That(few.Times(4).Describe("").Demand, Does.Contain("Here the limit is 12,000 (4 times 3,000), because"));
         Assert.That(soon.Plus(3.Seconds()).Describe("").Demand, Does.Contain("Here the limit is 5 s, because"));
         Assert.That(soon.Plus(-2.Seconds()).Describe("").Demand, Is.EqualTo("Within 2 s."));

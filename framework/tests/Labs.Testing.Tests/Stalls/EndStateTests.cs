@@ -25,9 +25,9 @@ public sealed class EndStateTests
     [Test]
     public void The_examples_tell_all_sets_apart()
     {
-        string[][] sets = [["a", "b"], ["a", "c"], ["a", "d"]];
+        string[][] sets = [["a", "b", "z"], ["a", "c", "z"], ["a", "d", "z"]];
 
-        var rows = Rows(server => new("state", "two elements") { Elements = sets[server] });
+        var rows = Rows(server => new("state", "three elements") { Elements = sets[server] });
 
         Assert.That(rows.Select(row => row.Split(':')[1]), Is.Unique.And.Exactly(3).Items.And.None.Contains("\"a\""));
     }
