@@ -62,6 +62,12 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
         return $"{FieldText.KindIn(text)}({string.Join(", ", members)})";
     }
 
+    /// <summary>Writes a value that differs from that of another state. If both would look alike, it shows where they differ.</summary>
+    public string DescribeBeside(int path, NodeState other) =>
+        Describe(path) == other.Describe(path) && TextOf(path) is { } own && other.TextOf(path) is { } theirs && own != theirs
+            ? TraceText.Contrast(own, theirs)
+            : Describe(path);
+
     /// <summary>Whether a path is a member of a set, which has no value besides its name.</summary>
     public bool IsMember(int path) => TextOf(path) == FieldText.Member;
 

@@ -32,9 +32,6 @@ internal sealed class HolderText(FailureScene scene, List<int> entries)
     private string Part(NodeState state, NodeState twin)
     {
         int path = DifferenceOf(state, twin)!.Value;
-        string name = scene.Fields.NameOf(path);
-        return state.Describe(path) == twin.Describe(path)
-            ? $"{name} contains {TraceText.Contrast(state.TextOf(path)!, twin.TextOf(path)!)}"
-            : $"{name} is {state.Describe(path)}";
+        return $"{scene.Fields.NameOf(path)} is {state.DescribeBeside(path, twin)}";
     }
 }

@@ -57,8 +57,8 @@ internal sealed class ReplicaFinder(FailureScene scene)
         var step = _fields.Steps[later.Moment];
         int path = paths[0];
         string other = earlier.Node == later.Node ? "before its restart" : $"on {scene.Words.Name(earlier.Node)}";
-        string difference = $"{_fields.NameOf(path)} is {later.Describe(path)}, "
-            + $"but at the same index it was {earlier.Describe(path)} {other}{Snapshot(earlier)}";
+        string difference = $"{_fields.NameOf(path)} is {later.DescribeBeside(path, earlier)}, "
+            + $"but at the same index it was {earlier.DescribeBeside(path, later)} {other}{Snapshot(earlier)}";
         var evidence = new TurnText(scene).OfStep(later.Moment, [difference, .. Others(paths)], [path]);
         evidence = evidence with { Step = later.Moment, Input = null, Origin = EvidenceOrigin.TestedLab };
         if (step.Restored == step.Applied)

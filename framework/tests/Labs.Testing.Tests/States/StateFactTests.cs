@@ -141,7 +141,8 @@ public sealed class StateFactTests
             await AnswerWronglyAsync(servers[0]);
         });
 
-        Assert.That(report, Does.Match(@"contains .*\.a\..* on server 0; .* contains .*\.b\..* on server 1"));
+        Assert.That(report, Does.Match(@"\.b\..*\) on server 1; .*\.a\..*\) on server 0"));
+        Assert.That(report, Does.Match(@"is .*\.b\..*, but at the same index it was .*\.a\."));
     }
 
     [TestCase("k", true)]
