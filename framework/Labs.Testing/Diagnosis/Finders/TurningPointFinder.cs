@@ -61,6 +61,9 @@ internal static class TurningPointFinder
         if (FaultPeriod.Last(scene, changes, change => change.CutOff!.Count > 0) is not { } cut)
             return null;
         var others = cut.Begin.CutOff!;
+        // The last change may only have restored another link.
+        var begin = changes.Where(change => change.Id <= cut.Begin.Id).Reverse().TakeWhile(change => others.All(change.CutOff!.Contains));
+        cut = cut with { Begin = begin.Last() };
         var messages = scene.Index.Events.Where(one => one.Id <= scene.Moment.Id && cut.Contains(one))
             .Where(one => (one.Node == node && others.Contains(one.Peer)) || (one.Peer == node && others.Contains(one.Node)))
             .ToList();
