@@ -24,7 +24,7 @@ internal static class ReportRows
     private static List<string> Wrap(IAnsiConsole console, ReportLine line)
     {
         int width = console.Profile.Width;
-        if (line.Style != LineStyle.Command || width <= 0) return line.Wrap(width);
+        if (!line.StaysWhole || width <= 0) return line.Wrap(width);
 
         // The report has no row to spare for keeping the words of a command whole.
         string plain = line.ToString();

@@ -11,10 +11,10 @@ internal static class LoggerRows
     /// <summary>Breaks a line between its words. A command is continued in the shell's own way, so its rows can be pasted.</summary>
     public static List<string> Of(ReportLine line)
     {
-        if (line.Style != LineStyle.Command || line.ToString().Length <= Width)
+        if (!line.StaysWhole || line.ToString().Length <= Width)
             return line.Wrap(Width);
 
-        string[] words = [.. ShellWord.WordsOf(line.Text).Select(word => word.TrimStart())];
+        string[] words = line.Style == LineStyle.Link ? [line.Text] : [.. ShellWord.WordsOf(line.Text).Select(word => word.TrimStart())];
         string ending = $" {ShellWord.Continuation}";
         // A path can't be continued, and a long head leaves no room for a command.
         bool startsBelowHead = words.Length == 1 || line.Head.Length > Width / 4;

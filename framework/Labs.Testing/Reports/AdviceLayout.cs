@@ -49,7 +49,7 @@ internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
         if (!advice.IsOfProbe)
             lines.Add(Labelled("rule", stated.RuleText()));
         if (advice.Finding.See is { } section)
-            lines.Add(Labelled("read", PathFor(section), LineStyle.Command));
+            lines.Add(Labelled("read", PathFor(section), LineStyle.Link));
         return new AdviceBlock(advice, lines);
     }
 }

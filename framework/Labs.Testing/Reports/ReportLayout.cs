@@ -102,7 +102,7 @@ internal sealed class ReportLayout(FailureReport report)
     public ReportLine[] Rule() => report.Violation.RuleText() is [_, ..] text ? [Labelled("rule", text)] : [];
 
     /// <summary>Returns the page to read; nothing if the report knows no page.</summary>
-    public ReportLine[] Page() => Section() is [_, ..] section ? [Labelled("read", report.PagePathFor(section), LineStyle.Command)] : [];
+    public ReportLine[] Page() => Section() is [_, ..] section ? [Labelled("read", report.PagePathFor(section), LineStyle.Link)] : [];
 
     private (List<ReportLine> Lines, bool IsWhole) TimelineAndNote(bool canReplay)
     {

@@ -9,6 +9,9 @@ internal sealed record ReportLine(string Head, string Text, LineStyle Style = Li
     /// <summary>The width of a small terminal.</summary>
     public const int ScreenWidth = 80;
 
+    /// <summary>Whether it must stay one line, so that it can be pasted or clicked.</summary>
+    public bool StaysWhole => Style is LineStyle.Command or LineStyle.Link;
+
     /// <summary>Creates a line with a label in its own column.</summary>
     public static ReportLine Labelled(string label, string text, LineStyle style = LineStyle.Plain) => new($"  {label,-7}  ", text, style);
 
@@ -19,9 +22,8 @@ internal sealed record ReportLine(string Head, string Text, LineStyle Style = Li
     public static int RowsOf(IEnumerable<ReportLine> lines) =>
         lines.SelectMany(line => line.Wrap(ScreenWidth)).Sum(row => ((row.Length - 1) / ScreenWidth) + 1);
 
-    /// <summary>Breaks the line between its words. A command stays one line, so that it can be pasted.</summary>
-    public List<string> Wrap(int width) =>
-        Style == LineStyle.Command ? [ToString()] : WordWrap.Rows(Head, Text, Math.Max(1, Head.Length), width);
+    /// <summary>Breaks the line between its words, unless it must stay whole.</summary>
+    public List<string> Wrap(int width) => StaysWhole ? [ToString()] : WordWrap.Rows(Head, Text, Math.Max(1, Head.Length), width);
 
     public override string ToString() => Head + Text;
 }
@@ -35,4 +37,5 @@ internal enum LineStyle
     Lead,
     Code,
     Command,
+    Link,
 }

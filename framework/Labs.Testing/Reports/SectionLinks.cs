@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Labs.Testing;
 
 /// <summary>The links to sections of a course's pages, in the form that a terminal can open.</summary>
-/// <remarks>Visual Studio Code takes <c>FAILURES.md#votes</c> for the name of a file, but opens <c>FAILURES.md:12#votes</c>.</remarks>
+/// <remarks>The form is <c>FAILURES.md:12 #votes</c>. Without the line, Visual Studio Code takes the heading for a part of the file's
+/// name. Without the blank, Rider makes no link.</remarks>
 internal static partial class SectionLinks
 {
     /// <summary>Adds the line of its heading to each link in a text. A link to a page that can't be read stays as it is.</summary>
@@ -20,7 +21,7 @@ internal static partial class SectionLinks
         {
             int index = Array.FindIndex(File.ReadAllLines(Path.Combine(course, page)), line => Handout.AnchorOf(line) == anchor);
             // If a course has removed the section, the page opens at its top.
-            return $"{page}:{Math.Max(index, 0) + 1}#{anchor}";
+            return $"{page}:{Math.Max(index, 0) + 1} #{anchor}";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -97,6 +97,16 @@ public sealed class RunOutputTests
     }
 
     [Test]
+    public void A_long_link_to_a_section_gets_a_row_of_its_own()
+    {
+        const string Link = "../../labs/a-lab-with-a-long-name/FAILURES.md:120 #a-long-heading";
+
+        var rows = LoggerRows.Of(ReportLine.Labelled("read", Link, LineStyle.Link));
+
+        Assert.That(rows, Is.EqualTo(["  read", $"    {Link}"]));
+    }
+
+    [Test]
     public void A_run_ends_with_each_part_and_the_next_step()
     {
         _run.Run(Submissions.Toy());

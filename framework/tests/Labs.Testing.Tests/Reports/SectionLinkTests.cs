@@ -5,10 +5,10 @@ namespace Labs.Testing.Tests.Reports;
 /// <summary>Tests the links that a terminal gets to the sections of a page.</summary>
 public sealed class SectionLinkTests
 {
-    [TestCase("labs/FAILURES.md#toy", "labs/FAILURES.md:1#toy")]
-    [TestCase("see labs/FAILURES.md#never-put. Or labs/FAILURES.md#put", "see labs/FAILURES.md:3#never-put. Or labs/FAILURES.md:5#put")]
-    [TestCase("labs/FAILURES.md#removed", "labs/FAILURES.md:1#removed")]
-    [TestCase("labs/FAILURES.md:5#put", "labs/FAILURES.md:5#put")]
+    [TestCase("labs/FAILURES.md#toy", "labs/FAILURES.md:1 #toy")]
+    [TestCase("see labs/FAILURES.md#never-put. Or labs/FAILURES.md#put", "see labs/FAILURES.md:3 #never-put. Or labs/FAILURES.md:5 #put")]
+    [TestCase("labs/FAILURES.md#removed", "labs/FAILURES.md:1 #removed")]
+    [TestCase("labs/FAILURES.md:5 #put", "labs/FAILURES.md:5 #put")]
     [TestCase("labs/FAILURES.md", "labs/FAILURES.md")]
     [TestCase("labs/missing/README.md#put", "labs/missing/README.md#put")]
     [TestCase("https://example.org/labs/FAILURES.md#put", "https://example.org/labs/FAILURES.md#put")]

@@ -134,7 +134,7 @@ public sealed partial class SameWordsTests
         RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimelineRow();
 
-    [GeneratedRegex(@"(?<=\.md):\d+(?=#)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex(@"(?<=\.md):\d+ (?=#)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex HeadingLine();
 
     [GeneratedRegex(@"--seed (?<seed>0x\w+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
