@@ -55,6 +55,49 @@ internal sealed class BuildTests
         Assert.That(run, Is.Not.Empty.And.EquivalentTo(hooks.Select(hook => hook.Name)));
     }
 
+    [TestCase("CS%20425", "Directory.Solution.targets", "Empty.slnx", "%20")]
+    [TestCase("labs%282%29", "labs/BegunLabs.targets", "Empty.slnx", "%28")]
+    [TestCase("caf%c3%a9/it's", "Directory.Solution.targets", "Empty.csproj", "%c3")]
+    [TestCase("100%/50% of 5%2", "Directory.Solution.targets", "Empty.csproj", null)]
+    [Category("Thorough")]
+    public void Tests_are_refused_below_a_folder_with_a_code_in_its_name(string name, string ofSolution, string tested, string? code)
+    {
+        var scratch = Directory.CreateTempSubdirectory("labs-path-");
+        try
+        {
+            string root = scratch.CreateSubdirectory($"{name}/labs").Parent!.FullName;
+            foreach (string file in (string[])["global.json", "Directory.Build.props", "labs/CheckPath.targets"])
+                File.Copy(WorkingTree.FullPath(file), Path.Combine(root, file));
+            string import = $"""<Project><Import Project="{WorkingTree.FullPath(ofSolution)}" /></Project>""";
+            File.WriteAllText(Path.Combine(root, "Directory.Solution.targets"), import);
+            File.WriteAllText(Path.Combine(root, "Empty.slnx"), "<Solution />");
+            File.WriteAllText(Path.Combine(root, "Empty.csproj"), """<Project Sdk="Microsoft.NET.Sdk" />""");
+
+            var (status, output) = Dotnet(root, $"test {tested} --no-build");
+
+            Assert.That(status, Is.EqualTo(code is null ? 0 : 1), output);
+            Assert.That(output, code is null ? Does.Not.Contain("Rename") : Does.Contain($"Rename the folder that has {code} in"));
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    private static (int Status, string Output) Dotnet(string folder, string arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", $"{arguments} -m:1 -nodeReuse:false -p:UseSharedCompilation=false")
+        {
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
+        using var process = Process.Start(start)!;
+        string output = process.StandardOutput.ReadToEnd();
+        process.WaitForExit();
+        return (process.ExitCode, output);
+    }
+
     /// <summary>Builds an empty solution with targets that hook into the same places, and leave a file if they run.</summary>
     private static List<string> HooksThatRun(List<Hook> hooks)
     {
@@ -69,16 +112,8 @@ internal sealed class BuildTests
             Write("Empty.slnx", """<Solution><Project Path="Empty.csproj" /></Solution>""");
             Write("Empty.csproj", $"""<Project Sdk="Microsoft.NET.Sdk">{Framework}{Probes(ofSolution: false)}</Project>""");
             Write("Directory.Solution.targets", $"<Project>{Probes(ofSolution: true)}</Project>");
-            var start = new ProcessStartInfo("dotnet", "build Empty.slnx -m:1 -nodeReuse:false -p:UseSharedCompilation=false")
-            {
-                WorkingDirectory = folder.FullName,
-                RedirectStandardOutput = true,
-                UseShellExecute = false,
-            };
-            using var build = Process.Start(start)!;
-            string output = build.StandardOutput.ReadToEnd();
-            build.WaitForExit();
-            Assert.That(build.ExitCode, Is.Zero, output);
+            var (status, output) = Dotnet(folder.FullName, "build Empty.slnx");
+            Assert.That(status, Is.Zero, output);
             return [.. folder.GetFiles("*.ran").Select(file => Path.GetFileNameWithoutExtension(file.Name))];
         }
         finally
