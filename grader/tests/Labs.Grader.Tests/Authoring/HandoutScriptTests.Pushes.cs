@@ -82,6 +82,14 @@ public sealed partial class HandoutScriptTests
     public void The_workflow_has_the_step_that_later_runs_look_for() => Assert.That(
         File.ReadAllText(Path.Combine(Templates, "students/.github/workflows/classroom.yml")), Does.Contain($"- name: {MarkingStep}\n"));
 
+    [Test]
+    public void The_reporter_is_the_last_step_and_its_failure_does_not_fail_the_job()
+    {
+        string last = File.ReadAllText(Path.Combine(Templates, "students/.github/workflows/classroom.yml")).Split("\n      - ")[^1];
+
+        Assert.That(last, Does.Contain("autograding-grading-reporter@").And.Contain("\n        continue-on-error: true\n"));
+    }
+
     [TestCase("push", "3\n1\n")]
     [TestCase("workflow_dispatch", "all\nall\n")]
     public void One_job_grades_several_labs_and_only_a_push_gets_fewer_trials(string trigger, string trials)

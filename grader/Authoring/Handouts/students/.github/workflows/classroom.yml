@@ -69,9 +69,12 @@ jobs:
       - name: Mark the commit as graded
         if: always() && (steps.grade.outputs.finished || steps.begun.outputs.labs == '[]')
         run: echo "The next push is compared with $GITHUB_SHA."
-      # Each scenario has its own runner, so that the points in the reporter's table add up to its total.
+      # Each scenario has its own runner, so that the points in the reporter's table add up to its total. The reporter only repeats the
+      # grade, so its failure doesn't fail the job, and no other step needs it.
       - name: Report to the classroom
         if: always() && steps.grade.outputs.runners != ''
+        timeout-minutes: 1
+        continue-on-error: true
         uses: classroom-resources/autograding-grading-reporter@d13b5912daf5042ac1b71bc38bdb4a6bcd61d8ca # v1
         with:
           runners: ${{ steps.grade.outputs.runners }}
