@@ -23,6 +23,9 @@ internal static class Kit
     /// <summary>The readme of the packages.</summary>
     public const string Readme = "grader/Authoring/Packages/README.md";
 
+    /// <summary>The copyrights and licenses of the other people's libraries in <c>Labs.Tool</c>.</summary>
+    public const string Notices = "grader/Authoring/Packages/THIRD-PARTY-NOTICES.txt";
+
     /// <summary>The license.</summary>
     public const string License = "LICENSE";
 
@@ -50,7 +53,8 @@ internal static class Kit
 
     /// <summary>Reads all files.</summary>
     public static IEnumerable<SourceFile> All() => Folders.SelectMany(folder => Files.Walk(folder, _ => true))
-        .Concat([Files.Read(Readme), .. AuthorsGuides(), Files.Read(GlobalJson), .. RootFiles(), .. Documents(), .. BuildFiles()])
+        .Concat([Files.Read(Readme), Files.Read(Notices), .. AuthorsGuides(), Files.Read(GlobalJson)])
+        .Concat([.. RootFiles(), .. Documents(), .. BuildFiles()])
         .DistinctBy(file => file.Path);
 
     /// <summary>Reads the pages for lab authors, which a new course gets.</summary>

@@ -63,6 +63,20 @@ internal sealed class PackageSet
     /// <summary>Creates the packages for a repository. They contain no lab, so they stay the same when a lab changes.</summary>
     public static PackageSet ForRepository() => new([], version: null);
 
+    /// <summary>Creates the package of the tool.</summary>
+    public Package Tool()
+    {
+        var files = _program.All()
+            .Append(SourceFile.OfText("DotnetToolSettings.xml", ToolSettings))
+            .Concat(Kit.All().Concat(_course).Select(file => file.In(Installation.KitName)))
+            .Select(file => file.In($"tools/{Package.Framework}/any"));
+        var notices = Kit.Files.Read(Kit.Notices) with { Path = Path.GetFileName(Kit.Notices) };
+        return new Package(ToolId, "The labs command: hands out, grades and runs labs in distributed systems.", [.. files, notices])
+        {
+            Type = "DotnetTool",
+        };
+    }
+
     private string Hash()
     {
         var lines =
@@ -96,18 +110,6 @@ internal sealed class PackageSet
             SdkId, "Builds labs, with compile errors for code that would leave the simulation.", [.. own, .. Kit.BuildFiles()])
         {
             Type = "MSBuildSdk",
-        };
-    }
-
-    private Package Tool()
-    {
-        var files = _program.All()
-            .Append(SourceFile.OfText("DotnetToolSettings.xml", ToolSettings))
-            .Concat(Kit.All().Concat(_course).Select(file => file.In(Installation.KitName)))
-            .Select(file => file.In($"tools/{Package.Framework}/any"));
-        return new Package(ToolId, "The labs command: hands out, grades and runs labs in distributed systems.", [.. files])
-        {
-            Type = "DotnetTool",
         };
     }
 }
