@@ -41,7 +41,7 @@ internal sealed class DroppedOptions
     /// <summary>Stores the dropped options in the folder.</summary>
     public void Save()
     {
-        var file = _folder.Combine(ResultsLayout.Dropped);
+        var file = ResultsLayout.Find(_folder, ResultsLayout.Dropped);
         if (_dropped.Length > 0) StoredOption.WriteAll(_folder, _dropped, ResultsLayout.Dropped);
         else ResultsLayout.Change($"{file} can't be deleted", () => File.Delete(file));
     }
@@ -59,7 +59,7 @@ internal sealed class DroppedOptions
         if (hasResults && names.Contains(Secret))
         {
             string newFolder = Quote(Path.TrimEndingDirectorySeparator(_folder.Shown) + "-secret");
-            repair = "Secret seeds need a new folder, with a copy of any decisions and adjustments: "
+            repair = $"Secret seeds need a new folder. {ResultsLayout.CopyAdvice}. Then run: "
                 + $"labs batch {lab} {Quote(download)} --out {newFolder} {KeptOptions.Show(_given.Concat(_dropped))}";
         }
 

@@ -99,7 +99,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     private string[] Checks(FilledGradeFile? filled) =>
     [
         .. request.Trials is { } trials && request.Scenarios.Any(scenario => scenario.Trials > trials)
-            ? (string[])[$"--trials {trials} runs fewer trials than a full grade, so rare bugs may go unnoticed. For the final scores, grade into a new folder without it."]
+            ? (string[])[$"--trials {trials} runs fewer trials than a full grade, so rare bugs may go unnoticed. For the final scores, grade into a new folder without it. {ResultsLayout.CopyAdvice}."]
             : [],
         .. Coverage(),
         .. Disclosures(),

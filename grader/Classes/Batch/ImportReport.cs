@@ -76,7 +76,8 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         results.Write(MatchingTable.FileName, Table.Write(Facts));
         if (rules.KnownTimes.With(rows) is { } times) results.Write(ResultsLayout.Times, times);
         if (rules.Stored is { } stored) results.Write(ResultsLayout.Attempts, stored.Log.With(rows, rules.MaxScore));
-        if (!File.Exists(results.Folder.Combine(ResultsLayout.Adjustments))) results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
+        if (!File.Exists(ResultsLayout.Find(results.Folder, ResultsLayout.Adjustments)))
+            results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
         var aboutLateDays = rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
         if (decisions.With(Questions.Concat(aboutLateDays)) is { } changed) results.Write(Decisions.FileName, changed);
     }
@@ -104,6 +105,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         {
             // Another share may grade it.
             if (import.Submissions.Any(one => one.Names.Any(Is))) return null;
+            if (decision.Ignores && rules.Stored?.NamesOfRemoved().Any(Is) == true) return null;
             bool isKnown = import.Listing.Submissions.SelectMany(one => one.Names.Concat(one.Labels))
                 .Concat(import.Listing.LeftOut.Select(one => one.Name)).Concat(import.Listing.IgnoredNames).Any(Is);
             return !isKnown ? $"has no effect: the download has no '{shown}'" : decision.Ignores ? null : $"has no effect: {shown} is not graded";

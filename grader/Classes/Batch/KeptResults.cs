@@ -39,7 +39,7 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
             return;
         throw new InputException(
             $"{results.Folder} has complete results, but this copy of {_now.Lab} lacks the hidden scenarios, so its grades would be "
-            + "incomplete; run the command in your own course, not in a handout, or name another folder");
+            + $"incomplete; run the command in your own course, not in a handout, or name a new folder. {ResultsLayout.CopyAdvice}");
     }
 
     /// <summary>Whether a version of a submission needs no new trials, because a stored result is for it.</summary>
@@ -145,5 +145,5 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     }
 
     private InputException AnotherBatch(string difference, string details) =>
-        new($"{results.Folder} contains the results of another batch, with {difference}; use the same options, or name another folder{details}");
+        new($"{results.Folder} contains the results of another batch, with {difference}; use the same options, or name a new folder. {ResultsLayout.CopyAdvice}{details}");
 }

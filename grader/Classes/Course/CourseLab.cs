@@ -90,7 +90,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         var batches = results.Batches.Where(batch => releases.Contains(batch.Release) && suites.Contains(batch.Suite)).ToList();
         if (releases.Length == 1 && !batches.All(batch => batch.HasSameGrader(batches[0])))
             notes.Add($"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades them all with the current one.");
-        if (!File.Exists(results.Folder.Combine(ResultsLayout.Inputs)))
+        if (!File.Exists(ResultsLayout.Find(results.Folder, ResultsLayout.Inputs)))
             notes.Add($"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.");
         return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
         {

@@ -10,7 +10,7 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     public const string Empty = $"\uFEFF{Header}\r\n";
 
     /// <summary>The names that the file may have, because spreadsheets like to save it as a workbook.</summary>
-    public static readonly string[] Names = [ResultsLayout.Adjustments, "adjustments.xlsx"];
+    public static readonly string[] Names = [ResultsLayout.Adjustments, ResultsLayout.AdjustmentsWorkbook];
 
     /// <summary>No adjustments.</summary>
     public static readonly AdjustmentFile None = new(ResultsLayout.Adjustments, []);
@@ -21,12 +21,12 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     /// <summary>Reads the adjustments of a results folder.</summary>
     /// <exception cref="InputException">A row is wrong.</exception>
     public static AdjustmentFile In(UserPath folder) =>
-        Names.Select(name => folder.Combine(name)).Where(path => File.Exists(path))
+        Names.Select(name => ResultsLayout.Find(folder, name)).Where(path => File.Exists(path))
             .Select(path => Read(path.Shown, Table.Read(path))).Where(file => file.Rows.Count > 0).ToArray() switch
         {
             [] => None,
             [var only] => only,
-            _ => throw new InputException($"{folder} has adjustments in both {Names[0]} and {Names[1]}; keep one of them"),
+            var both => throw new InputException($"both {both[0].Path} and {both[1].Path} have adjustments; keep one of them"),
         };
 
     /// <summary>Reads a table of adjustments.</summary>

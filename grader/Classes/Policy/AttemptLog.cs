@@ -17,7 +17,7 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> attempts)
     /// <exception cref="InputException">The file is damaged.</exception>
     public static AttemptLog Read(UserPath folder, Moment? deadline = null)
     {
-        var path = folder.Combine(ResultsLayout.Attempts);
+        var path = ResultsLayout.Find(folder, ResultsLayout.Attempts);
         var rows = File.Exists(path)
             ? TimeRecord.Read(path, deadline, needsTimes: false)
             : TimeRecord.ReadGradebook(folder, deadline).FindAll(row => row.Text("final_score") != "" && row.Text("set_score") == "");

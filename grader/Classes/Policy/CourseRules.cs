@@ -44,6 +44,9 @@ internal sealed class CourseRules
     /// <summary>The rule for a student with several attempts.</summary>
     public AttemptPolicy Attempts { get; init; }
 
+    private List<Recipient> WithoutSubmission =>
+        field ??= [.. _recipients[null].Select(one => one with { Case = one.Case ?? MissingWork(one) })];
+
     /// <summary>Chooses the version of a submission that counts.</summary>
     /// <param name="submission">The submission.</param>
     /// <param name="resultOf">Returns a version's stored result, or null. It is called only if that can change a score.</param>
@@ -117,7 +120,7 @@ internal sealed class CourseRules
     /// <summary>Lists the students for whom no submission counts. They get points only by an adjustment.</summary>
     /// <param name="maxScore">The maximum points of the others' results; null for those of the lab.</param>
     public IReadOnlyList<Grade> Others(int? maxScore = null) =>
-        [.. _recipients[null].Select(one => WithBetterWork(WithoutWork(one, maxScore ?? MaxScore), work: null))];
+        [.. WithoutSubmission.Select(one => WithBetterWork(WithoutWork(one, maxScore ?? MaxScore), work: null))];
 
     /// <summary>Lists all that the instructor must decide.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
@@ -125,7 +128,17 @@ internal sealed class CourseRules
         .. Authorship.Unresolved.Where(one => !IsSettled(one)),
         .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
+        .. WithoutSubmission.Select(one => one.Case).OfType<OpenQuestion>().Except(Authorship.Unresolved),
     ];
+
+    // A new download lacks the files that the instructor had added, and a submission that was removed on the platform.
+    private OpenQuestion? MissingWork(Recipient recipient)
+    {
+        if (recipient is not { IsSet: false, Member: { } member }) return null;
+        var stored = ReadStored([], [member], new VersionResults(MaxScore, _ => null));
+        var gone = stored.Where(version => version.Former is { MayCount: true }).OrderBy(version => version.Open().Age).ToList();
+        return gone.Count == 0 ? null : VersionText.Missing(member, gone);
+    }
 
     // Every grade passes through here, whatever has decided it. A student without a submission has 0 in the total.
     private Grade WithBetterWork(Grade grade, CountedWork? work)

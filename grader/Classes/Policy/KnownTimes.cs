@@ -16,8 +16,8 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
     /// <exception cref="InputException">The file is damaged.</exception>
     public static KnownTimes Read(UserPath folder, Moment? deadline = null)
     {
-        var rows = TimeRecord.Read(folder.Combine(ResultsLayout.Times), deadline, needsTimes: true);
-        if (!File.Exists(folder.Combine(ResultsLayout.Inputs))) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
+        var rows = TimeRecord.Read(ResultsLayout.Find(folder, ResultsLayout.Times), deadline, needsTimes: true);
+        if (!File.Exists(ResultsLayout.Find(folder, ResultsLayout.Inputs))) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
         return new(
             from row in rows
             let at = row.At

@@ -62,6 +62,10 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
         return [.. versions.OrderBy(version => version.Former?.Result is null).DistinctBy(version => version.Label)];
     }
 
+    /// <summary>Lists the names by which a decision can ignore the submissions that only earlier downloads had.</summary>
+    public IEnumerable<string> NamesOfRemoved() =>
+        log.BySubmission.Select(same => same.Key).Where(name => !_present.Contains(name)).SelectMany(SeenOf).SelectMany(seen => seen.Rows);
+
     private static LoggedAttempt Unlogged(string name, LabResult result) =>
         new(name, Login: "", Label: "", result.SubmissionHash, result.HandedInAt is { } at ? Moment.Of(at) : null, IsLate: null);
 
@@ -93,9 +97,8 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
     {
         var (attempt, result) = seen;
         string name = attempt.Submission;
-        string label = result?.Commit is { } commit ? SubmittedVersion.NameWithHash(name, commit) : attempt.Name;
-        string[] rows = [label, attempt.Upload, attempt.Upload.Split('/')[0], name];
-        bool isIgnored = rows.Any(row => Decisions.Ignoring(row) is not null);
+        string label = seen.Label;
+        bool isIgnored = seen.Rows.Any(row => Decisions.Ignoring(row) is not null);
         var choice = sources is null && result is null ? null : Decisions.ChoiceOf(label);
         var decided = Decisions.TimeOf(label) is { } own ? new TimeOwner(attempt.Hash, own, TimeBasis.Sources) : TimeBesideName(attempt);
         bool hasTime = attempt.At is not null || attempt.IsLate is not null || decided is not null;
@@ -131,6 +134,11 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
         public bool IsLogged { get; init; }
 
         public bool IsOutdated { get; init; }
+
+        public string Label => Result?.Commit is { } commit ? SubmittedVersion.NameWithHash(Attempt.Submission, commit) : Attempt.Name;
+
+        // The names beside which a decision can ignore it.
+        public string[] Rows => [Label, Attempt.Upload, Attempt.Upload.Split('/')[0], Attempt.Submission];
 
         public bool NeedsGrade => IsLogged && IsOutdated && Result?.Refusal is null;
 

@@ -27,7 +27,7 @@ internal static class BatchInputs
     /// <summary>Says why a folder's gradebook is out of date; null if it isn't, or if a release before 1.4.0 wrote it.</summary>
     public static string? ChangeIn(UserPath folder)
     {
-        var path = folder.Combine(ResultsLayout.Inputs);
+        var path = ResultsLayout.Find(folder, ResultsLayout.Inputs);
         if (!File.Exists(path)) return null;
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null);
         if (columns?.Rows.Any() != true) return "its last batch has not finished";
@@ -40,7 +40,7 @@ internal static class BatchInputs
     /// <summary>Returns the heading of the grade file's column that a folder's last batch has filled; null if it filled none.</summary>
     public static string? ColumnIn(UserPath folder)
     {
-        var path = folder.Combine(ResultsLayout.Inputs);
+        var path = ResultsLayout.Find(folder, ResultsLayout.Inputs);
         var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null) : null;
         return columns?.Rows.Select(row => columns.Text(row, "column")).FirstOrDefault(heading => heading.Length > 0);
     }

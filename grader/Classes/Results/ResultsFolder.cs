@@ -31,7 +31,7 @@ internal sealed class ResultsFolder(UserPath path)
         // count: the Finder of macOS adds one to each folder that it shows.
         bool isEmpty = InputException.OnFileError($"{path} can't be written", () => Directory.CreateDirectory(path)
             .EnumerateFileSystemInfos().Select(entry => entry.Name)
-            .All(name => ResultsLayout.IsPart(name) || name.StartsWith('.') || ResultsLayout.Early.Contains(name)));
+            .All(name => ResultsLayout.IsPart(name) || name.StartsWith('.') || ResultsLayout.IsEarly(name)));
         isEmpty &= !Layout.HasUnlistedCopies;
         bool hasBatch = HasBatch;
         if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
@@ -51,7 +51,7 @@ internal sealed class ResultsFolder(UserPath path)
         : [];
 
     /// <summary>Writes a file atomically. The next run overwrites the incomplete file of a grader that was killed.</summary>
-    public void Write(string name, Action<Stream> write) => Write(path.Combine(name), write, OutputFile.PartEnding);
+    public void Write(string name, Action<Stream> write) => Write(ResultsLayout.Find(path, name), write, OutputFile.PartEnding);
 
     /// <inheritdoc cref="Write(string, Action{Stream})"/>
     public void Write(string name, byte[] content) => Write(name, stream => stream.Write(content));
@@ -62,7 +62,7 @@ internal sealed class ResultsFolder(UserPath path)
     /// <summary>Writes a file that several shares may write at the same time.</summary>
     public void WriteShared(string name, string text)
     {
-        Write(path.Combine(name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), ending: null);
+        Write(ResultsLayout.Find(path, name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), ending: null);
         _batches = null;
     }
 
@@ -87,7 +87,7 @@ internal sealed class ResultsFolder(UserPath path)
         var lines = InputFile.ReadText(file).Split('\n').Where(line => line.Trim().Length > 0).Select(BatchSettings.Parse).ToList();
         return lines.Count > 0 && !lines.Contains(null)
             ? [.. lines.OfType<BatchSettings>()]
-            : throw new InputException($"{file} is damaged, or from a later release; restore it, or name another folder for the results");
+            : throw new InputException($"{file} is damaged, or from a later release; restore it, or name a new folder for the results. {ResultsLayout.CopyAdvice}");
     }
 
     private static void Write(UserPath file, Action<Stream> write, string? ending) =>

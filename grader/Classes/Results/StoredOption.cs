@@ -17,7 +17,7 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
     public static IEnumerable<StoredOption> ReadAll(UserPath folder, IEnumerable<string> names, string fileName = ResultsLayout.Options)
     {
         const string Fix = "correct the file, or delete it and give all options again";
-        var file = folder.Combine(fileName);
+        var file = ResultsLayout.Find(folder, fileName);
         if (!File.Exists(file)) yield break;
         var columns = NamedColumns.Find(Table.Read(file), head => head.IndexOf("option") is not null)
             ?? throw new InputException($"{file} has no column 'option'; {Fix}");

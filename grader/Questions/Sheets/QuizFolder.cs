@@ -34,7 +34,8 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         OutputFile.CreateFolder(path);
         string mark = Path.Combine(path, MarkName);
         var entries = Directory.EnumerateFileSystemEntries(path).Select(entry => Path.GetFileName(entry));
-        if (!File.Exists(mark) && entries.Any(name => !name.StartsWith('.') && name is not (Decisions.FileName or MatchingTable.FileName)))
+        var others = entries.Except([Decisions.FileName, MatchingTable.FileName], StringComparer.OrdinalIgnoreCase);
+        if (!File.Exists(mark) && others.Any(name => !name.StartsWith('.')))
             throw new InputException($"{path} contains other files; name an empty folder for the sheets");
         if (File.Exists(mark) && File.ReadAllText(mark).Trim() != lab.Name)
             throw new InputException($"{path} contains the sheets of another lab; name an empty folder for the sheets");

@@ -8,6 +8,9 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the file with the instructor's adjustments.</summary>
     public const string Adjustments = "adjustments.csv";
 
+    /// <summary>The name of that file if a spreadsheet has saved it as a workbook.</summary>
+    public const string AdjustmentsWorkbook = "adjustments.xlsx";
+
     /// <summary>The gradebook's name.</summary>
     public const string GradebookName = "gradebook.csv";
 
@@ -45,18 +48,36 @@ internal sealed partial class ResultsLayout(UserPath path)
     private const int SettingsBytesMax = 10_000;
     private const string CopiesName = "submissions";
 
-    /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
-    public static readonly string[] Early =
-        ["matching.csv", Decisions.FileName, Times, Versions, Attempts, Options, Dropped, Adjustments, "adjustments.xlsx", CopiesName];
+    private static readonly string[] ToCopy = [Decisions.FileName, Adjustments, AdjustmentsWorkbook, Times, Versions, Attempts, CopiesName];
+    private static readonly string[] Early = ["matching.csv", Options, Dropped, .. ToCopy];
 
     private static readonly string[] Reserved =
         [SettingsFile, Inputs, Outputs, PageName, GradebookName, .. GradeSheet.FileNames, .. Early];
+
+    /// <summary>The sentence that follows each advice to grade the same class into a new folder, without the full stop.</summary>
+    public static string CopyAdvice =>
+        $"To keep your answers and the replaced attempts, first copy these into the new folder, if they exist: {string.Join(", ", ToCopy)}";
 
     /// <summary>The folder for copies of attempts, of commits, and of submissions that have no separate folder.</summary>
     public UserPath CopiesFolder => path.Combine(CopiesName);
 
     /// <summary>Whether that folder exists without the record of its attempts. Before the first batch, it is then someone else's.</summary>
-    public bool HasUnlistedCopies => Path.Exists(CopiesFolder) && !File.Exists(path.Combine(Attempts));
+    public bool HasUnlistedCopies => Path.Exists(CopiesFolder) && !File.Exists(Find(path, Attempts));
+
+    /// <summary>Whether a file may be there before the first trial: a dry run writes it, or the instructor copies it.</summary>
+    public static bool IsEarly(string name) => Early.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the path of a folder's file. A table that an instructor may save is found in any letter case.</summary>
+    /// <exception cref="InputException">Two files have that name.</exception>
+    public static UserPath Find(UserPath folder, string name)
+    {
+        if (!(IsEarly(name) || name == Inputs) || !Directory.Exists(folder)) return folder.Combine(name);
+        var files = new DirectoryInfo(folder).EnumerateFiles(name, new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
+        string[] names = [.. files.Select(file => file.Name).Order(StringComparer.Ordinal)];
+        return names.Length < 2
+            ? folder.Combine(names.FirstOrDefault(name))
+            : throw new InputException($"{folder} has {string.Join(" and ", names)}, whose names differ only in case; keep one of them");
+    }
 
     /// <summary>Whether a student's folder of this name would conflict with a file of the class.</summary>
     public static bool IsReserved(string name) =>

@@ -42,7 +42,7 @@ internal sealed class Decisions
 
     private static Decisions Read(UserPath folder, SeenWork seen, Func<IEnumerable<string>, DateOrder> orderOf)
     {
-        var path = folder.Combine(FileName);
+        var path = ResultsLayout.Find(folder, FileName);
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
         var table = Table.Read(path);
         if (table.Rows.FirstOrDefault(row => !row.IsBlank) is not { } first) return None;

@@ -32,7 +32,7 @@ internal sealed class SeenWork
     /// <exception cref="InputException">The file is damaged.</exception>
     public static SeenWork Read(UserPath folder)
     {
-        var path = folder.Combine(ResultsLayout.Versions);
+        var path = ResultsLayout.Find(folder, ResultsLayout.Versions);
         if (!File.Exists(path)) return None;
         var columns = NamedColumns.Find(Table.Read(path), head => Header.All(name => head.IndexOf(name) is not null)) ?? throw Damaged(1);
         var seen = new SeenWork();

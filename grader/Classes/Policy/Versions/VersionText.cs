@@ -43,6 +43,18 @@ internal static class VersionText
     public static OpenQuestion WhichAttemptHasTime(string name, List<WorkVersion> attempts, AttemptPolicy policy) => WhichHasTime(
         name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LastingName, TimeMeanings.OwnTimeOf(one)))], policy);
 
+    /// <summary>Asks about a student whose work only earlier downloads had. The latest version comes first.</summary>
+    public static OpenQuestion Missing(RosterStudent member, List<WorkVersion> gone)
+    {
+        var copy = gone[0].Open().Path;
+        string fix = $"copy {(Directory.Exists(copy) ? copy.Shown : "that work")} into the download as the folder {member.Login}";
+        if (gone[0].Lateness.At is not null || gone[0].Open().IsLate == true)
+            fix += $", and write its time beside {member.Login} in {Decisions.FileName}";
+        fix += $"; or write 'ignore' beside each such attempt in {Decisions.FileName}; or set the score in {ResultsLayout.Adjustments}";
+        string problem = $"{member.Label} has no submission, but an earlier download had {NameList.Of(gone.Select(Describe))}";
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. gone.Select(NameOf)]);
+    }
+
     /// <summary>Asks which version of a submission counts.</summary>
     public static OpenQuestion WhichCounts(string name, Choice choice, AttemptPolicy policy, int lateDays)
     {

@@ -220,7 +220,7 @@ public sealed class CourseTests
         var outcome = Run();
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
-        Assert.That(outcome.Output, warning is null ? Does.Not.Contain("Warning") : Does.Contain(warning));
+        Assert.That(outcome.Output, warning is null ? Does.Not.Contain("Warning") : Does.Contain(warning).And.Contain("attempts.csv"));
         Assert.That(Totals("note").Single(), warning is null ? Is.Empty : Does.EndWith(" again, after week 1"));
     }
 

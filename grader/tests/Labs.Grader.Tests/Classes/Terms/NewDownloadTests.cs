@@ -72,6 +72,7 @@ public sealed class NewDownloadTests
         using var ana = Graded(OnTime);
         ana.Folder.Write("roster.csv", "login,name,canvas id\nana,Ana Roth,11\nben,Ben Ito,12\n");
         ana.Download(("itoben_12_600_Server.cs", 99));
+        ana.Decide($"{OnTime},ignore");
 
         ana.Grade();
 

@@ -41,6 +41,13 @@ internal sealed class OneStudent : IDisposable
     /// <summary>Resumes the batch, and returns the final score.</summary>
     public string Grade(params string[] options)
     {
+        Run(options);
+        return Cell("final_score");
+    }
+
+    /// <summary>Resumes the batch, or makes a dry run.</summary>
+    public void Run(params string[] options)
+    {
         List<string> arguments =
         [
             "batch", Term.Lab, "class", "--out", "out", "--part", "A", "--resume", "--trials", "1", "--roster", "roster.csv",
@@ -48,7 +55,6 @@ internal sealed class OneStudent : IDisposable
         ];
         if (Attempts is not null) arguments.AddRange(["--attempts", Attempts]);
         Output = TermRun.Run(Folder, arguments, graded: []);
-        return Cell("final_score");
     }
 
     public string Cell(string name) => Column("gradebook", name)[0];
