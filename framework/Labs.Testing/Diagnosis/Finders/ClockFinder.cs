@@ -11,7 +11,7 @@ internal static class ClockFinder
     public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Jumps(scene), .. Sleep(scene)];
 
     // A time can be saved or sent, so a jump may take effect much later, and on another node.
-    private static IEnumerable<Evidence> Jumps(FailureScene scene)
+    private static List<Evidence> Jumps(FailureScene scene)
     {
         var readers = scene.Fields.Log.TimeOfDayReaders;
         var jumps = scene.Index.Events
