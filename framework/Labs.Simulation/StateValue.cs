@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Labs.Simulation;
 
 /// <summary>A part of a node's state, as the reader of a trace sees it.</summary>
@@ -9,11 +7,9 @@ namespace Labs.Simulation;
 public sealed record StateValue(string Name, string Text, StateRole Role = StateRole.Plain)
 {
     /// <summary>The whole value, if <see cref="Text"/> may shorten it. A report compares servers by it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Whole { get; init; }
 
     /// <summary>All elements in any order, if the value is a set. A report shows some in which the servers differ.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Elements { get; init; }
 
     /// <summary>Creates the state of a node that lacks an optional probe. A failure's report then suggests writing it.</summary>

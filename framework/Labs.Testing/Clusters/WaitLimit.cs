@@ -18,7 +18,8 @@ internal readonly record struct WaitLimit(TimeSpan Usual, TimeSpan Start, Electi
     {
         const long Tenth = TimeSpan.TicksPerSecond / 10;
         var extension = TimeSpan.FromTicks(Extension().Ticks / Tenth * Tenth);
-        return rule with { Limit = Usual + extension, Restart = extension == TimeSpan.Zero ? null : LastRestart(), Grace = grace };
+        var cause = LastRestart() is { FollowsFailure: true } ? RestartCause.FailedElection : RestartCause.NoLeader;
+        return rule with { Limit = Usual + extension, Restart = extension == TimeSpan.Zero ? RestartCause.None : cause, Grace = grace };
     }
 
     /// <summary>Records how near a wait that ends now has come to its time limit, and to the last restart of that limit.</summary>

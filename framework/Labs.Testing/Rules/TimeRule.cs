@@ -16,8 +16,8 @@ public sealed record TimeRule : Rule
     /// <summary>Whether the time starts again when an election fails. The cluster must call <c>ObserveElections</c>.</summary>
     public bool AllowsForElections { get; init; }
 
-    /// <summary>The last election that has made the limit longer; null if none has.</summary>
-    internal Election? Restart { get; init; }
+    /// <summary>The reason why the limit has last started again.</summary>
+    internal RestartCause Restart { get; init; }
 
     /// <summary>The time that a large trial has given a wait besides the limit.</summary>
     internal TimeSpan Grace { get; init; }
@@ -30,9 +30,9 @@ public sealed record TimeRule : Rule
 
     private string? Reason => this switch
     {
-        { Restart.FollowsFailure: true } => "the time starts again when an election fails",
-        // These may be pre-votes, but also the heartbeats of a leader whose status is wrong.
-        { Restart: not null } => "the time starts again while a server sends requests, and reaches none that says that it leads",
+        { Restart: RestartCause.FailedElection } => "the time starts again when an election fails",
+        { Restart: RestartCause.NoLeader } =>
+            "the time starts again while a server sends requests, and reaches none that says that it leads",
         { Grace.Ticks: > 0 } => "a large trial gets more time",
         // A scenario checks without any time if it has already given that time in its own steps.
         { Limit.Ticks: 0 } => null,
@@ -54,4 +54,16 @@ public sealed record TimeRule : Rule
 
     /// <inheritdoc/>
     public override TimeRule WithHints(string anchor) => (TimeRule)base.WithHints(anchor);
+}
+
+/// <summary>The reason why the time limit of a wait has started again.</summary>
+internal enum RestartCause
+{
+    None,
+
+    /// <summary>An election has followed another one, in a newer term.</summary>
+    FailedElection,
+
+    /// <summary>A server has sent requests without a leader: perhaps pre-votes, or the heartbeats of one whose status is wrong.</summary>
+    NoLeader,
 }
