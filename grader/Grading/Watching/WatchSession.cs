@@ -104,7 +104,7 @@ internal sealed class WatchSession : IDisposable
         if (failure is null && _files.HaveChanged) return;
         if (failure is { } first) Show(submission, first.Scenario, first.Result, cancel);
         else _report.ShowQuickPass();
-        // Beside a failure, the result of the lab's example is no news, and would push the report up.
+        // If the lab already fails, the result of the example test adds nothing, and would push the report up.
         if (isMineDue && (failure is null || !IsMineExample())) RunMineAside(submission, isQuick: failure is not null, cancel);
         if (failure is not null || _files.HaveChanged) return;
 

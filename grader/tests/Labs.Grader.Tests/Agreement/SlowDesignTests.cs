@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Checks that a wait of the service labs leaves room for the steps in it, each of which has a limit of its own.</summary>
+/// <summary>Checks that each time limit in the service labs is long enough for the slowest allowed steps.</summary>
 [Category("Thorough")]
 public sealed class SlowDesignTests
 {

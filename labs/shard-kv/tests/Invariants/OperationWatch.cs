@@ -1,7 +1,7 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Limits the clients' gets and puts while shards move, until it is disposed. A change has a longer limit of its own, so the time
-/// of an operation that it overlaps begins when the change returns.</summary>
+/// <summary>A time limit for the clients' gets and puts while shards move, which applies until it is disposed. A change may take longer
+/// than an operation. So if the two overlap, the operation's time begins when the change returns.</summary>
 internal sealed class OperationWatch : IDisposable
 {
     private const string What = "an operation to return";
