@@ -52,16 +52,16 @@ internal sealed class TimeBudget(TimeSpan total)
         return (limit * HangsMax) + ((mean > TimeLimits.TrialMean ? mean : TimeLimits.TrialMean) * trials);
     }
 
-    /// <summary>Subtracts the cost of a run, unless a grade with one worker and without a report would not have it.</summary>
+    /// <summary>Subtracts the cost of a run, unless only a report or further workers may have caused it.</summary>
     public void Charge(TrialOrder order, TrialResult result, TimeSpan cost, bool isSecondTry)
     {
         // A trial is repeated with its events only to be shown.
         if (order.KeepTrace) return;
         if (TrialQueue.IsCostly(result) && !isSecondTry)
         {
-            // When a scenario is abandoned, all other workers may already be stuck in it, too.
+            // When one trial of a scenario hangs, all other workers may already be stuck in it, too.
             int costly = _costlyByScenario.AddOrUpdate(order.Scenario, 1, (_, before) => before + 1);
-            if (costly > TrialQueue.CostlyMax) return;
+            if (costly > 1) return;
         }
 
         Charge(cost, isLarge: result.Run.Search?.IsLarge == true);

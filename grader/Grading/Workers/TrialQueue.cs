@@ -5,8 +5,8 @@ namespace Labs.Grader.Grading;
 
 /// <summary>The trials of a grading with their results, shared by several workers.</summary>
 /// <remarks>A scenario is abandoned after three costly trials, or at its <see cref="ScenarioEnd"/>. Later trials don't count, even if
-/// they have already run, so the result depends neither on the order nor on the number of workers. The trials of a scenario that can't get
-/// points run last, so that the others have the <see cref="TimeBudget"/> first. While workers run, only <see cref="Next"/>,
+/// they have already run, so the result depends neither on the order nor on the number of workers. Scenarios get the
+/// <see cref="TimeBudget"/> in the order of their <see cref="Prospect"/>. While workers run, only <see cref="Next"/>,
 /// <see cref="Finish"/> and <see cref="RestoreOrder"/> may be called.</remarks>
 internal sealed class TrialQueue
 {
@@ -24,7 +24,7 @@ internal sealed class TrialQueue
     private readonly Dictionary<string, TrialTally> _tallies = [];
     private LinkedList<int> _waiting = [];
     private bool _isReordered;
-    private bool _arePointsDecided;
+    private Prospect _running = Prospect.Good;
 
     /// <summary>Creates the queue.</summary>
     /// <param name="job">The submission to run.</param>
@@ -110,7 +110,7 @@ internal sealed class TrialQueue
             {
                 if (IsAfterEnd(index)) Skipped?.Invoke(index);
                 else if (MustWait(index)) _postponed.Add(index);
-                else if (CountBefore(index, _costly) + CountBefore(index, _ended.Keys) >= CostlyMax) _heldBack.Add(index);
+                else if (CountBefore(index, _ended.Keys) > 0) _heldBack.Add(index);
                 else return index;
             }
 
@@ -143,12 +143,12 @@ internal sealed class TrialQueue
         }
     }
 
-    /// <summary>Puts back the trials that have waited for second runs, or else those that can't get points.</summary>
+    /// <summary>Puts back the trials that have waited for second runs, or else those with the next prospect.</summary>
     /// <remarks>All other trials must have ended. If nothing is left to run, this drops the results that don't count.</remarks>
     /// <returns>Whether there are more trials to run.</returns>
     public bool ResumeHeldBack()
     {
-        if (_heldBack.Count == 0) _arePointsDecided = true;
+        if (_heldBack.Count == 0 && _running < Prospect.None) _running++;
         var resumed = _heldBack.Count > 0 ? _heldBack : _postponed;
         foreach (int index in resumed.Order()) _waiting.AddLast(index);
         resumed.Clear();
@@ -199,7 +199,14 @@ internal sealed class TrialQueue
 
     private TrialTally TallyOf(string scenario) => _tallies.GetValueOrDefault(scenario, TrialTally.Empty);
 
-    private bool MustWait(int index) => !_isReordered && !_arePointsDecided && !HasPointsAtStake(Orders[index].Scenario);
+    private bool MustWait(int index) => !_isReordered && ProspectOf(Orders[index].Scenario) > _running;
+
+    private Prospect ProspectOf(string scenario)
+    {
+        if (!HasPointsAtStake(scenario)) return Prospect.None;
+        bool awaitsSecondRun = _ended.Keys.Any(index => Orders[index].Scenario == scenario);
+        return awaitsSecondRun || TallyOf(scenario).Failed > 0 ? Prospect.Doubtful : Prospect.Good;
+    }
 
     private bool IsAfterEnd(int index)
     {
@@ -210,4 +217,17 @@ internal sealed class TrialQueue
     private int CountBefore(int index, IEnumerable<int> trials) => trials.Count(other => other < index && IsSameScenario(other, index));
 
     private bool IsSameScenario(int a, int b) => Orders[a].Scenario == Orders[b].Scenario;
+
+    /// <summary>A scenario's chance of getting points, from best to worst.</summary>
+    private enum Prospect
+    {
+        /// <summary>No trial has failed.</summary>
+        Good,
+
+        /// <summary>A trial has failed, but that is tolerated so far, or its second run may pass.</summary>
+        Doubtful,
+
+        /// <summary>The scenario has lost its points, or has none.</summary>
+        None,
+    }
 }

@@ -176,6 +176,8 @@ public sealed class FirstFailureTests
     [TestCase(FailureKind.Safety, 30_000, ExpectedResult = 4)]
     [TestCase(FailureKind.Safety, 100_000, ExpectedResult = 1)]
     [TestCase(FailureKind.Liveness, 100_000, ExpectedResult = 5)]
+    [TestCase(FailureKind.Hang, 0, ExpectedResult = 1)]
+    [TestCase(FailureKind.Memory, 0, ExpectedResult = 1)]
     public int Where_points_are_recorded_a_scenario_ends_only_if_it_is_certainly_lost(FailureKind kind, int events)
     {
         var request = Request("echo") with { Trials = 40, EndsLostScenarios = true };

@@ -64,9 +64,9 @@ public sealed class LeftoverTests
 
     [TestCase(false, ExpectedResult = false)]
     [TestCase(true, ExpectedResult = true)]
-    public bool Only_three_first_tries_of_a_scenario_that_hangs_are_charged(bool isSecondTry)
+    public bool Only_one_first_try_of_a_scenario_that_hangs_is_charged(bool isSecondTry)
     {
-        var budget = new TimeBudget(TimeSpan.FromSeconds(100));
+        var budget = new TimeBudget(TimeSpan.FromSeconds(31));
 
         for (int worker = 0; worker < 16; worker++) budget.Charge(Order, Hung, TimeSpan.FromSeconds(30), isSecondTry);
 

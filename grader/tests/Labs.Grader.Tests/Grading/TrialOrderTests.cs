@@ -10,6 +10,9 @@ public sealed class TrialOrderTests
 {
     private static readonly BuiltSuite Echo = new LabCatalog(LabsProcess.Root).Open("echo");
 
+    private static readonly TrialResult Passed =
+        Failed(FailureKind.Hang) with { Verdict = Verdict.Passed, Run = Failed(FailureKind.Hang).Run with { Failure = null } };
+
     [Test]
     public void A_lost_scenario_goes_on_after_the_others_and_is_repeated_after_them()
     {
@@ -29,31 +32,53 @@ public sealed class TrialOrderTests
     }
 
     [Test]
-    public void Once_a_second_run_has_lost_a_scenario_its_other_second_runs_wait()
+    public void A_scenario_with_a_tolerated_failure_waits_for_those_without_one()
     {
-        string[] scenarios = ["hangs", "hangs", "hangs", "hangs", "slow", "slow"];
+        string[] scenarios = ["late", "late", "late", "unlucky", "unlucky", "right", "right"];
+
+        var runs = RunsOf(scenarios, tolerated: 1, (order, _) => order.Trial <= 3 ? Failed(FailureKind.Liveness) : Passed);
+
+        Assert.That(runs, Is.EqualTo([0, 3, 5, 6, 1, 4, 2]));
+    }
+
+    [Test]
+    public void A_scenario_that_hangs_gets_one_try_before_the_others_and_is_abandoned_after_three_trials()
+    {
+        string[] scenarios = ["hangs", "hangs", "hangs", "hangs", "slow", "slow", "right"];
+
+        var runs = RunsOf(scenarios, tolerated: 0, (order, isSecond) => (order.Scenario, isSecond) switch
+        {
+            ("right", _) or ("slow", true) => Passed,
+            _ => Failed(FailureKind.Hang),
+        });
+
+        Assert.That(runs, Is.EqualTo([0, 4, 6, 0, 4, 5, 5, 1, 1, 2, 2]));
+    }
+
+    private static TrialResult Failed(FailureKind kind) => TrialResult.WithoutRun(0, new Failure(kind, "no end", TimeSpan.Zero));
+
+    // Empties a queue as one worker does, and returns the trial of each first and second run.
+    private static List<int> RunsOf(string[] scenarios, int tolerated, Func<TrialOrder, bool, TrialResult> resultOf)
+    {
         TrialOrder[] orders = [.. scenarios.Select((scenario, trial) => new TrialOrder(scenario, trial, 0))];
-        var hung = TrialResult.WithoutRun(0, new Failure(FailureKind.Hang, "no end", TimeSpan.Zero));
-        var passed = hung with { Verdict = Verdict.Passed, Run = hung.Run with { Failure = null } };
         var queue = new TrialQueue(new WorkerJob(Echo.Files, []), orders, (_, _) => { })
         {
-            CanGetPoints = (_, finished) => finished.Failed == 0,
+            CanGetPoints = (_, finished) => finished.Failed <= tolerated,
         };
-        List<int> retried = [];
-
+        List<int> runs = [];
         do
         {
-            while (queue.Next(worker: null) is { } index) queue.Finish(index, hung, worker: null);
-            queue.RetryEnded((order, _) =>
-            {
-                retried.Add(order.Trial);
-                return order.Scenario == "slow" ? passed : hung;
-            });
+            while (queue.Next(worker: null) is { } index) queue.Finish(index, Run(orders[index], isSecond: false), worker: null);
+            queue.RetryEnded((order, _) => Run(order, isSecond: true));
         }
         while (queue.ResumeHeldBack());
+        return runs;
 
-        Assert.That(retried, Is.EqualTo([0, 4, 5, 1, 2]));
-        Assert.That(queue.Results.Select(result => result is not null), Is.EqualTo([true, true, true, false, true, true]));
+        TrialResult Run(TrialOrder order, bool isSecond)
+        {
+            runs.Add(order.Trial);
+            return resultOf(order, isSecond);
+        }
     }
 
     // Returns the part of each trial and repetition, in the order in which they end.
