@@ -19,6 +19,7 @@ internal sealed class TrialQueue
     private readonly Func<int, WorkerProcess?> _excluded;
     private readonly SortedDictionary<int, TrialResult> _ended = [];
     private readonly SortedSet<int> _costly = [];
+    private readonly List<int> _underWay = [];
     private readonly List<int> _heldBack = [];
     private readonly List<int> _postponed = [];
     private readonly Dictionary<string, TrialTally> _tallies = [];
@@ -106,12 +107,13 @@ internal sealed class TrialQueue
     {
         lock (_lock)
         {
-            while (TryTake(worker, out int index))
+            while (FindNext(worker) is { Value: var index } node)
             {
+                _waiting.Remove(node);
                 if (IsAfterEnd(index)) Skipped?.Invoke(index);
                 else if (MustWait(index)) _postponed.Add(index);
                 else if (CountBefore(index, _ended.Keys) > 0) _heldBack.Add(index);
-                else return index;
+                else return Begin(index);
             }
 
             return null;
@@ -124,6 +126,7 @@ internal sealed class TrialQueue
     {
         lock (_lock)
         {
+            _underWay.Remove(index);
             _ranIn[index] = worker;
             if (HostEnded.Is(result)) _ended.Add(index, result);
             else Note(index, result);
@@ -158,18 +161,25 @@ internal sealed class TrialQueue
         return false;
     }
 
-    private bool TryTake(WorkerProcess? worker, out int index)
+    // Until a scenario has passed a trial, a second worker would probably repeat the first one's failure, so it prefers another scenario.
+    private LinkedListNode<int>? FindNext(WorkerProcess? worker)
     {
+        string[] unproven = [.. _underWay.Select(index => Orders[index].Scenario).Where(scenario => TallyOf(scenario).Passed == 0)];
+        LinkedListNode<int>? first = null;
         for (var node = _waiting.First; node is not null; node = node.Next)
         {
-            index = node.Value;
-            if (worker is not null && _excluded(index) == worker) continue;
-            _waiting.Remove(node);
-            return true;
+            if (worker is not null && _excluded(node.Value) == worker) continue;
+            if (!unproven.Contains(Orders[node.Value].Scenario)) return node;
+            first ??= node;
         }
 
-        index = 0;
-        return false;
+        return first;
+    }
+
+    private int Begin(int index)
+    {
+        _underWay.Add(index);
+        return index;
     }
 
     // The other trials of the scenario would find the same interface missing, so no worker is asked.

@@ -55,12 +55,30 @@ public sealed class TrialOrderTests
         Assert.That(runs, Is.EqualTo([0, 4, 6, 0, 4, 5, 5, 1, 1, 2, 2]));
     }
 
+    [TestCase(false, ExpectedResult = new[] { 0, 3, 1, 2 })]
+    [TestCase(true, ExpectedResult = new[] { 0, 1, 2, 3 })]
+    public int[] Workers_share_a_scenario_once_it_has_passed_a_trial_or_if_no_other_is_left(bool hasPassed)
+    {
+        var queue = new TrialQueue(new WorkerJob(Echo.Files, []), OrdersOf(["first", "first", "first", "second"]), (_, _) => { });
+        List<int> taken = [];
+
+        while (queue.Next(worker: null) is { } index)
+        {
+            taken.Add(index);
+            if (hasPassed && index == 0) queue.Finish(index, Passed, worker: null);
+        }
+
+        return [.. taken];
+    }
+
+    private static TrialOrder[] OrdersOf(string[] scenarios) => [.. scenarios.Select((name, trial) => new TrialOrder(name, trial, 0))];
+
     private static TrialResult Failed(FailureKind kind) => TrialResult.WithoutRun(0, new Failure(kind, "no end", TimeSpan.Zero));
 
     // Empties a queue as one worker does, and returns the trial of each first and second run.
     private static List<int> RunsOf(string[] scenarios, int tolerated, Func<TrialOrder, bool, TrialResult> resultOf)
     {
-        TrialOrder[] orders = [.. scenarios.Select((scenario, trial) => new TrialOrder(scenario, trial, 0))];
+        var orders = OrdersOf(scenarios);
         var queue = new TrialQueue(new WorkerJob(Echo.Files, []), orders, (_, _) => { })
         {
             CanGetPoints = (_, finished) => finished.Failed <= tolerated,
