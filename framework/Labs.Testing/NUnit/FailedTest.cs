@@ -20,8 +20,9 @@ internal sealed record FailedTest(Scenario Scenario, List<TrialResult> Results, 
         string count = $"{tally.Failed} of {tally.Count} trials failed";
         if (tally.NotChecked > 0)
             count += $", {tally.NotChecked} not checked";
-        if (Planned > tally.Count)
-            count += $" (the other {Planned - tally.Count:N0} were not run)";
+        long left = Planned - tally.Count;
+        if (left > 0)
+            count += left == 1 ? " (the other one was not run)" : $" (the other {left:N0} were not run)";
         return FailureReport.WithoutEvents(Scenario, Shown) with { Count = count, Share = (double)tally.Failed / tally.Count };
     }
 }

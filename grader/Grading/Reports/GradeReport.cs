@@ -257,6 +257,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             : $"{test.Failed:N0} of {test.Trials:N0} trials failed";
         if (test.Verdict == TestVerdict.Passed) rate += "; within its tolerance";
         int left = _planned[test.Name] - test.Trials;
+        if (left == 1) return $"{rate} (the other one was not run)";
         return left == 0 ? rate : $"{rate} (the other {left:N0} were not run)";
     }
 }

@@ -74,6 +74,14 @@ public sealed class ScenarioTests
             Is.EqualTo(["Servers_greet_each_other", "A_server_answers", "A_restarted_server_greets_again"]));
 
     [Test]
+    public void A_single_trial_that_is_left_out_is_named_in_the_singular()
+    {
+        var result = _run.Run(Submissions.Toy("ThrowsInACall"), "LABS_TRIALS=4")["A_server_answers"];
+
+        Assert.That(result.Message, Does.Contain("3 of 3 trials failed (the other one was not run)"));
+    }
+
+    [Test]
     public void A_failure_is_reported_with_its_seed_and_the_commands_that_repeat_it()
     {
         var result = _run.Run(Submissions.Toy("ThrowsInACall"), "LABS_TRIALS=7", "LABS_SEED=0x2a")["A_server_answers"];

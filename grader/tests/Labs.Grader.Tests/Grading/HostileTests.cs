@@ -140,9 +140,9 @@ public sealed class HostileTests
     {
         using var submission = EchoSubmission.Saying("while (true) { }");
 
-        var (outcome, json) = submission.GradeToFile("--trials", "50");
+        var (outcome, json) = submission.GradeToFile("--trials", "4");
 
-        Assert.That(outcome.Output, Does.Contain("3 of 3 trials failed (the other 47 were not run)"));
+        Assert.That(outcome.Output, Does.Contain("3 of 3 trials failed (the other one was not run)"));
         Assert.That(json, Does.Contain("\"kind\": \"busy-loop\"").And.Contains("\"trials\": 3"));
     }
 
