@@ -7,6 +7,9 @@ namespace Labs.Grader.Authoring;
 /// <summary>The trials of one mutant, divided into shares for several workers.</summary>
 internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int shares)
 {
+    private const int RecountFactor = 4;
+
+    private readonly int[] _planned = [.. plan.Scenarios.Select(plan.TrialsOf)];
     private readonly List<(int Trial, TrialResult Result)>[] _results =
         [.. plan.Scenarios.Select(_ => new List<(int Trial, TrialResult Result)>())];
 
@@ -31,7 +34,17 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
             tried();
         }
 
+        foreach (int scenario in Enumerable.Range(0, _planned.Length).Where(index => ShareOf(index) == share)) Recount(scenario, run);
         return Interlocked.Increment(ref _done) == shares ? Combine() : null;
+    }
+
+    // A few failures often miss their percentage by chance, so a larger sample decides. The mutant must have died without it.
+    private void Recount(int index, Func<WorkerJob, TrialOrder, TrialResult> run)
+    {
+        if (_tallies[index].Failed == 0 || !_isLost[index] || !IsTooRare(index)) return;
+        int first = _planned[index];
+        _planned[index] *= RecountFactor;
+        for (int trial = first; trial < _planned[index] && IsNeeded(index, trial); trial++) Try(index, trial, run);
     }
 
     // A stub tries the other scenarios of its part only until it passes one. Which of them run must not depend on the number of shares.
@@ -60,8 +73,10 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
             return stub.MustLose.Contains(scenario.Name) ? !_isLost[index] : trial == 0 && stub.MustPass.Contains(scenario.Name);
 
         bool isDecided = plan.StopsAtDeath && _isDead;
-        return !isDecided || _tallies[index].Failed < FailuresMin(index);
+        return !isDecided || IsTooRare(index);
     }
+
+    private bool IsTooRare(int index) => _tallies[index].Failed < FailuresMin(index);
 
     private int FailuresMin(int index)
     {
@@ -70,7 +85,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
             return 0;
 
         bool wasGivenUp = _costly[index] >= TrialQueue.CostlyMax;
-        return share.FailuresMin(wasGivenUp ? _results[index].Count : plan.TrialsOf(scenario));
+        return share.FailuresMin(wasGivenUp ? _results[index].Count : _planned[index]);
     }
 
     private void Try(int index, int trial, Func<WorkerJob, TrialOrder, TrialResult> run)
@@ -85,7 +100,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         if (FailureReport.IsLeftOut(scenario, result)) return;
         if (TrialQueue.IsCostly(result)) _costly[index]++;
         _tallies[index] = _tallies[index].Add(result);
-        long trialsLeft = plan.TrialsOf(scenario) - _tallies[index].Count;
+        long trialsLeft = _planned[index] - _tallies[index].Count;
         var verdict = VerdictRule.OfGrade(scenario).Judge(_tallies[index], trialsLeft);
         _isLost[index] = verdict != Verdict.Passed;
         if (verdict == Verdict.Failed) _isDead = true;

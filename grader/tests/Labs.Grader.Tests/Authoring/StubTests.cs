@@ -132,6 +132,17 @@ public sealed class StubTests
     }
 
     [Test]
+    public void A_missed_share_is_judged_on_four_times_the_trials()
+    {
+        string header = "title: t\nrule: r\nexpect: safety\nshare: 95% of It_says_back_what_it_hears";
+
+        var outcome = Run("blunt.mutant", $"{header}\n{Edit("node.Random.Next(2) == 0")}", "--until-dead");
+
+        Assert.That(outcome.Status, Is.EqualTo(1), outcome.Output + outcome.Error);
+        Assert.That(outcome.Output, Does.Contain("of 100 trials of It_says_back_what_it_hears, but must fail at least 95"));
+    }
+
+    [Test]
     public void A_share_is_checked_in_full_if_only_the_best_scenarios_go_on()
     {
         string header = $"title: t\nrule: r\nexpect: liveness\nshare: 90% of {PartB}";
