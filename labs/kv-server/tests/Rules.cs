@@ -35,7 +35,8 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "A",
-        "On a fast link without faults, an operation takes at most {}, even while earlier operations of its clerk still wait.",
+        "On a fast link without faults, an operation must return within {}. This holds even while earlier operations of the same "
+        + "clerk are still waiting.",
         1.Seconds(),
         "no-answer");
 
@@ -44,10 +45,18 @@ internal static class Rules
         "slow-operation", "A", "If a message takes up to 2 s each way, an operation takes at most {}.", 15.Seconds(), "no-answer");
 
     public static readonly AmountRule OneRequest = Rule.AtMost(
-        "one-request", "A", "While nothing is wrong, an operation takes {} request, even a put that is refused.", 1, "budget");
+        "one-request",
+        "A",
+        "While nothing is wrong, the clerk may send only {} request for each operation, even for a put that the server refuses.",
+        1,
+        "budget");
 
     public static readonly AmountRule PutBytes = Rule.AtMost(
-        "put-bytes", "A", "A put of 1,000 bytes costs at most {} bytes for request and reply, even if it is refused.", 1200, "budget");
+        "put-bytes",
+        "A",
+        "For a put of 1,000 bytes, the request and the reply together may contain at most {} bytes. This also holds if the put is refused.",
+        1200,
+        "budget");
 
     public static readonly Rule NeedsReply = Rule.Safety(
         "needs-reply", "B", "An operation returns only after a reply has come, however long that takes.", "answer-from-nowhere");
@@ -55,13 +64,15 @@ internal static class Rules
     public static readonly Rule Maybe = Rule.Safety(
         "maybe",
         "B",
-        "A put returns `Maybe` if a resend has found another version, and the clerk can't know the result. Otherwise it never does.");
+        "A put returns `Maybe` if the clerk sent it again, was told that the key has a different version, and can't know whether the "
+        + "put was executed. In no other case may a put return `Maybe`.");
 
     // 0.47 s
     public static readonly TimeRule UnreliableOperation = Rule.Within(
         "lossy-operation",
         "B",
-        "If one message in ten is lost each way, and calls return soon after a loss, an operation takes at most {}.",
+        "If the network loses one message in ten in each direction, an operation must still return within {}. In these tests, a call "
+        + "returns `null` soon after its message is lost.",
         30.Seconds(),
         "no-answer");
 
@@ -69,7 +80,8 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "When all faults end, the operations under way return within {}. So does one that has lost its first request on a slow link.",
+        "Once all faults have ended, every operation that is still waiting must return within {}. The same limit applies if a link "
+        + "loses an operation's first request, and then stays slow.",
         35.Seconds(),
         "no-answer");
 
@@ -77,25 +89,33 @@ internal static class Rules
     public static readonly AmountRule RequestsWhileCutOff = Rule.AtMost(
         "few-resends",
         "B",
-        "While no message arrives, two operations send at most {} requests in 30 s, or in 10 s if each call returns immediately.",
+        "A clerk that is cut off from the server must not flood the network. With two operations waiting, it may send at most {} "
+        + "requests in 30 s. If its calls return `null` immediately, it may send that many in 10 s.",
         3000,
         "budget");
 
     public static readonly AmountRule Quiet = Rule.AtMost(
-        "quiet", "B", "From 15 s after the last call of a clerk or a lock has returned, the clients send {} requests.", 0, "budget");
+        "quiet",
+        "B",
+        "Idle clients must stop sending. After the last call to a clerk or a lock has returned, the tests wait 15 s, and then allow "
+        + "{} further requests.",
+        0,
+        "budget");
 
     // 0
     public static readonly AmountRule IdleTurns = Rule.AtMost(
         "idle-work",
         "B",
-        "Operations leave no timers behind. The tests count the events in 2 s of idle time, before and after many operations. The second count is at most three times the first, plus {}.",
+        "A finished operation must leave no timer running. The tests count how often your code runs in 2 s of idle time, once before "
+        + "and once after many operations. The second count may be at most three times the first, plus {}.",
         20,
         "budget");
 
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",
-        "If a client's link stays slow, or keeps losing half of its messages, it still gets an answer or a free lock within {}.",
+        "Even if a client's link stays slow, or keeps losing half of its messages, each operation should return within {}. The same "
+        + "limit applies to acquiring a free lock.",
         120.Seconds(),
         "no-answer") with
     {
@@ -112,8 +132,8 @@ internal static class Rules
     public static readonly TimeRule FreeLock = Rule.Within(
         "fast-lock",
         "C",
-        "On a fast link without faults, each of these takes at most {}: acquiring a free lock that no other client wants, releasing a "
-            + "lock, and the time from a release until a waiting client has the lock.",
+        "On a fast link without faults, a client must get a free lock within {} if no other client wants it. Releasing a lock has "
+        + "the same time limit. After a release, one of the waiting clients must get the lock within that time, too.",
         5.Seconds(),
         "no-lock") with
     {
@@ -124,7 +144,8 @@ internal static class Rules
     public static readonly TimeRule EverybodysTurn = Rule.Within(
         "every-turn",
         "C",
-        "Up to ten waiting clients get the lock once each within {}, even if messages are lost, or other waiting clients have crashed. Each holder does up to four operations before it releases the lock.",
+        "When up to ten clients wait for a lock, each of them must get it once within {}. This holds even if messages are lost, or "
+        + "other waiting clients have crashed. Each holder does up to four operations before it releases the lock.",
         180.Seconds(),
         "no-lock") with
     {
@@ -133,7 +154,11 @@ internal static class Rules
 
     // About 675
     public static readonly AmountRule RequestsWhileWaiting = Rule.AtMost(
-        "few-reads", "C", "Clients that wait 10 s for a lock send at most {} requests each, on average.", 3000, "budget");
+        "few-reads",
+        "C",
+        "While clients wait 10 s for a lock, they may send at most {} requests per client, on average.",
+        3000,
+        "budget");
 
     /// <summary>Returns the rule that a check of the history belongs to.</summary>
     public static Rule OfHistory(string check) => check switch
