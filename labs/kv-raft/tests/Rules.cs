@@ -39,20 +39,22 @@ internal static class Rules
     public static readonly Rule SameCommands = Rule.Safety(
         "same-commands",
         "A",
-        "All machines execute the same commands in the same order, unchanged. A command that is submitted once is executed at most once.",
+        "The state machines of all servers execute the same commands, unchanged and in the same order. A command that is submitted "
+        + "once is executed at most once.",
         "machines-disagree");
 
     public static readonly Rule OwnAnswer = Rule.Safety(
         "own-answer",
         "A",
-        "A caller gets `null`, or the machine's answer to its own command, once that is committed. A follower returns only `null`.",
+        "`SubmitAsync` returns either `null` or the state machine's answer to the caller's own command. It may return that answer "
+        + "only after the command is committed. On a follower, it always returns `null`.",
         "wrong-answer");
 
     public static readonly Rule KeepsCallers = Rule.Safety(
         "keeps-callers",
         "A",
-        "A leader never returns `null` during its term, so `SubmitAsync` has no timeout. Without a majority, its callers wait, even for "
-        + "minutes.",
+        "While a leader stays in its term, `SubmitAsync` must not return `null`, so it can't have a timeout. If the leader can't "
+        + "reach a majority, its callers keep waiting, even for minutes.",
         "wrong-answer") with
     {
         LoosenedIn = "1.9.0",
@@ -62,8 +64,9 @@ internal static class Rules
     public static readonly TimeRule Answer = Rule.Within(
         "fast-answer",
         "A",
-        "While nothing is wrong, or only a minority of followers is slow, a command is answered within {}. The same limit holds for "
-        + "200 commands at once. If a round trip between servers takes 30 ms, it holds for 50 commands at once.",
+        "While nothing is wrong, or only a minority of the followers is slow, a command must be answered within {}. This holds even "
+        + "if 200 commands are submitted at once. If a round trip between servers takes 30 ms, it must still hold for 50 commands at "
+        + "once.",
         1.Seconds(),
         "no-answer");
 
@@ -71,8 +74,8 @@ internal static class Rules
     public static readonly TimeRule Agreement = Rule.Within(
         "agreement",
         "A",
-        "Once a majority is connected again, a new command is answered within {}, including elections and retries. In the same time, "
-        + "earlier calls return, and all machines catch up.",
+        "Once a majority is connected again, a new command must be answered within {}, including elections and retries. Within the "
+        + "same time, all earlier calls of `SubmitAsync` must return, and all state machines must catch up.",
         10.Seconds(),
         "no-answer") with
     {
@@ -84,7 +87,8 @@ internal static class Rules
     public static readonly TimeRule Release = Rule.Within(
         "release",
         "A",
-        "A follower returns `null` within {}. A deposed leader does the same for all waiting callers, once it can learn of the new leader.",
+        "On a follower, `SubmitAsync` must return `null` within {}. Once a replaced leader can learn of the new leader, it has the "
+        + "same time to return `null` to all its waiting callers.",
         1.Seconds(),
         "never-released") with
     {
@@ -95,23 +99,24 @@ internal static class Rules
     public static readonly AmountRule IdleWork = Rule.AtMost(
         "idle-work",
         "A",
-        "Commands leave no timers or loops behind. The tests count how often the servers' code runs in 2 s of idle time, before and after "
-        + "a hundred commands. The second count is at most {} % of the first.",
+        "A finished command must leave no timer or loop running. The tests count how often the servers' code runs in 2 s of idle "
+        + "time, once before and once after a hundred commands. The second count may be at most {} % of the first.",
         200,
         "budget");
 
     public static readonly AmountRule EarlySnapshots = Rule.AtMost(
         "early-snapshots",
         "A",
-        "For a hundred short commands, servers create {} snapshots if `logLimit` is 100,000 or more. In parts A and B, it is "
-        + "`long.MaxValue`.",
+        "Don't take snapshots while the log is far below `logLimit`. If `logLimit` is 100,000 or more, the tests allow {} snapshots "
+        + "for a hundred short commands. In parts A and B, `logLimit` is `long.MaxValue`.",
         0,
         "budget");
 
     public static readonly TimeRule CatchUp = Rule.Within(
         "catch-up",
         "A",
-        "Even if no new command comes after the faults, every machine executes within {} what the leader's machine has executed.",
+        "After the faults have ended, every state machine should catch up with the leader's state machine within {}, even if no new "
+        + "command arrives.",
         60.Seconds(),
         "no-answer") with
     {
@@ -130,7 +135,8 @@ internal static class Rules
     public static readonly Rule NewestValue = Rule.Safety(
         "newest-value",
         "B",
-        "No answer is stale. It reflects all puts that had returned before the operation was called, whichever server answers.",
+        "No answer may be stale, whichever server gives it. An answer must reflect every put that had returned before the operation "
+        + "was called.",
         "old-values");
 
     public static readonly Rule OneValue = Rule.Safety(
@@ -139,14 +145,15 @@ internal static class Rules
     public static readonly Rule Maybe = Rule.Safety(
         "maybe",
         "B",
-        "A put that is refused is never executed. Suppose that a server reports a wrong version. If the clerk sent the put only once, it "
-        + "returns `VersionMismatch`. If it sent the put several times, it returns `Maybe`, unless your servers remember their answers. "
-        + "It never returns `Maybe` otherwise. Without faults, a clerk that knows the leader sends a put only once.");
+        "A put that the clerk reports as refused is never executed. When a server reports a wrong version, the clerk returns "
+        + "`VersionMismatch` if it sent the put only once. If it sent the put more than once, it returns `Maybe` instead, unless your "
+        + "servers remember their earlier answers. No other put may return `Maybe`. Without faults, a clerk that knows the leader "
+        + "sends each put only once.");
 
     public static readonly Rule NeedsMajority = Rule.Safety(
         "needs-majority",
         "B",
-        "The clerk never gives up. An operation doesn't return while its client can reach no server that is connected to a majority.",
+        "The clerk never gives up. An operation must keep waiting until its client can reach a server that is connected to a majority.",
         "minority");
 
     public static readonly Rule Linearizable = Rule.Safety(
@@ -159,8 +166,8 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "B",
-        "While nothing is wrong, or only two followers of four are slow, an operation takes at most {}. The limit also holds for fifty "
-        + "concurrent clients, even on one key, with a round trip of 30 ms between servers.",
+        "While nothing is wrong, or only two of four followers are slow, an operation must return within {}. This also holds for "
+        + "fifty concurrent clients, even if they share one key and a round trip between servers takes 30 ms.",
         1.Seconds(),
         "no-answer");
 
@@ -172,7 +179,8 @@ internal static class Rules
     public static readonly TimeRule Rerouted = Rule.Within(
         "leave-old-leader",
         "B",
-        "If the client still reaches a leader that the other servers can't reach, an operation takes at most {}, including the election.",
+        "If the leader is cut off from the other servers but the client still reaches it, an operation must return within {}. This "
+        + "includes the time to elect a new leader.",
         8.Seconds(),
         "no-answer") with
     {
@@ -184,8 +192,9 @@ internal static class Rules
     public static readonly TimeRule Rejoined = Rule.Within(
         "rejoin",
         "B",
-        "If the client could reach only a minority or no server, its operation returns within {} once all are connected again. If the "
-        + "minority's leader has stepped down, add the time for an election.",
+        "While a client reaches only a minority of the servers, or none, its operation waits. Once everything is connected again, "
+        + "the operation must return within {}. If the old leader was in that minority and has stepped down, the tests add the time "
+        + "for an election.",
         3.Seconds(),
         "no-answer") with
     {
@@ -197,8 +206,8 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "Once all faults have ended, any operation returns within {}. This also holds after a crash or partition that leaves a "
-        + "majority, even if the client reaches only the leader.",
+        "Once all faults have ended, every operation must return within {}. The same limit applies after a crash or a partition that "
+        + "leaves a majority connected, even if the client can reach only the leader.",
         10.Seconds(),
         "no-answer") with
     {
@@ -210,8 +219,9 @@ internal static class Rules
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
-        "Within a minute, the clients together complete {} operations without faults, 30 with intermittent crashes or lost messages, "
-        + "and 15 with intermittent partitions or pauses. Many scenarios ask for fewer.",
+        "The clients must make progress, even while faults come and go. Without faults, they must together complete {} operations "
+        + "within a minute. The minimum is 30 with crashes or lost messages, and 15 with partitions or pauses. Many scenarios ask for "
+        + "fewer.",
         40,
         "no-answer").Plus(1 - 40) with
     {
@@ -227,14 +237,15 @@ internal static class Rules
     public static readonly AmountRule RequestsWithoutLeader = Rule.AtMost(
         "pause-without-leader",
         "B",
-        "In three seconds without a leader, a clerk sends at most {} requests to three servers, even if each call returns immediately.",
+        "While a group of three servers has no leader, a clerk may send at most {} requests in 3 s. This holds even if each call "
+        + "returns immediately.",
         600,
         "budget");
 
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",
-        "An operation returns within {}, even if the messages of one server keep taking 80 ms, or half of them are lost.",
+        "Even if one server's messages keep taking 80 ms, or half of them are lost, an operation should return within {}.",
         60.Seconds(),
         "no-answer") with
     {
@@ -244,14 +255,18 @@ internal static class Rules
     // ---- Parts C and D -------------------------------------------------------------------------------------------------------
 
     public static readonly Rule Snapshots = Rule.Safety(
-        "snapshots", "C", "A machine gets only snapshots that a machine has created, and none that is older than its own state.");
+        "snapshots",
+        "C",
+        "Restore a state machine only from a snapshot that some server's state machine has created. Never restore a snapshot that is "
+        + "older than the machine's current state.");
 
     // 6.5840 allows the same at 600 bytes, and twice as much at 1,000. (612; 1,048; 2,036)
     public static readonly AmountRule LogSize = Rule.AtMost(
         "log-size",
         "C",
-        "While its commands are committed, a server's saved state shrinks to {} bytes or less within "
-        + $"{LogSizeSeconds} s, if `logLimit` is 600 or less. The limit is 4,000 bytes if `logLimit` is 1,000, and 6,000 if it is 2,000.",
+        $"As long as a server's commands get committed, its saved state must shrink to the allowed size within {LogSizeSeconds} s. If "
+        + "`logLimit` is 600 or less, that size is {} bytes. It is 4,000 bytes for a `logLimit` of 1,000, and 6,000 bytes for a "
+        + "`logLimit` of 2,000.",
         2000,
         "budget") with
     {
@@ -260,7 +275,11 @@ internal static class Rules
 
     // 6.5840 allows the same. (88)
     public static readonly AmountRule SnapshotSize = Rule.AtMost(
-        "snapshot-size", "C", "A snapshot of two short keys has at most {} bytes, however many operations there were.", 500, "budget") with
+        "snapshot-size",
+        "C",
+        "If the service stores only two short keys, a snapshot may contain at most {} bytes, however many operations came before it.",
+        500,
+        "budget") with
     {
         OnlyStaged = "the limit holds for two short keys and one clerk, and a search has more of both",
     };
@@ -269,7 +288,7 @@ internal static class Rules
     public static readonly AmountRule FewSnapshots = Rule.AtMost(
         "few-snapshots",
         "C",
-        "For 200 short commands, three servers call `Snapshot` at most {} times if `logLimit` is 2,000.",
+        "If `logLimit` is 2,000, three servers together may call `Snapshot` at most {} times for 200 short commands.",
         150,
         "budget") with
     {
@@ -280,7 +299,8 @@ internal static class Rules
     public static readonly AmountRule EntriesForGets = Rule.AtMost(
         "gets-without-log",
         "D",
-        "Servers ask Raft for read indexes. Fifty gets of one client add at most {} entries to the log, even right after an election.",
+        "To answer gets, servers must ask Raft for read indexes. Fifty gets from one client may add at most {} entries to the log, "
+        + "even right after an election.",
         5,
         "budget");
 
