@@ -35,7 +35,8 @@ internal static class Rules
     public static readonly TimeRule Job = Rule.Within(
         "job-ends",
         "A",
-        "A job with a dozen tasks of a few seconds each ends within {}, even if a worker fails. After many faults, this time begins when they end. Larger jobs get more time.",
+        "A job with a dozen tasks of a few seconds each must end within {}, even if a worker fails. In a test with many faults, the "
+        + "time counts from the end of the faults. Larger jobs get more time.",
         60.Seconds(),
         "the-job-never-ends");
 
@@ -43,7 +44,8 @@ internal static class Rules
     public static readonly TimeRule TwelveMaps = Rule.Within(
         "parallel-maps",
         "A",
-        "All workers run maps at the same time, so four do 12 maps of 2 s within {}. After faults, they have a minute to go back to work.",
+        "All workers must run maps at the same time. For example, four workers must finish 12 maps of 2 s each within {}. After "
+        + "faults have ended, every worker must be back at work within a minute.",
         12.Seconds(),
         "one-after-the-other");
 
@@ -51,7 +53,7 @@ internal static class Rules
     public static readonly TimeRule NextPhase = Rule.Within(
         "parallel-reduces",
         "A",
-        "If there are enough tasks, all workers reduce within {} after the first reduce has begun.",
+        "If there are enough reduce tasks, every worker must be running one within {} after the first reduce has begun.",
         2.Seconds(),
         "one-after-the-other");
 
@@ -62,9 +64,9 @@ internal static class Rules
     public static readonly AmountRule OneWorker = Rule.AtMost(
         "no-needless-work",
         "all",
-        "A task goes to {} worker, and to another one after each timeout of ten seconds. A task that is done is not given out again. After a "
-            + "crash, three more maps may run for each task that a worker does at a time. A worker pauses for at most 200 ms between "
-            + "getting a task and reporting it.",
+        "A task goes to only {} worker at first, and to one more worker each time its timeout of ten seconds runs out. A task that "
+        + "is done is never given out again. Each crash may cause at most three extra maps (multiplied by the number of tasks that a "
+        + "worker runs at once). Between getting a task and reporting it, a worker may pause for at most 200 ms.",
         1,
         "budget");
 
@@ -72,7 +74,8 @@ internal static class Rules
     public static readonly TimeRule NextWorker = Rule.Within(
         "next-worker",
         "B",
-        "If a task is not done, an idle worker begins it at most {} after the previous one. Two late tasks don't delay each other.",
+        "If a worker begins a task and doesn't finish it, an idle worker must begin the same task at most {} later. If two tasks are "
+        + "late, neither may delay the other.",
         12500.Milliseconds(),
         "the-job-never-ends");
 
@@ -80,7 +83,7 @@ internal static class Rules
     public static readonly TimeRule JobWithFaults = Rule.Within(
         "job-survives",
         "B",
-        "A job ends within {} under any faults of this lab, as long as one worker remains.",
+        "As long as one worker remains, a job must end within {}, whichever of this lab's faults occur.",
         300.Seconds(),
         "the-job-never-ends");
 }
