@@ -9,19 +9,23 @@ internal static class Rules
     public static readonly Rule ViewNumbers = Rule.Safety(
         "view-numbers",
         "A",
-        "View 0 has no servers, and the first server that pings is the primary of view 1. Each change gets the next number, and the service never returns to an older view.",
+        "View 0 has no servers. The first server that pings becomes the primary of view 1. Each new view gets the next number, and "
+        + "the view service never returns to an older view.",
         "two-views-with-one-number");
 
     public static readonly Rule Reason = Rule.Safety(
         "reason",
         "A",
-        "A view changes only if its primary or its backup is dead, or if it has no backup and an idle server is alive. A server that has missed only three pings is still alive.",
+        "A view may change in only three cases: its primary is dead, its backup is dead, or it has no backup while an idle server is "
+        + "alive. A server that has missed only three pings is still alive.",
         "no-reason");
 
     public static readonly Rule NextServers = Rule.Safety(
         "next-servers",
         "A",
-        "The backup becomes the primary if the primary is dead, and an idle server that is alive becomes the backup, both in the same view. If primary and backup are dead, nothing changes until one of them pings. You may choose whether a dead primary without a backup gets one, whether a dead backup is replaced in one view or in two, and whether a backup must ping with the view's number before it is promoted.",
+        "If the primary is dead, its backup becomes the primary, and a live idle server becomes the new backup in that same view. If "
+        + "the backup is dead or missing, a live idle server takes its place. If the primary and the backup are both dead, nothing "
+        + "changes until one of them pings.",
         "wrong-view") with
     {
         LoosenedIn = "1.11.0",
@@ -30,7 +34,8 @@ internal static class Rules
     public static readonly Rule PrimaryHasData = Rule.Safety(
         "primary-has-data",
         "A",
-        "The primary of each later view was the primary or the backup of the previous view, and has not restarted since. No server has both roles.",
+        "After view 1, each view's primary must have been the primary or the backup of the previous view, and must not have restarted "
+        + "since. No server is both primary and backup.",
         "empty-primary") with
     {
         LoosenedIn = "1.11.0",
@@ -39,14 +44,18 @@ internal static class Rules
     public static readonly Rule Acknowledged = Rule.Safety(
         "acknowledged",
         "A",
-        "A view changes only after its primary has acknowledged it, by a ping with the view's number. There is one exception: if the primary is alive, a dead backup is still removed, but no server takes its place.",
+        "A view changes only after its primary has acknowledged it, by sending a ping with the view's number. There is one exception: "
+        + "if the primary is alive and the backup is dead, the backup is removed without waiting for that ping. The new view then has "
+        + "no backup.",
         "not-acknowledged");
 
     // 0.61 s; 4.36 s with late pings
     public static readonly TimeRule NextView = Rule.Within(
         "next-view",
         "A",
-        "A change that these rules call for happens within {}. That time begins when a server counts as dead, or a ping arrives. Replacing a backup counts as one change. If pings can be late, the tests wait longer.",
+        "When the rules call for a new view, the view service makes it within {}. The time starts when a server counts as dead, or "
+        + "when the ping arrives that makes the change necessary. Removing a dead backup and adding a new one must both fit into this "
+        + "time. If pings can be delayed, the tests wait longer.",
         2500.Milliseconds(),
         "no-view") with
     {
@@ -58,13 +67,15 @@ internal static class Rules
     public static readonly Rule Linearizable = Rule.Safety(
         "linearizable",
         "B",
-        "Each operation is executed once, at one instant between its call and its return, however often it is sent. Keys and values can be any strings.",
+        "Each operation is executed exactly once, at one instant between its call and its return, even if its request is sent several "
+        + "times. Keys and values can be any strings.",
         "not-linearizable");
 
     public static readonly Rule Consent = Rule.Safety(
         "consent",
         "B",
-        "Only the primary answers, and only after its backup has confirmed the operation, even a get. If both servers with the data are dead, no server answers.",
+        "Only the primary answers clients, and only after its backup has confirmed the operation. This applies to gets, too. If both "
+        + "servers that have the data are dead, no server answers.",
         "answer-without-backup");
 
     public static readonly Rule NoDisk = Rule.Safety("no-disk", "B", "A server doesn't use `node.Persister`.");
@@ -72,27 +83,32 @@ internal static class Rules
     public static readonly Rule Pings = Rule.Progress(
         "pings",
         "B",
-        "A server pings every `Pace.Ping`, even while it waits for something else, and stays in the view as long as its pings arrive.",
+        "A server pings every `Pace.Ping`, even while it waits for something else. As long as its pings arrive, the view service "
+        + "keeps the server in the view.",
         "no-view");
 
     // 0.14 s
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "B",
-        "While nothing is wrong, an operation returns within {}, even if a reply of the backup takes 100 ms. In asynchronous mode, it "
-        + "does so even if the primary and the client can reach only each other.",
+        "While nothing is wrong, an operation returns within {}, even if the backup takes 100 ms to reply. In asynchronous mode (part "
+        + "C), this limit also holds if the client and the primary are cut off from all other nodes.",
         1.Seconds(),
         "no-answer");
 
     // 0.82 s
     public static readonly TimeRule UnreliableOperation = Rule.Within(
-        "unreliable-operation", "B", "If one message in ten is lost each way, an operation returns within {}.", 15.Seconds(), "no-answer");
+        "unreliable-operation",
+        "B",
+        "If the network loses one request in ten and one reply in ten, an operation returns within {}.",
+        15.Seconds(),
+        "no-answer");
 
     // 1.05 s
     public static readonly TimeRule Failover = Rule.Within(
         "failover",
         "B",
-        "An operation during which a server dies, is replaced or becomes the backup returns within {}.",
+        "If a server dies, is replaced or becomes the backup while an operation is under way, the operation returns within {}.",
         8.Seconds(),
         "no-answer");
 
@@ -100,7 +116,8 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "Once the faults have ended, pending operations return within {}, unless the service has stopped forever. This also holds if one server stays dead.",
+        "Once all faults have ended, each pending operation returns within {}, even if one server stays dead. This is not required if "
+        + "the service has stopped forever, because no live server is known to have the data.",
         20.Seconds(),
         "no-answer");
 
@@ -108,7 +125,8 @@ internal static class Rules
     public static readonly TimeRule Settled = Rule.Within(
         "settled",
         "B",
-        "Within {} after the end of all faults, the primary answers, and has acknowledged a view whose backup has the data. The backup gets the data even if no client sends anything.",
+        "Within {} after all faults have ended, the primary answers clients, and has acknowledged a view whose backup has the data. "
+        + "The backup must get the data even if no client sends anything.",
         15.Seconds(),
         "no-view");
 
@@ -116,7 +134,8 @@ internal static class Rules
     public static readonly AmountRule SilentLosses = Rule.AtLeast(
         "silent-losses",
         "B",
-        "If one message in ten is silently lost each way, three clients complete at least {} operations in 30 s.",
+        "Suppose that the network loses one request in ten and one reply in ten, and a caller notices a loss only when its call times "
+        + "out. Three clients must still complete a total of at least {} operations in 30 s.",
         20,
         "no-answer") with
     {
@@ -126,7 +145,7 @@ internal static class Rules
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",
-        "Operations also return within {} if the links of one server stay slow, or keep losing up to half of their messages.",
+        "If the links of one server stay slow, or keep losing up to half of their messages, an operation still returns within {}.",
         40.Seconds(),
         "no-answer") with
     {
@@ -137,7 +156,8 @@ internal static class Rules
     public static readonly AmountRule ClientRequests = Rule.AtMost(
         "client-requests",
         "B",
-        "For 100 operations, a client sends one request each, and at most {} more. Its requests to the view service count, too.",
+        "While nothing is wrong, a client that does 100 operations sends one request for each, plus at most {} extra requests in "
+        + "total. Its requests to the view service count, too.",
         10,
         "budget");
 
@@ -149,7 +169,8 @@ internal static class Rules
     public static readonly AmountRule ServerRequests = Rule.AtMost(
         "server-requests",
         "B",
-        "While nothing is wrong, a server sends at most {} requests in 10 s. Primary and backup may send two more for each operation.",
+        "While nothing is wrong, a server sends at most {} requests in 10 s, including its pings. On top of that, the primary and the "
+        + "backup may each send two requests for every client operation.",
         300,
         "budget");
 
@@ -157,7 +178,8 @@ internal static class Rules
     public static readonly AmountRule ReplacedPrimaryRequests = Rule.AtMost(
         "replaced-primary-requests",
         "B",
-        "While its former backup refuses them, a replaced primary sends at most {} requests in 3 s.",
+        "A primary that doesn't know that it was replaced may keep asking its former backup, which refuses. During that time, the old "
+        + "primary sends at most {} requests in 3 s.",
         3000,
         "budget") with
     {
@@ -168,7 +190,8 @@ internal static class Rules
     public static readonly AmountRule ViewServiceWork = Rule.AtMost(
         "view-service-work",
         "B",
-        "A hundred operations cause at most {} extra events on the view service.",
+        "While a client does 100 operations, the view service handles at most {} more events than it would without them. An event is "
+        + "anything that makes its code run, such as a request or a timer.",
         30,
         "budget");
 
@@ -178,20 +201,24 @@ internal static class Rules
     public static readonly AmountRule FastAppend = Rule.AtMost(
         "fast-append",
         "C",
-        "While nothing else is wrong, an append takes at most 10 ms ({} microseconds) on average, however slow the backup is.",
+        "In asynchronous mode, an append takes at most 10 ms ({} microseconds) on average, however slow the backup is. This applies "
+        + "while there are no other faults.",
         10_000,
         "budget");
 
     public static readonly Rule OnlyLatestLost = Rule.Safety(
         "only-latest-lost",
         "C",
-        "A primary that is replaced loses the operations that it hasn't sent, and they don't come back. If an operation is lost, so are all later ones of that primary. While nothing is wrong, the backup has each operation a second after the answer. After faults, it has them all within 15 s.",
+        "When a primary is replaced, the operations that it hasn't sent to its backup are lost, and must never reappear. If one "
+        + "operation is lost, so are all later operations of that primary. While nothing is wrong, the backup has each operation within "
+        + "1 s after the primary has answered it. After faults have ended, the backup has all operations within 15 s.",
         "hole");
 
     public static readonly Rule SamePrimary = Rule.Safety(
         "same-primary",
         "C",
-        "Each operation is executed at most once. All operations are linearizable as long as the primary stays the same, or its backup has had time to get them all.",
+        "Each operation is executed at most once. As long as the primary stays the same, all operations are linearizable. They must "
+        + "also be linearizable if the backup takes over after it has had time to get them all.",
         "not-linearizable");
 
     /// <summary>The time for a new view from a step of a scenario. First a server must count as dead, or a ping must arrive.</summary>
