@@ -18,7 +18,7 @@ internal static class Rules
     public static readonly Rule MajorityAccepts = Rule.Safety(
         "majority-accepts",
         "A",
-        "A server reports a decision only after a majority has accepted the value, and has saved that.",
+        "A server reports a decision only after a majority of the servers have accepted the value, and have saved their votes to disk.",
         "not-chosen");
 
     public static readonly Rule DecisionStays = Rule.Safety(
@@ -34,7 +34,8 @@ internal static class Rules
     public static readonly TimeRule Decision = Rule.Within(
         "decision",
         "A",
-        "If a majority is connected and one of them proposes, they all know the decision within {}, even if a reply takes 100 ms.",
+        "If a majority of the servers are connected and one of them proposes a value, all servers of that majority know the decision "
+        + "within {}. This holds even if a reply takes 100 ms.",
         5.Seconds(),
         "no-decision");
 
@@ -42,7 +43,7 @@ internal static class Rules
     public static readonly TimeRule SlowMinority = Rule.Within(
         "slow-minority",
         "A",
-        "If the messages of a minority take seconds, the other servers know a decision within {}.",
+        "If the messages of a minority of the servers are delayed by seconds, the other servers still know the decision within {}.",
         1.Seconds(),
         "no-decision");
 
@@ -50,7 +51,9 @@ internal static class Rules
     public static readonly TimeRule DecisionAfterFaults = Rule.Within(
         "decision-after-faults",
         "A",
-        "Each server that has started an instance knows its decision within {} after the end of all faults. This also holds if a minority stays down, is cut off or has bad links, and while one message in ten is lost each way.",
+        "Within {} after all faults have ended, each server that has started an instance knows its decision. If a minority stays "
+        + "down, is cut off or has bad links, the same limit holds for the other servers. The limit also holds while the network loses "
+        + "one request in ten and one reply in ten.",
         20.Seconds(),
         "no-decision");
 
@@ -58,17 +61,25 @@ internal static class Rules
     public static readonly AmountRule SingleProposerCalls = Rule.AtMost(
         "single-proposer-calls",
         "A",
-        "Among three servers, a value with a single proposer costs at most {} calls for each server.",
+        "If only one of three servers proposes, deciding a value takes at most {} calls per server (18 in total).",
         6,
         "budget");
 
     // 7. The 2015 lab allows the same.
     public static readonly AmountRule ThreeProposersCalls = Rule.AtMost(
-        "three-proposers-calls", "A", "If three servers all propose, a value costs at most {} calls for each server.", 15, "budget");
+        "three-proposers-calls",
+        "A",
+        "If all three servers propose, deciding a value takes at most {} calls per server (45 in total).",
+        15,
+        "budget");
 
     // 576. Without pauses, a solution needs 50,888.
     public static readonly AmountRule NineProposersCalls = Rule.AtMost(
-        "nine-proposers-calls", "A", "If nine servers all propose, five values together cost at most {} calls.", 2400, "budget") with
+        "nine-proposers-calls",
+        "A",
+        "If all nine servers of a group propose, deciding five values takes at most {} calls in total.",
+        2400,
+        "budget") with
     {
         OnlyStaged = "A search has at most five servers.",
     };
@@ -77,7 +88,8 @@ internal static class Rules
     public static readonly AmountRule LateProposerCalls = Rule.AtMost(
         "late-proposer-calls",
         "A",
-        "If two of five servers are down, and the only proposer doesn't know that they have used higher ballots, a value costs at most {} calls.",
+        "Suppose that two of five servers have used high ballots, and are now down. The only proposer is a server that has not heard "
+        + "of these ballots. Deciding a value then takes at most {} calls in total.",
         60,
         "budget") with
     {
@@ -89,17 +101,20 @@ internal static class Rules
     public static readonly Rule Max = Rule.Safety(
         "max",
         "B",
-        "`Max` is the highest instance that the server has heard of, from its service or in any message, and -1 at first. It goes back only in a restart.");
+        "`Max` is the highest instance that the server has heard of, either from its service or in any message. It is -1 at first. It "
+        + "never decreases, except when the server restarts.");
 
     public static readonly Rule Min = Rule.Safety(
         "min",
         "B",
-        "`Min` is 0 until all services have called `Done`, and then at most one more than their lowest `Done`. It never goes back, not even in a restart.");
+        "`Min` is 0 until the services of all servers have called `Done`. After that, it is at most one more than the lowest of their "
+        + "`Done` values. `Min` never decreases, not even when the server restarts.");
 
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
         "B",
-        "Once every server has proposed after the last `Done`, `Min` is one more than the lowest `Done` on all servers within {}. A service need not repeat `Done` after a restart.",
+        "Suppose that every server has proposed a value since the last call of `Done`. Then, within {}, `Min` on every server is one "
+        + "more than the lowest `Done` value. This holds even if a service has restarted, and has not called `Done` again.",
         5.Seconds(),
         "min");
 
@@ -110,7 +125,8 @@ internal static class Rules
     public static readonly AmountRule FinishedInstanceCalls = Rule.AtMost(
         "finished-instance-calls",
         "B",
-        "If three servers start up to twenty decided or forgotten instances again, they make at most {} calls in the next 100 ms.",
+        "The tests call `Start` again on three servers, for up to twenty instances that are already decided or forgotten. In the next "
+        + "100 ms, the servers make at most {} calls in total.",
         20,
         "budget");
 
@@ -118,7 +134,8 @@ internal static class Rules
     public static readonly AmountRule SavedState = Rule.AtMost(
         "saved-state",
         "B",
-        "A second after all but a few short instances were forgotten, a server's saved state has at most {} bytes.",
+        "Suppose that all instances are forgotten, except for a few with short values. One second later, a server's saved state has "
+        + "at most {} bytes.",
         1500);
 
     // ---- Part C --------------------------------------------------------------------------------------------------------------
@@ -126,31 +143,38 @@ internal static class Rules
     public static readonly Rule Linearizable = Rule.Safety(
         "linearizable",
         "C",
-        "Each operation is executed once, at one instant between its call and its return, even if it was sent several times and to several servers. Keys and values can be any strings.",
+        "Each operation is executed exactly once, at one instant between its call and its return, even if it was sent several times "
+        + "and to several servers. Keys and values can be any strings.",
         "not-linearizable");
 
     public static readonly Rule Minority = Rule.Safety(
         "minority",
         "C",
-        "While none of the servers that a client reaches is connected with a majority, its operations don't return. This includes gets. A write returns only after Paxos has decided it.");
+        "While a client can reach only servers that are cut off from a majority, its operations must not return, not even gets. A put "
+        + "or an append returns only after Paxos has decided it.");
 
     // 0.005 s; 0.35 s while servers catch up
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "C",
-        "Without faults, an operation returns within {}, even if messages from and to its server take 5 ms.",
+        "Without faults, an operation returns within {}. This holds even if each message to or from the client's server takes 5 ms.",
         5.Seconds(),
         "no-answer");
 
     // 147; 344 with a variant that polls every 5 ms
     public static readonly AmountRule FiftyOperations = Rule.AtMost(
-        "fifty-operations", "C", "With three servers, fifty operations, one after the other, take at most {} ms.", 2000, "slow-operations");
+        "fifty-operations",
+        "C",
+        "With three servers, a client does fifty operations, one after the other. Together, they take at most {} ms.",
+        2000,
+        "slow-operations");
 
     // 0.010 s
     public static readonly TimeRule OperationWithSlowMinority = Rule.Within(
         "operation-with-slow-minority",
         "C",
-        "If the messages of a minority take seconds, an operation at another server returns within {}. The clerk is first given time to find such a server.",
+        "If the messages of a minority of the servers are delayed by seconds, an operation at one of the fast servers returns within "
+        + "{}. A clerk's first operation gets extra time to find a fast server.",
         2.Seconds(),
         "slow-operations");
 
@@ -158,7 +182,7 @@ internal static class Rules
     public static readonly TimeRule OtherServer = Rule.Within(
         "other-server",
         "C",
-        "If a minority can't answer, an operation returns within {}, even if its clerk asks these servers first.",
+        "If a minority of the servers can't answer, an operation returns within {}, even if the clerk asks those servers first.",
         8.Seconds(),
         "no-answer") with
     {
@@ -169,14 +193,16 @@ internal static class Rules
     public static readonly TimeRule Throughput = Rule.Within(
         "throughput",
         "C",
-        "With five servers, ten continuously busy clients complete eighty operations within {}.",
+        "With five servers and ten clients that send operations nonstop, the clients complete a total of eighty operations within {}.",
         5.Seconds(),
         "slow-operations");
 
     public static readonly TimeRule AnswerAfterFaults = Rule.Within(
         "answer-after-faults",
         "C",
-        "After the end of all faults, each operation returns within {}, even one that was already under way. The same holds if a minority stays down or cut off, or if the client reaches only one server of a connected majority.",
+        "Once all faults have ended, each operation returns within {}, even one that was already under way. The same limit holds if a "
+        + "minority of the servers stays down or cut off. It also holds if the client can reach only one server, as long as that server "
+        + "is connected with a majority.",
         20.Seconds(),
         "no-answer") with
     {
@@ -187,7 +213,8 @@ internal static class Rules
     public static readonly AmountRule WorkDuringFaults = Rule.AtLeast(
         "work-during-faults",
         "C",
-        "During intermittent faults, the clients together complete at least {} operations in a minute, and three times as many if messages are only lost.",
+        "While faults come and go, the clients complete a total of at least {} operations in a minute. If lost messages are the only "
+        + "fault, they complete at least 30.",
         10,
         "no-answer") with
     {
@@ -198,7 +225,8 @@ internal static class Rules
     public static readonly TimeRule LastingFaults = Rule.Within(
         "lasting-faults",
         "C",
-        "Instances are also decided, and operations return, within {} if a minority stays paused, or if the links of one server keep losing up to half of their messages.",
+        "Suppose that a minority of the servers stays paused, or that one server's links keep losing up to half of their messages. "
+        + "Each instance is still decided, and each operation still returns, within {}.",
         40.Seconds(),
         "no-decision") with
     {
@@ -209,7 +237,8 @@ internal static class Rules
     public static readonly AmountRule OperationCalls = Rule.AtMost(
         "operation-calls",
         "C",
-        "If operations don't overlap, each costs at most {} calls for each server. The calls of clients count, too.",
+        "If operations run one after the other, an operation takes at most {} calls per server on average (45 in total with three "
+        + "servers). The clients' calls count, too.",
         15,
         "budget");
 
@@ -217,27 +246,34 @@ internal static class Rules
     public static readonly AmountRule ConcurrentOperationCalls = Rule.AtMost(
         "concurrent-operation-calls",
         "C",
-        "With five servers and ten continuously busy clients, an operation costs at most {} calls for each server.",
+        "With five servers and ten clients that send operations nonstop, an operation takes at most {} calls per server on average "
+        + "(125 in total).",
         25,
         "budget");
 
     public static readonly TimeRule IdleServersLearn = Rule.Within(
         "idle-servers-learn",
         "C",
-        "A server without clients learns the decisions that it has missed. Once it has heard of the instance or of a later decision, it may take at most {} for each.",
+        "A server without clients must still learn the decisions that it has missed, and may take up to {} for each. The time starts "
+        + "once the server has heard of the missed instance, or knows the decision of a later instance.",
         20.Seconds(),
         "saved-state");
 
     // 0. The limit allows for heartbeats.
     public static readonly AmountRule IdleCalls = Rule.AtMost(
-        "idle-calls", "C", "In a second without client requests, up to five servers make at most {} calls.", 300, "budget");
+        "idle-calls",
+        "C",
+        "While no client sends requests, a group of up to five servers makes at most {} calls a second in total.",
+        300,
+        "budget");
 
     // 578
     public static readonly AmountRule ServiceState = Rule.AtMost(
         "service-state",
         "C",
-        "Long values are freed. Once ten short operations have followed them and three seconds have passed, the saved state has at most "
-        + "{} bytes, without the snapshot. This also holds if another server has rejoined just before these operations.",
+        "Old operations must not stay on the disk. The tests put long values, and then do ten short operations over three seconds. "
+        + "After that, a server's saved state has at most {} bytes, not counting the snapshot. This also holds if another server has "
+        + "rejoined just before the short operations.",
         20_000,
         "saved-state") with
     {
@@ -248,7 +284,7 @@ internal static class Rules
     public static readonly AmountRule SnapshotSize = Rule.AtMost(
         "snapshot-size",
         "C",
-        "A snapshot of a few short values has at most {} bytes, however many operations there were.",
+        "If the service holds only a few short values, its snapshot has at most {} bytes, however many operations were executed.",
         1500,
         "saved-state");
 }
