@@ -32,13 +32,14 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         // The reference needs 6 calls.
         BudgetPerRequest(
             "few-calls",
-            "Without faults, three servers make at most {} calls for each value.",
+            "Without faults, a group of three servers makes a total of at most {} calls for each value that is broadcast.",
             30,
             "calls",
             () => Network.Calls);
         BudgetPerSecond(
             "quiet",
-            "If no server has stopped, and 15 s have passed since the last fault and broadcast, the servers make {} calls.",
+            "If no server has stopped, the servers must eventually fall silent. Once 15 s have passed since both the last fault and "
+            + "the last broadcast, they make {} calls.",
             0,
             "calls",
             () => Network.Calls);
@@ -53,12 +54,12 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         FromPart("C");
         Always(
             "fifo-order",
-            "A server delivers a value only after all values that its sender had broadcast before it.",
+            "If a server broadcasts value A and later value B, no server delivers B until it has delivered A.",
             Deliveries,
             delivery => RequireEarlier(delivery, Broadcasts));
         Always(
             "causal-order",
-            "A server delivers a value only after all values that its sender had delivered when `Broadcast` was called.",
+            "If a server has already delivered value A when it broadcasts value B, no server delivers B until it has delivered A.",
             Deliveries,
             delivery => RequireEarlier(delivery, Deliveries));
     }

@@ -7,6 +7,7 @@ internal static class Rules
     public static readonly AmountRule FewBytes = Rule.AtMost(
         "few-bytes",
         "C",
-        "Without faults, three servers send at most {} bytes for each value, even after hundreds of values. A number counts as 8 bytes.",
+        "Without faults, a group of three servers sends a total of at most {} bytes for each value, even after hundreds of values "
+        + "have been broadcast. Each number in a message counts as 8 bytes.",
         5000);
 }
