@@ -53,8 +53,8 @@ internal static class Rules
     public static readonly Rule KeepsCallers = Rule.Safety(
         "keeps-callers",
         "A",
-        "While a leader stays in its term, `SubmitAsync` must not return `null`, so it can't have a timeout. If the leader can't "
-        + "reach a majority, its callers keep waiting, even for minutes.",
+        "As long as a server remains the leader of its term, `SubmitAsync` must not return `null`, so it can't have a timeout. If the "
+        + "leader can't reach a majority, its callers keep waiting, even for minutes.",
         "wrong-answer") with
     {
         LoosenedIn = "1.9.0",
@@ -87,8 +87,8 @@ internal static class Rules
     public static readonly TimeRule Release = Rule.Within(
         "release",
         "A",
-        "On a follower, `SubmitAsync` must return `null` within {}. Once a replaced leader can learn of the new leader, it has the "
-        + "same time to return `null` to all its waiting callers.",
+        "On a follower, `SubmitAsync` must return `null` within {}. A leader that has been replaced must also return `null` to all "
+        + "its waiting callers within that limit. Its time begins as soon as messages can tell it of the new leader.",
         1.Seconds(),
         "never-released") with
     {
@@ -107,16 +107,16 @@ internal static class Rules
     public static readonly AmountRule EarlySnapshots = Rule.AtMost(
         "early-snapshots",
         "A",
-        "Don't take snapshots while the log is far below `logLimit`. If `logLimit` is 100,000 or more, the tests allow {} snapshots "
-        + "for a hundred short commands. In parts A and B, `logLimit` is `long.MaxValue`.",
+        "`logLimit` is the size of Raft's saved state at which a snapshot is due (see part C). If `logLimit` is 100,000 or more, the "
+        + "limit for a hundred short commands is {} snapshots. In parts A and B, `logLimit` is `long.MaxValue`.",
         0,
         "budget");
 
     public static readonly TimeRule CatchUp = Rule.Within(
         "catch-up",
         "A",
-        "After the faults have ended, every state machine should catch up with the leader's state machine within {}, even if no new "
-        + "command arrives.",
+        "Suppose that the faults have ended, but no new command arrives. Every state machine should still catch up with the leader's "
+        + "state machine within {}.",
         60.Seconds(),
         "no-answer") with
     {
@@ -146,9 +146,9 @@ internal static class Rules
         "maybe",
         "B",
         "A put that the clerk reports as refused is never executed. When a server reports a wrong version, the clerk returns "
-        + "`VersionMismatch` if it sent the put only once. If it sent the put more than once, it returns `Maybe` instead, unless your "
-        + "servers remember their earlier answers. No other put may return `Maybe`. Without faults, a clerk that knows the leader "
-        + "sends each put only once.");
+        + "`VersionMismatch` if it sent the put only once, and `Maybe` if it sent the put more than once. (If your servers remember the "
+        + "result of each put, the clerk may return that result instead of `Maybe`.) No other put may return `Maybe`. Without faults, a "
+        + "clerk that knows the leader sends each put only once.");
 
     public static readonly Rule NeedsMajority = Rule.Safety(
         "needs-majority",
@@ -192,9 +192,9 @@ internal static class Rules
     public static readonly TimeRule Rejoined = Rule.Within(
         "rejoin",
         "B",
-        "While a client reaches only a minority of the servers, or none, its operation waits. Once everything is connected again, "
-        + "the operation must return within {}. If the old leader was in that minority and has stepped down, the tests add the time "
-        + "for an election.",
+        "Suppose that an operation is waiting because its client is cut off, alone or with a minority of the servers. Once everything "
+        + "is connected again, the operation must return within {}. If that minority had a leader that has stopped leading meanwhile, "
+        + "the tests add 5 s for an election.",
         3.Seconds(),
         "no-answer") with
     {
@@ -219,9 +219,9 @@ internal static class Rules
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
-        "The clients must make progress, even while faults come and go. Without faults, they must together complete {} operations "
-        + "within a minute. The minimum is 30 with crashes or lost messages, and 15 with partitions or pauses. Many scenarios ask for "
-        + "fewer.",
+        "Some scenarios require the clients together to complete a certain number of operations within a minute. A scenario without "
+        + "faults requires up to {} operations. One in which crashes or lost messages come and go requires up to 30. One in which "
+        + "partitions or pauses come and go requires up to 15.",
         40,
         "no-answer").Plus(1 - 40) with
     {
@@ -264,9 +264,9 @@ internal static class Rules
     public static readonly AmountRule LogSize = Rule.AtMost(
         "log-size",
         "C",
-        $"As long as a server's commands get committed, its saved state must shrink to the allowed size within {LogSizeSeconds} s. If "
-        + "`logLimit` is 600 or less, that size is {} bytes. It is 4,000 bytes for a `logLimit` of 1,000, and 6,000 bytes for a "
-        + "`logLimit` of 2,000.",
+        "The allowed size of the saved state is {} bytes if `logLimit` is 600 or less. It is 4,000 bytes for a `logLimit` of 1,000, "
+        + "and 6,000 bytes for a `logLimit` of 2,000. As long as a server's commands get committed, its saved state must shrink to the "
+        + $"allowed size within {LogSizeSeconds} s.",
         2000,
         "budget") with
     {

@@ -64,15 +64,15 @@ internal static class Rules
     public static readonly Rule Maybe = Rule.Safety(
         "maybe",
         "B",
-        "A put returns `Maybe` if the clerk sent it again, was told that the key has a different version, and can't know whether the "
-        + "put was executed. In no other case may a put return `Maybe`.");
+        "Suppose that the clerk resends a put, and is told that the key has a different version. If the clerk then can't know whether "
+        + "the put was executed, it returns `Maybe`. No other put may return `Maybe`.");
 
     // 0.47 s
     public static readonly TimeRule UnreliableOperation = Rule.Within(
         "lossy-operation",
         "B",
-        "If the network loses one message in ten in each direction, an operation must still return within {}. In these tests, a call "
-        + "returns `null` soon after its message is lost.",
+        "Suppose that the network loses one message in ten in each direction, and that a call returns `null` soon after such a loss. "
+        + "An operation must then return within {}.",
         30.Seconds(),
         "no-answer");
 
@@ -80,8 +80,8 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "Once all faults have ended, every operation that is still waiting must return within {}. The same limit applies if a link "
-        + "loses an operation's first request, and then stays slow.",
+        "Once all faults have ended, every operation that is still waiting must return within {}. This also holds if a slow link has "
+        + "lost the operation's first request. The time then counts from when the link stops losing messages, although it stays slow.",
         35.Seconds(),
         "no-answer");
 
@@ -90,15 +90,15 @@ internal static class Rules
         "few-resends",
         "B",
         "A clerk that is cut off from the server must not flood the network. With two operations waiting, it may send at most {} "
-        + "requests in 30 s. If its calls return `null` immediately, it may send that many in 10 s.",
+        + "requests in 30 s. If each call returns `null` immediately, the clerk may send at three times that rate.",
         3000,
         "budget");
 
     public static readonly AmountRule Quiet = Rule.AtMost(
         "quiet",
         "B",
-        "Idle clients must stop sending. After the last call to a clerk or a lock has returned, the tests wait 15 s, and then allow "
-        + "{} further requests.",
+        "Idle clients must stop sending. The tests wait until 15 s after the last call to a clerk (or, in part C, to a lock) has "
+        + "returned. From then on, the limit is {} requests.",
         0,
         "budget");
 
@@ -114,8 +114,8 @@ internal static class Rules
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",
-        "Even if a client's link stays slow, or keeps losing half of its messages, each operation should return within {}. The same "
-        + "limit applies to acquiring a free lock.",
+        "Even if a client's link stays slow, or keeps losing half of its messages, each operation should return within {}. In part C, "
+        + "the same limit applies to acquiring a free lock.",
         120.Seconds(),
         "no-answer") with
     {

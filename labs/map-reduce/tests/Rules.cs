@@ -64,9 +64,10 @@ internal static class Rules
     public static readonly AmountRule OneWorker = Rule.AtMost(
         "no-needless-work",
         "all",
-        "A task goes to only {} worker at first, and to one more worker each time its timeout of ten seconds runs out. A task that "
-        + "is done is never given out again. Each crash may cause at most three extra maps (multiplied by the number of tasks that a "
-        + "worker runs at once). Between getting a task and reporting it, a worker may pause for at most 200 ms.",
+        "A task goes to only {} worker at first, and to at most one more each time its timeout of ten seconds runs out. A task that "
+        + "is done is never given out again. Each crash may cause at most three maps to run again. (If your workers run several tasks "
+        + "at once, the tests allow three for each of those tasks.) Between getting a task and reporting it, your worker may add at "
+        + "most 200 ms of delays of its own.",
         1,
         "budget");
 
@@ -75,7 +76,7 @@ internal static class Rules
         "next-worker",
         "B",
         "If a worker begins a task and doesn't finish it, an idle worker must begin the same task at most {} later. If two tasks are "
-        + "late, neither may delay the other.",
+        + "late at once, the second must not have to wait for a further timeout.",
         12500.Milliseconds(),
         "the-job-never-ends");
 
