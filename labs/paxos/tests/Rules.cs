@@ -24,7 +24,8 @@ internal static class Rules
     public static readonly Rule DecisionStays = Rule.Safety(
         "decision-stays",
         "A",
-        "A server that knows a decision keeps reporting it, until it restarts or the instance is forgotten.",
+        "A server that knows a decision keeps reporting it until the server restarts. The only exception comes in part B, where "
+        + "servers forget old instances.",
         "decision-lost");
 
     public static readonly Rule Status = Rule.Safety(
@@ -107,8 +108,8 @@ internal static class Rules
     public static readonly Rule Min = Rule.Safety(
         "min",
         "B",
-        "`Min` is 0 until the services of all servers have called `Done`. After that, it is at most one more than the lowest of their "
-        + "`Done` values. `Min` never decreases, not even when the server restarts.");
+        "`Min` is 0 until the services of all servers have called `Done`. After that, its target is the lowest `Done` value plus one. "
+        + "`Min` may lag behind this target, but must never exceed it. `Min` never decreases, not even when the server restarts.");
 
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
@@ -157,7 +158,8 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "C",
-        "Without faults, an operation returns within {}. This holds even if each message to or from the client's server takes 5 ms.",
+        "Without faults, an operation returns within {}. This also holds if the server that proposes the operation has slower links "
+        + "than the others (5 ms for each message), so that their empty operations could win every instance.",
         5.Seconds(),
         "no-answer");
 
@@ -165,7 +167,7 @@ internal static class Rules
     public static readonly AmountRule FiftyOperations = Rule.AtMost(
         "fifty-operations",
         "C",
-        "With three servers, a client does fifty operations, one after the other. Together, they take at most {} ms.",
+        "With three servers, fifty operations that run one after the other take at most 2 s ({} ms) in total.",
         2000,
         "slow-operations");
 
@@ -174,7 +176,7 @@ internal static class Rules
         "operation-with-slow-minority",
         "C",
         "If the messages of a minority of the servers are delayed by seconds, an operation at one of the fast servers returns within "
-        + "{}. A clerk's first operation gets extra time to find a fast server.",
+        + "{}. When the delays begin, a clerk gets several extra seconds for one operation, so that it can find a fast server.",
         2.Seconds(),
         "slow-operations");
 
@@ -254,8 +256,9 @@ internal static class Rules
     public static readonly TimeRule IdleServersLearn = Rule.Within(
         "idle-servers-learn",
         "C",
-        "A server without clients must still learn the decisions that it has missed, and may take up to {} for each. The time starts "
-        + "once the server has heard of the missed instance, or knows the decision of a later instance.",
+        "A server without clients must still learn the decisions that it has missed. It may take up to {} for the first, as long "
+        + "again for the second, and so on. The time starts once the server has heard of the missed instance, or knows the decision of "
+        + "a later instance.",
         20.Seconds(),
         "saved-state");
 
@@ -271,9 +274,9 @@ internal static class Rules
     public static readonly AmountRule ServiceState = Rule.AtMost(
         "service-state",
         "C",
-        "Old operations must not stay on the disk. The tests put long values, and then do ten short operations over three seconds. "
-        + "After that, a server's saved state has at most {} bytes, not counting the snapshot. This also holds if another server has "
-        + "rejoined just before the short operations.",
+        "Long values must not stay in the saved state. The tests put long values, and then do ten short operations over three "
+        + "seconds. After that, a server's saved state has at most {} bytes, not counting the snapshot. This also holds if another "
+        + "server was down or cut off during the long puts, and came back just before the short operations.",
         20_000,
         "saved-state") with
     {

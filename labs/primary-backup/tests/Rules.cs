@@ -23,9 +23,10 @@ internal static class Rules
     public static readonly Rule NextServers = Rule.Safety(
         "next-servers",
         "A",
-        "If the primary is dead, its backup becomes the primary, and a live idle server becomes the new backup in that same view. If "
-        + "the backup is dead or missing, a live idle server takes its place. If the primary and the backup are both dead, nothing "
-        + "changes until one of them pings.",
+        "If the primary is dead, its backup becomes the primary, and a live idle server becomes the backup in that same view. If the "
+        + "primary is alive, but its backup is dead or missing, a live idle server becomes the backup. Replacing a dead backup may take "
+        + "one view or two. If there is no idle server, the new view has no backup. If the primary and the backup are both dead, "
+        + "nothing changes until one of them pings.",
         "wrong-view") with
     {
         LoosenedIn = "1.11.0",
@@ -53,9 +54,9 @@ internal static class Rules
     public static readonly TimeRule NextView = Rule.Within(
         "next-view",
         "A",
-        "When the rules call for a new view, the view service makes it within {}. The time starts when a server counts as dead, or "
-        + "when the ping arrives that makes the change necessary. Removing a dead backup and adding a new one must both fit into this "
-        + "time. If pings can be delayed, the tests wait longer.",
+        "When the rules call for a new view, the view service makes it within {}. The time starts with the event that calls for the "
+        + "view: either a server counts as dead, or a ping arrives, such as the primary's acknowledgement or a new server's first ping. "
+        + "Removing a dead backup and adding a new one must both fit into this time. If pings can be delayed, the tests wait longer.",
         2500.Milliseconds(),
         "no-view") with
     {
@@ -74,8 +75,8 @@ internal static class Rules
     public static readonly Rule Consent = Rule.Safety(
         "consent",
         "B",
-        "Only the primary answers clients, and only after its backup has confirmed the operation. This applies to gets, too. If both "
-        + "servers that have the data are dead, no server answers.",
+        "Only the primary answers clients. If it has a backup, it answers only after the backup has confirmed the operation. This "
+        + "applies to gets, too. If both servers that have the data are dead, no server answers.",
         "answer-without-backup");
 
     public static readonly Rule NoDisk = Rule.Safety("no-disk", "B", "A server doesn't use `node.Persister`.");
@@ -83,16 +84,16 @@ internal static class Rules
     public static readonly Rule Pings = Rule.Progress(
         "pings",
         "B",
-        "A server pings every `Pace.Ping`, even while it waits for something else. As long as its pings arrive, the view service "
-        + "keeps the server in the view.",
+        "A server pings every `Pace.Ping`, even while it waits for something else. A primary or a backup stays in the view as long as "
+        + "its pings arrive.",
         "no-view");
 
     // 0.14 s
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "B",
-        "While nothing is wrong, an operation returns within {}, even if the backup takes 100 ms to reply. In asynchronous mode (part "
-        + "C), this limit also holds if the client and the primary are cut off from all other nodes.",
+        "While nothing is wrong, an operation returns within {}, even if the backup takes 100 ms to reply. In the asynchronous mode "
+        + "that you add in part C, this limit also holds if the client and the primary can reach only each other.",
         1.Seconds(),
         "no-answer");
 
@@ -134,8 +135,9 @@ internal static class Rules
     public static readonly AmountRule SilentLosses = Rule.AtLeast(
         "silent-losses",
         "B",
-        "Suppose that the network loses one request in ten and one reply in ten, and a caller notices a loss only when its call times "
-        + "out. Three clients must still complete a total of at least {} operations in 30 s.",
+        "A call usually returns `null` soon after its request or reply is lost, but in some tests it waits for its whole timeout. If "
+        + "such a test loses one request in ten and one reply in ten, three clients must still complete a total of at least {} "
+        + "operations in 30 s.",
         20,
         "no-answer") with
     {
@@ -217,8 +219,9 @@ internal static class Rules
     public static readonly Rule SamePrimary = Rule.Safety(
         "same-primary",
         "C",
-        "Each operation is executed at most once. As long as the primary stays the same, all operations are linearizable. They must "
-        + "also be linearizable if the backup takes over after it has had time to get them all.",
+        "Each operation is executed at most once. As long as the primary stays the same, all operations are linearizable. If the "
+        + "backup takes over, the operations must still be linearizable, provided that the old primary had time to send them: 1 s while "
+        + "nothing is wrong, or 15 s after faults have ended.",
         "not-linearizable");
 
     /// <summary>The time for a new view from a step of a scenario. First a server must count as dead, or a ping must arrive.</summary>
