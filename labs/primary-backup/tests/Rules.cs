@@ -29,7 +29,7 @@ internal static class Rules
         + "nothing changes until one of them pings.",
         "wrong-view") with
     {
-        LoosenedIn = "1.11.0",
+        LoosenedIn = "1.16.0",
     };
 
     public static readonly Rule PrimaryHasData = Rule.Safety(

@@ -29,6 +29,17 @@ public sealed class PriceTests
     }
 
     [Test]
+    public void A_backup_that_joins_one_view_later_fails_only_the_scenario_about_it()
+    {
+        var subject = Load("primary-backup", Find("primary-backup", "idle-server-taken-in-one-view-later"));
+        var scenarios = Catalog.Open("primary-backup").Suite.Scenarios.Where(scenario => scenario.Part == "A");
+
+        var failed = scenarios.Where(scenario => TrialRunner.Run(scenario, subject, seed: 1).Verdict != Verdict.Passed);
+
+        Assert.That(failed.Select(scenario => scenario.Name), Is.EqualTo(["An_idle_server_joins_in_the_same_view_change"]));
+    }
+
+    [Test]
     public void A_timeout_in_SubmitAsync_costs_at_most_three_points()
     {
         var subject = Load("kv-raft", Find("kv-raft", "gives-up-waiting"));
