@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
@@ -32,6 +33,25 @@ public sealed class AllowedDesignTests
         """;
 
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
+
+    [Test]
+    public void A_gossip_with_a_request_for_each_type_fits_the_shortest_interval_of_its_page()
+    {
+        string page = string.Join(' ', File.ReadLines(Path.Combine(Catalog.LabsFolder, "eventual", "README.md")));
+        string shortest = Regex.Match(page, @"every (\d+) to \d+ ms").Groups[1].Value;
+        var lab = Catalog.Open("eventual");
+        var variant = MutantBank.Open(Catalog, Catalog.LabOf("eventual")).CorrectVariants().Single(one => one.Name == "early-and-often");
+        const string Call = "_node.Start(() => PullAsync(other));";
+        var files = variant.Files.Select(file => SourceFile.OfText(file.Path, file.Text()
+            .Replace("PullInterval = 100.", $"PullInterval = {shortest}.", StringComparison.Ordinal)
+            .Replace(Call, Call + Call + Call, StringComparison.Ordinal)));
+        var subject = new MutantCompiler(lab, Catalog, hasRules: false).Load(variant with { Files = [.. files] });
+
+        var result = TrialRunner.Run(lab.Suite.Find("Servers_that_agree_send_little")!, subject, seed: 1);
+
+        Assert.That(variant.Files.Select(file => file.Text()), Has.One.Contains(Call));
+        Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
+    }
 
     [Test]
     public void An_asynchronous_primary_may_stop_until_it_has_learned_a_view_that_its_backup_knows()
