@@ -12,6 +12,7 @@ internal sealed class FirstFailure
     private readonly GradeRequest _request;
     private readonly Dictionary<string, TrialTally> _tallies = [];
     private readonly HashSet<(string Scenario, ulong Seed)> _failedLastTime = [];
+    private readonly Dictionary<string, int> _placesInSuite;
     private bool _isFound;
     private FailedTrial? _toShow;
 
@@ -21,6 +22,7 @@ internal sealed class FirstFailure
     public FirstFailure(GradeRequest request, RememberedSeeds remembered)
     {
         _request = request;
+        _placesInSuite = request.Scenarios.Index().ToDictionary(one => one.Item.Name, one => one.Index);
         // A student who grades only an optional part, or only own tests, wants to see their failures.
         bool givesPoints = request.Scenarios.Any(scenario => scenario.Points > 0);
         foreach (var scenario in request.Scenarios)
@@ -40,13 +42,8 @@ internal sealed class FirstFailure
     public static bool IsUsefulFor(GradeRequest request, bool isOwnWork) =>
         request.Scenarios.Sum(request.TrialsOf) > (isOwnWork ? 1 : TrialsOfShortGrade);
 
-    /// <summary>Returns the round in which a trial should run. Each round has twice as many trials of every scenario.</summary>
-    public int RoundOf(TrialOrder order)
-    {
-        if (!_tallies.ContainsKey(order.Scenario)) return int.MaxValue;
-        if (_failedLastTime.Contains((order.Scenario, order.Seed))) return 0;
-        return 1 + BitOperations.Log2((uint)order.Trial + 1);
-    }
+    /// <summary>Returns when a trial should run. Each round has twice as many trials of every scenario, in the suite's order.</summary>
+    public (int Round, int Scenario) PlaceOf(TrialOrder order) => (RoundOf(order), _placesInSuite[order.Scenario]);
 
     /// <summary>Records a finished trial. Only one thread at a time may call this.</summary>
     public void Add(Scenario scenario, TrialResult result)
@@ -63,6 +60,13 @@ internal sealed class FirstFailure
 
     /// <summary>Returns the failure to the first thread that asks after it was found; otherwise null.</summary>
     public FailedTrial? Take() => Interlocked.Exchange(ref _toShow, null);
+
+    private int RoundOf(TrialOrder order)
+    {
+        if (!_tallies.ContainsKey(order.Scenario)) return int.MaxValue;
+        if (_failedLastTime.Contains((order.Scenario, order.Seed))) return 0;
+        return 1 + BitOperations.Log2((uint)order.Trial + 1);
+    }
 }
 
 /// <summary>A trial that has failed, and its scenario.</summary>

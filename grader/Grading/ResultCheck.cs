@@ -54,7 +54,12 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
 
         var whole = request with { Trials = saved.Trials(Scenarios) };
         var endedEarly = pairs.Where(pair => saved.StatesEarlyEnd(pair.Stored, whole.TrialsOf(pair.Scenario)));
-        return whole with { EarlyEnds = endedEarly.ToDictionary(pair => pair.Scenario.Name, pair => pair.Stored.Failed) };
+        return whole with
+        {
+            EarlyEnds = endedEarly.ToDictionary(pair => pair.Scenario.Name, pair => pair.Stored.Failed),
+            TrialsByScenario = pairs.ToDictionary(
+                pair => pair.Scenario.Name, pair => MayBeGivenUp(pair.Stored) ? pair.Stored.Trials : whole.TrialsOf(pair.Scenario)),
+        };
     }
 
     /// <summary>Prints the differences in the receipt, which make it pointless to run any trial.</summary>
@@ -106,6 +111,10 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         if (differences.Any(difference => difference.Member == Difference.Tests)) PrintAdvice(request, hasChanged: changed.Count > 0);
         return ExitStatus.PointsLost;
     }
+
+    // In files from before 1.16.0, a student's own grade may end after three failed trials that its scenario tolerates.
+    private bool MayBeGivenUp(TestResult stored) =>
+        Release.IsBefore(_file.Framework, "1.16.0") && stored is { Verdict: TestVerdict.Failed, Trials: 3, Failed: 3 };
 
     private static int TrialsOf((Scenario Scenario, TestResult Stored) pair) => pair.Stored.Trials is > 0 and <= TrialsMax
         ? pair.Stored.Trials

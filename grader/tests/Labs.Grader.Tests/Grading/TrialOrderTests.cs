@@ -32,6 +32,31 @@ public sealed class TrialOrderTests
     }
 
     [Test]
+    public void A_search_runs_after_the_staged_scenarios_but_keeps_its_place_in_the_result()
+    {
+        var catalog = new LabCatalog(LabsProcess.Root);
+        var keeper = catalog.Open("keeper");
+        var files = new SubmissionLocator(catalog, keeper.Suite.Lab).Read(Path.Combine(LabsProcess.Root, "solutions-private")).Files;
+        var request = new GradeRequest
+        {
+            Suite = keeper,
+            Scenarios = [.. keeper.Suite.Scenarios.OrderByDescending(scenario => scenario.IsSearch)],
+            Submission = LoadedSubmission.Compile(keeper, "reference", files, below: []),
+            BaseSeed = 1,
+            Trials = 2,
+            Jobs = 1,
+            Limits = WorkerLimits.Default,
+        };
+        List<string> trace = [];
+        using var run = new GradingRun(request, (scenario, _) => trace.Add(scenario.IsSearch ? "search" : "staged"));
+
+        run.Run(CancellationToken.None);
+
+        Assert.That(trace[..4], Is.EqualTo(["staged", "staged", "search", "search"]));
+        Assert.That(run.Result.Tests[0].Name, Is.EqualTo("Search_in_crashes"));
+    }
+
+    [Test]
     public void A_scenario_with_a_tolerated_failure_waits_for_those_without_one()
     {
         string[] scenarios = ["late", "late", "late", "unlucky", "unlucky", "right", "right"];

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
@@ -31,6 +32,23 @@ public sealed class VerifyTests
         var outcome = course.Grade("--verify", ".labs/keeper/part-A.json");
 
         Assert.That(outcome.Status, Is.Zero, outcome.Output + outcome.Error);
+    }
+
+    [Test]
+    public void An_end_after_three_tolerated_failures_is_verified_only_if_its_release_could_end_so([Values] bool isOfEarlierRelease)
+    {
+        using var submission = EchoSubmission.Saying("return node.Id == 1 && text == \"hello\" ? \"no\" : text;");
+        var ofThree = JsonNode.Parse(submission.GradeToFile("--part", "A,B", "--trials", "3").Json)!["tests"]![1]!;
+        var result = JsonNode.Parse(submission.GradeToFile("--part", "A,B", "--trials", "40").Json)!;
+        result["tests"]![1] = ofThree.DeepClone();
+        result["virtualSeconds"] = result["tests"]!.AsArray().Sum(test => (decimal)test!["virtualSeconds"]!);
+        if (isOfEarlierRelease) result["framework"] = "1.15.0";
+        File.WriteAllText(Path.Combine(submission.Folder, "result.json"), result.ToJsonString());
+
+        var outcome = Verify(submission);
+
+        Assert.That((int)ofThree["failed"]!, Is.EqualTo(3));
+        Assert.That(outcome.Output, Does.StartWith(isOfEarlierRelease ? "Verified" : "Not verified"), outcome.Error);
     }
 
     [Test]
@@ -129,7 +147,7 @@ public sealed class VerifyTests
     {
         using var submission = EchoSubmission.Saying("return \"no\";");
         var (_, json) = submission.GradeToFile();
-        string copy = System.Text.Json.Nodes.JsonNode.Parse(json)!["tests"]![0]!.ToJsonString();
+        string copy = JsonNode.Parse(json)!["tests"]![0]!.ToJsonString();
         string text = json.Replace(original, forged.Replace("{COPY}", copy, StringComparison.Ordinal), StringComparison.Ordinal);
         Assert.That(text, Is.Not.EqualTo(json), "otherwise this test proves nothing");
         File.WriteAllText(Path.Combine(submission.Folder, "result.json"), text);
