@@ -2,13 +2,34 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the jumps of the time of day on nodes that read it, the drift of clocks, and a long sleep that has not ended.</summary>
+/// <summary>Finds the offsets and jumps of the time of day on nodes that read it, the drift of clocks, and a long, open sleep.</summary>
 internal static class ClockFinder
 {
     private const int NodesMax = 3;
     private const int JumpsMax = 3;
+    private const int ClocksMax = 5;
 
-    public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Jumps(scene), .. Sleep(scene)];
+    public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Offsets(scene), .. Jumps(scene), .. Sleep(scene)];
+
+    // No event shows that the clocks begin at different times, but code that compares the times of two nodes fails for that reason.
+    private static IEnumerable<Evidence> Offsets(FailureScene scene)
+    {
+        var offsets = scene.Fields.Log.TimeOfDayOffsets;
+        var failingFirst = scene.Nodes.Where(offsets.ContainsKey).Union(offsets.Keys.Order(Wording.ByNumber));
+        var shown = failingFirst.Take(ClocksMax).OrderBy(node => offsets[node]).ToList();
+        if (shown is not [var earliest, .., var latest] || offsets[earliest] == offsets[latest])
+            yield break;
+        var leads = shown.Skip(1).Select(node => $"{Wording.Span(offsets[node] - offsets[earliest])} on {scene.Words.Name(node)}");
+        string text = "the code reads the time of day, which differs between nodes from the start: "
+            + $"compared with {scene.Words.Name(earliest)}, it is ahead by {string.Join(", ", leads)}";
+        yield return new Evidence(text, scene.Index.Events[0])
+        {
+            At = TimeSpan.Zero,
+            Node = "",
+            Source = null,
+            Origin = EvidenceOrigin.Suite,
+        };
+    }
 
     // A time can be saved or sent, so a jump may take effect much later, and on another node.
     private static List<Evidence> Jumps(FailureScene scene)

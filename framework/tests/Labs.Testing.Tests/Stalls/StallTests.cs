@@ -238,6 +238,21 @@ public sealed class StallTests
         Assert.That(report.Contains("client 0  its time of day jumps", StringComparison.Ordinal), Is.EqualTo(hasJump && isRead), report);
     }
 
+    [TestCase(new[] { -1000, 3800 }, ExpectedResult = true)]
+    [TestCase(new[] { 500, 500 }, ExpectedResult = false)]
+    [TestCase(new[] { 3800 }, ExpectedResult = false)]
+    public bool A_report_says_how_far_the_clocks_differ_if_the_code_reads_unequal_ones(int[] milliseconds)
+    {
+        var offsets = milliseconds.Index().ToDictionary(one => $"toy/{one.Index}", one => one.Item.Milliseconds());
+        var fields = new FieldLog([], []) { TimeOfDayOffsets = offsets };
+        var traced = new TrialResult(1, Verdict.Failed, Run("sleeps") with { Fields = fields });
+
+        var rows = Diagnosis.Of(traced.Run)!.ChooseRows().FindAll(row => row.Text.Contains("time of day", StringComparison.Ordinal));
+
+        Assert.That(rows.Select(row => row.Text), Has.All.Match(@"compared with \D+0, it is ahead by 4\.8 s on \D+1$"));
+        return rows.Count == 1;
+    }
+
     [Test]
     public void The_report_prints_the_chain_with_paths_that_the_reader_can_open()
     {
