@@ -43,18 +43,19 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         ArgumentNullException.ThrowIfNull(assembly);
         var lab = Lab.Load(path);
         var declared = DeclaredSuite.In(assembly);
-        declared.Check(lab, path);
         var methods = Methods(assembly, declared.Scenarios);
         var dropped = methods.Where(one => IsDropped(one.Value.Attribute.Part, lab)).ToDictionary();
         var unlisted = new UnlistedScenarios(lab, methods.Keys.Except(dropped.Keys).Select(name => (name, methods[name].Attribute)));
-        unlisted.RefuseForgotten(path, assembly);
+        var plans = HiddenPlans(assembly, lab, path, methods.Keys);
+        var unknown = lab.Scenarios.ExceptBy([.. methods.Keys, .. plans.Keys, .. declared.Absent.Keys], listed => listed.Name)
+            .Select(listed => DescribeUnknown(listed, lab, assembly));
+        RefuseMismatches(path, [.. unknown, .. unlisted.Forgotten(assembly, declared), .. declared.MismatchesWith(lab)]);
         if (dropped.Count == 0 && lab.StrayName is { } stray)
             throw new LabException(stray);
         if (dropped.Count == methods.Count && dropped.Keys.FirstOrDefault() is { } first)
             throw new LabException($"{path}: 'parts' lacks {dropped[first].Attribute.Part}, the part of {first}; add it.");
-        var plans = HiddenPlans(assembly, lab, path, methods.Keys);
         var written = lab.Scenarios.Where(listed => !dropped.ContainsKey(listed.Name) && !plans.ContainsKey(listed.Name))
-            .Select(listed => Make(listed, lab, methods, path, assembly));
+            .Select(listed => Make(listed, lab, methods, path));
         var all = WithPlans(new Suite(lab, [.. written]), plans, dropped.Keys).ToDictionary(scenario => scenario.Name);
         LabScenario[] kept = [.. lab.Scenarios.Where(listed => all.ContainsKey(listed.Name))];
         var suite = new Suite(lab with { Scenarios = kept }, [.. kept.Select(listed => all[listed.Name])])
@@ -129,22 +130,28 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         return Repository.FindAbove(folder, Lab.FileName) ?? Path.Combine(folder, Lab.FileName);
     }
 
+    // One message names all changes, so that an author is refused only once.
+    private static void RefuseMismatches(string path, string[] mismatches)
+    {
+        if (mismatches is [var only])
+            throw new LabException($"{path}: {only}");
+        if (mismatches.Length > 1)
+            throw new LabException($"{path} needs {mismatches.Length} changes:{string.Concat(mismatches.Select(one => $"\n  {one}"))}");
+    }
+
+    private static string DescribeUnknown(LabScenario listed, Lab lab, Assembly assembly)
+    {
+        string fix = listed.IsHidden
+            ? $"write the scenario in labs/{lab.Name}/{Lab.HiddenFolder}, or save a plan there as {listed.Name}.plan"
+            : "write the scenario";
+        return $"'scenarios' lists {listed.Name}, but {assembly.GetName().Name} has no such scenario; remove the entry or {fix}.";
+    }
+
     private static Scenario Make(
-        LabScenario listed,
-        Lab lab,
-        Dictionary<string, (MethodInfo? Method, ScenarioAttribute Attribute)> methods,
-        string path,
-        Assembly assembly)
+        LabScenario listed, Lab lab, Dictionary<string, (MethodInfo? Method, ScenarioAttribute Attribute)> methods, string path)
     {
         string hidden = $"labs/{lab.Name}/{Lab.HiddenFolder}";
-        if (!methods.TryGetValue(listed.Name, out var found))
-        {
-            string fix = listed.IsHidden
-                ? $"write the scenario in {hidden}, or save a plan there as {listed.Name}.plan"
-                : "write the scenario";
-            throw new LabException($"{path}: 'scenarios' lists {listed.Name}, but {assembly.GetName().Name} has no such scenario; remove the entry or {fix}.");
-        }
-
+        var found = methods[listed.Name];
         var scenario = Scenario.From(found.Method, found.Attribute, listed);
         scenario.DrawnSince = found.Attribute.ChangedIn;
         if (scenario.DrawnSince is { } release && !Release.IsVersion(release))

@@ -13,11 +13,10 @@ internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, Scena
             .OrderBy(one => one.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Refuses a file that lacks a scenario of the author's own.</summary>
-    /// <exception cref="LabException">It lacks one.</exception>
-    public void RefuseForgotten(string path, Assembly suite)
+    /// <summary>Says what to do about each handwritten scenario of the author's own that the file lacks.</summary>
+    public IEnumerable<string> Forgotten(Assembly suite, OwnScenarios declared)
     {
-        foreach (var (name, attribute) in _unlisted)
+        foreach (var (name, attribute) in _unlisted.ExceptBy(declared.Scenarios.Select(one => one.Name), one => one.Name))
         {
             // No release adds a hidden scenario, so its mark was only copied from another one.
             bool isHidden = Suite.IsInHiddenFolder(attribute, lab);
@@ -26,7 +25,7 @@ internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, Scena
             string fix = isHidden
                 ? "Add it, with \"hidden\": true."
                 : $"If it is a test of your own, move it to labs/{lab.Name}/{MyPlan.Folder}, where it needs no entry. If it should give points, add it.";
-            throw new LabException($"{path}: 'scenarios' lacks {name}, a scenario in {suite.GetName().Name}. {fix}");
+            yield return $"'scenarios' lacks {name}, a scenario in {suite.GetName().Name}. {fix}";
         }
     }
 

@@ -172,6 +172,27 @@ public sealed class ServiceTests
             Throws.TypeOf<LabException>().With.Message.Contains("""{ "name": "One_client_gets_right_answers", "points": 5,"""));
     }
 
+    [Test]
+    public void One_refusal_names_all_changes_that_a_lab_json_needs()
+    {
+        string[] listed = [.. Listed[1..], "The_service_works_with_pauses", "The_service_works_with_partitions", "A_removed_scenario"];
+
+        var refusal = Assert.Throws<LabException>(() => Submissions.LoadSuite(Source, listed));
+
+        Assert.That(refusal.Message, Does.Contain("lab.json needs 4 changes:").And.Contain(Listed[0]));
+        Assert.That(listed[^3..], Has.All.Matches<string>(name => refusal.Message.Contains($"lists {name}, ", StringComparison.Ordinal)));
+    }
+
+    [Test]
+    public void A_service_whose_servers_would_stop_is_told_that_they_always_restart()
+    {
+        string source = Source.Replace("AddServers(Harm.Crash", "AddServers(Harm.Stop", StringComparison.Ordinal);
+
+        Assert.That(
+            () => Submissions.LoadSuite(source, Listed),
+            Throws.TypeOf<LabException>().With.Message.Contains("always restart").And.Message.Contains("faults.Permits"));
+    }
+
     private static ServiceDeployment Ranking => field ??= DeploymentWith("""
         var ranking = ImmutableSortedSet.Create(System.Collections.Generic.Comparer<int>.Create((a, b) => b - a), 0, 7);
         Read("ranking", _ => Task.FromResult(ranking), _ => ranking);
