@@ -104,7 +104,7 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
             return $"{NameOf(owner)} ran {options.EventLimitPerInstant + 1:N0} events without any virtual time passing; wait with node.Delay instead of Task.Yield";
         // Within one instant, only the limit of the options applies.
         if (_standstillEvents - EventsThisInstant > _standstillEventsMax)
-            return $"{NameOf(owner)} keeps waiting for a time of zero or less, so virtual time hardly advances; check the time of its delay or timer";
+            return $"virtual time hardly advances while {NameOf(owner)} runs event after event; look for messages that multiply, or for a delay or timer of zero or less";
         return null;
     }
 

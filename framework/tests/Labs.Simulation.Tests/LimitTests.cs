@@ -99,6 +99,21 @@ public sealed class LimitTests
     }
 
     [Test]
+    public void A_standstill_names_both_of_its_usual_causes()
+    {
+        var world = Worlds.Make(new WorldOptions { Seed = 1, LoopLimitDivisor = 100 });
+        world.Add(1, node => node.Start(async () =>
+        {
+            while (true)
+                await node.Delay(TimeSpan.Zero);
+        }));
+
+        var result = world.RunFor(1.Seconds());
+
+        Assert.That(result.Failure?.Reason, Does.Contain("messages that multiply").And.Contain("a delay or timer of zero or less"));
+    }
+
+    [Test]
     public void The_shortest_delay_advances_virtual_time()
     {
         var world = Worlds.Make(new WorldOptions { Seed = 1, EventLimitPerInstant = 1000 });
