@@ -48,7 +48,7 @@ public sealed class VerifyTests
         var outcome = Verify(submission);
 
         Assert.That((int)ofThree["failed"]!, Is.EqualTo(3));
-        Assert.That(outcome.Output, Does.StartWith(isOfEarlierRelease ? "Verified" : "Not verified"), outcome.Error);
+        Assert.That(outcome.Output, Does.Contain(isOfEarlierRelease ? "\nVerified" : "\nNot verified"), outcome.Error);
     }
 
     [Test]
