@@ -5,7 +5,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Decides which points the results of an earlier release get, so that an upgrade changes no score.</summary>
 /// <remarks>Such a result keeps its stored points, because a new release may move points. But a change of <c>lab.json</c> rewrites no
-/// stored result. If the instructor has made one, only today's <c>lab.json</c> knows the points that the earlier release gave last.</remarks>
+/// stored result. After such a change, only today's <c>lab.json</c> knows the points that the earlier release gave last.</remarks>
 /// <param name="results">The results folder.</param>
 /// <param name="scenarios">The scenarios that this release grades.</param>
 internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenario> scenarios)
