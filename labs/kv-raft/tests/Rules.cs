@@ -64,9 +64,9 @@ internal static class Rules
     public static readonly TimeRule Answer = Rule.Within(
         "fast-answer",
         "A",
-        "While nothing is wrong, or only a minority of the followers is slow, a command must be answered within {}. This holds even "
-        + "if 200 commands are submitted at once. If a round trip between servers takes 30 ms, it must still hold for 50 commands at "
-        + "once.",
+        "While nothing is wrong, a command must be answered within {}. This also holds if some followers are slow, as long as they "
+        + "are a minority of the group. It holds even if 200 commands are submitted at once. If a round trip between servers takes 30 "
+        + "ms, it must still hold for 50 commands at once.",
         1.Seconds(),
         "no-answer");
 
@@ -87,8 +87,9 @@ internal static class Rules
     public static readonly TimeRule Release = Rule.Within(
         "release",
         "A",
-        "On a follower, `SubmitAsync` must return `null` within {}. A leader that has been replaced must also return `null` to all "
-        + "its waiting callers within that limit. Its time begins as soon as messages can tell it of the new leader.",
+        "On a follower, `SubmitAsync` must return `null` within {}. A leader that has been replaced must return `null` to all its "
+        + "waiting callers just as quickly. That time starts once the old leader can learn of the new one, for example when a partition "
+        + "ends.",
         1.Seconds(),
         "never-released") with
     {
@@ -107,8 +108,8 @@ internal static class Rules
     public static readonly AmountRule EarlySnapshots = Rule.AtMost(
         "early-snapshots",
         "A",
-        "`logLimit` is the size of Raft's saved state at which a snapshot is due (see part C). If `logLimit` is 100,000 or more, the "
-        + "limit for a hundred short commands is {} snapshots. In parts A and B, `logLimit` is `long.MaxValue`.",
+        "A snapshot is due when Raft's saved state reaches `logLimit` bytes (see part C). If `logLimit` is 100,000 or more, a hundred "
+        + "short commands are too few for that, so the servers must take {} snapshots. In parts A and B, `logLimit` is `long.MaxValue`.",
         0,
         "budget");
 
@@ -166,8 +167,8 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "B",
-        "While nothing is wrong, or only two of four followers are slow, an operation must return within {}. This also holds for "
-        + "fifty concurrent clients, even if they share one key and a round trip between servers takes 30 ms.",
+        "While nothing is wrong, an operation must return within {}. This also holds if two followers in a group of five servers are "
+        + "slow. It holds for fifty concurrent clients, too, even if they share one key and a round trip between servers takes 30 ms.",
         1.Seconds(),
         "no-answer");
 
@@ -193,8 +194,8 @@ internal static class Rules
         "rejoin",
         "B",
         "Suppose that an operation is waiting because its client is cut off, alone or with a minority of the servers. Once everything "
-        + "is connected again, the operation must return within {}. If that minority had a leader that has stopped leading meanwhile, "
-        + "the tests add 5 s for an election.",
+        + "is connected again, the operation must return within {}. If a leader was cut off with the client and has stepped down, its "
+        + "return can cause an election, so the tests add 5 s.",
         3.Seconds(),
         "no-answer") with
     {
@@ -206,8 +207,9 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "Once all faults have ended, every operation must return within {}. The same limit applies after a crash or a partition that "
-        + "leaves a majority connected, even if the client can reach only the leader.",
+        "Once all faults have ended, every operation must return within {}. If a crash or a partition leaves a majority connected, "
+        + "operations must meet this limit without waiting for the fault to end. This holds even if the client can reach only the "
+        + "leader.",
         10.Seconds(),
         "no-answer") with
     {
@@ -219,9 +221,8 @@ internal static class Rules
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
-        "Some scenarios require the clients together to complete a certain number of operations within a minute. A scenario without "
-        + "faults requires up to {} operations. One in which crashes or lost messages come and go requires up to 30. One in which "
-        + "partitions or pauses come and go requires up to 15.",
+        "Without faults, the clients together must complete {} operations within a minute. If crashes or lost messages come and go, "
+        + "they must complete 30. If partitions or pauses come and go, they must complete 15. Many scenarios ask for fewer.",
         40,
         "no-answer").Plus(1 - 40) with
     {

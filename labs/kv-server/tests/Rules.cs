@@ -80,8 +80,8 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "Once all faults have ended, every operation that is still waiting must return within {}. This also holds if a slow link has "
-        + "lost the operation's first request. The time then counts from when the link stops losing messages, although it stays slow.",
+        "Once all faults have ended, every operation that is still waiting must return within {}. Slowness is not a fault, so the "
+        + "limit also holds on a link that stays slow, even if the operation's first request was lost there.",
         35.Seconds(),
         "no-answer");
 
@@ -90,15 +90,16 @@ internal static class Rules
         "few-resends",
         "B",
         "A clerk that is cut off from the server must not flood the network. With two operations waiting, it may send at most {} "
-        + "requests in 30 s. If each call returns `null` immediately, the clerk may send at three times that rate.",
+        + "requests in 30 s. In tests where each call returns `null` immediately, retries naturally come sooner, so it may send that "
+        + "many in 10 s.",
         3000,
         "budget");
 
     public static readonly AmountRule Quiet = Rule.AtMost(
         "quiet",
         "B",
-        "Idle clients must stop sending. The tests wait until 15 s after the last call to a clerk (or, in part C, to a lock) has "
-        + "returned. From then on, the limit is {} requests.",
+        "Clients must send {} requests while they are idle. They count as idle from 15 s after the last call to a clerk (or, in part "
+        + "C, to a lock) has returned.",
         0,
         "budget");
 

@@ -65,9 +65,9 @@ internal static class Rules
         "no-needless-work",
         "all",
         "A task goes to only {} worker at first, and to at most one more each time its timeout of ten seconds runs out. A task that "
-        + "is done is never given out again. Each crash may cause at most three maps to run again. (If your workers run several tasks "
-        + "at once, the tests allow three for each of those tasks.) Between getting a task and reporting it, your worker may add at "
-        + "most 200 ms of delays of its own.",
+        + "is done is never given out again. A map that a crash has interrupted must run again, and the tests generously allow three "
+        + "repeated maps for each crash. (If you let a worker run two tasks at once, they allow six, and so on.) Between getting a task "
+        + "and reporting it, your worker may add at most 200 ms of delays of its own.",
         1,
         "budget");
 
@@ -75,8 +75,8 @@ internal static class Rules
     public static readonly TimeRule NextWorker = Rule.Within(
         "next-worker",
         "B",
-        "If a worker begins a task and doesn't finish it, an idle worker must begin the same task at most {} later. If two tasks are "
-        + "late at once, the second must not have to wait for a further timeout.",
+        "If a worker begins a task and doesn't finish it, an idle worker must begin the same task at most {} later. Each task has its "
+        + "own timeout, so two late tasks must not delay each other.",
         12500.Milliseconds(),
         "the-job-never-ends");
 

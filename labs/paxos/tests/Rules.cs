@@ -114,8 +114,9 @@ internal static class Rules
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
         "B",
-        "Suppose that every server has proposed a value since the last call of `Done`. Then, within {}, `Min` on every server is one "
-        + "more than the lowest `Done` value. This holds even if a service has restarted, and has not called `Done` again.",
+        "Suppose that the services have finished calling `Done`. Then every server proposes a value, so that its messages spread its "
+        + "`Done` value. Within {} after that, `Min` on every server is one more than the lowest `Done` value. This holds even if a "
+        + "service has restarted, and has not called `Done` again.",
         5.Seconds(),
         "min");
 
@@ -159,7 +160,7 @@ internal static class Rules
         "operation",
         "C",
         "Without faults, an operation returns within {}. This also holds if the server that proposes the operation has slower links "
-        + "than the others (5 ms for each message), so that their empty operations could win every instance.",
+        + "than the others (5 ms for each message). So the faster servers must not keep winning every instance with empty operations.",
         5.Seconds(),
         "no-answer");
 
@@ -256,9 +257,8 @@ internal static class Rules
     public static readonly TimeRule IdleServersLearn = Rule.Within(
         "idle-servers-learn",
         "C",
-        "A server without clients must still learn the decisions that it has missed. It may take up to {} for the first, as long "
-        + "again for the second, and so on. The time starts once the server has heard of the missed instance, or knows the decision of "
-        + "a later instance.",
+        "A server without clients must still learn a decision that it has missed, once it has heard of that instance or knows the "
+        + "decision of a later one. From then on, it may take up to {} per missed decision.",
         20.Seconds(),
         "saved-state");
 
@@ -274,9 +274,9 @@ internal static class Rules
     public static readonly AmountRule ServiceState = Rule.AtMost(
         "service-state",
         "C",
-        "Long values must not stay in the saved state. The tests put long values, and then do ten short operations over three "
-        + "seconds. After that, a server's saved state has at most {} bytes, not counting the snapshot. This also holds if another "
-        + "server was down or cut off during the long puts, and came back just before the short operations.",
+        "Long values must not stay in the saved state, except in the snapshot. The tests put long values, and then do ten short "
+        + "operations over three seconds. After that, a server's saved state has at most {} bytes, not counting the snapshot. This also "
+        + "holds if another server was down or cut off during the long puts, and came back just before the short operations.",
         20_000,
         "saved-state") with
     {

@@ -24,9 +24,9 @@ internal static class Rules
         "next-servers",
         "A",
         "If the primary is dead, its backup becomes the primary, and a live idle server becomes the backup in that same view. If the "
-        + "primary is alive, but its backup is dead or missing, a live idle server becomes the backup. Replacing a dead backup may take "
-        + "one view or two. If there is no idle server, the new view has no backup. If the primary and the backup are both dead, "
-        + "nothing changes until one of them pings.",
+        + "primary is alive, but its backup is dead or missing, a live idle server becomes the backup. You may also replace a dead "
+        + "backup in two steps: first a view without a backup, and then a view with the new one. If there is no idle server, the new "
+        + "view has no backup. If the primary and the backup are both dead, nothing changes until one of them pings.",
         "wrong-view") with
     {
         LoosenedIn = "1.16.0",
@@ -46,8 +46,8 @@ internal static class Rules
         "acknowledged",
         "A",
         "A view changes only after its primary has acknowledged it, by sending a ping with the view's number. There is one exception: "
-        + "if the primary is alive and the backup is dead, the backup is removed without waiting for that ping. The new view then has "
-        + "no backup.",
+        + "if the primary is alive and the backup is dead, the backup is removed without waiting for that ping. But without that ping, "
+        + "no idle server may take the backup's place.",
         "not-acknowledged");
 
     // 0.61 s; 4.36 s with late pings
@@ -93,7 +93,8 @@ internal static class Rules
         "operation",
         "B",
         "While nothing is wrong, an operation returns within {}, even if the backup takes 100 ms to reply. In the asynchronous mode "
-        + "that you add in part C, this limit also holds if the client and the primary can reach only each other.",
+        + "of part C, the primary doesn't need its backup's consent. In that mode, the limit also holds if the client and the primary "
+        + "can reach only each other.",
         1.Seconds(),
         "no-answer");
 
@@ -220,8 +221,8 @@ internal static class Rules
         "same-primary",
         "C",
         "Each operation is executed at most once. As long as the primary stays the same, all operations are linearizable. If the "
-        + "backup takes over, the operations must still be linearizable, provided that the old primary had time to send them: 1 s while "
-        + "nothing is wrong, or 15 s after faults have ended.",
+        + "backup takes over after it has had time to get all operations, they must still be linearizable. While nothing is wrong, that "
+        + "time is 1 s from the primary's answer. After faults, it is 15 s from their end.",
         "not-linearizable");
 
     /// <summary>The time for a new view from a step of a scenario. First a server must count as dead, or a ping must arrive.</summary>
