@@ -348,7 +348,8 @@ public sealed class DecreeFaultScenarios
         cluster.Network.SetLatency(voter.Node, proposer.Node, 100.Milliseconds(), 300.Milliseconds());
         await cluster.PassAsync(500.Milliseconds());
         await cluster.StartAsync([others[1]]);
-        await cluster.DecidesAsync([others[1]]);
+        // The refusal of a second copy can overtake the promise, so each ballot can fail, and a proposer may pause for a second after it.
+        await cluster.DecidesAsync(Rules.DecisionAfterFaults, [others[1]], 0, "a decision");
     }
 
     // Each of the proposer's two ballots gets two votes, its own and another server's. It hears of the other vote for the first ballot only

@@ -38,7 +38,10 @@ internal static class Rules
         "If a majority of the servers are connected and one of them proposes a value, all servers of that majority know the decision "
         + "within {}. This holds even if a reply takes 100 ms.",
         5.Seconds(),
-        "no-decision");
+        "no-decision") with
+    {
+        LoosenedIn = "1.16.0",
+    };
 
     // 0.003 s
     public static readonly TimeRule SlowMinority = Rule.Within(
@@ -54,7 +57,7 @@ internal static class Rules
         "A",
         "Within {} after all faults have ended, each server that has started an instance knows its decision. If a minority stays "
         + "down, is cut off or has bad links, the same limit holds for the other servers. The limit also holds while the network loses "
-        + "one request in ten and one reply in ten.",
+        + "one request in ten and one reply in ten, or delivers every message twice.",
         20.Seconds(),
         "no-decision");
 

@@ -34,6 +34,19 @@ public sealed class AllowedDesignTests
 
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
+    // With this seed, the refusal of a second copy overtakes the promise in each ballot for over five seconds.
+    [Test]
+    public void A_proposer_with_long_pauses_gets_time_while_every_message_arrives_twice()
+    {
+        var lab = Catalog.Open("paxos");
+        var variant = MutantBank.Open(Catalog, Catalog.LabOf("paxos")).CorrectVariants().Single(one => one.Name == "late-and-seldom");
+        var subject = new MutantCompiler(lab, Catalog, hasRules: false).Load(variant);
+
+        var result = TrialRunner.Run(lab.Suite.Find("Duplicated_and_late_messages_change_nothing")!, subject, 0xbdc0b47c5a14a502);
+
+        Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
+    }
+
     [Test]
     public void A_gossip_with_a_request_for_each_type_fits_the_shortest_interval_of_its_page()
     {
