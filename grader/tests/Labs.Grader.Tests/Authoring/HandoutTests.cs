@@ -345,7 +345,10 @@ public sealed class HandoutTests
         var files = new CourseFiles(new LabCatalog(Repository)).Of(["kv-server"]);
         using var tool = new ZipArchive(new MemoryStream([.. PiecesOfTool().SelectMany(piece => piece)]));
 
-        Assert.That(files.Select(file => file.Path), Has.All.Match(@"^(labs|course/suites)/kv-server/|^labs/[A-Z]+\.md$|^Labs\.sln$"));
+        // An instructor's clone also has labs/course.json.
+        Assert.That(
+            files.Select(file => file.Path),
+            Has.All.Match(@"^(labs|course/suites)/kv-server/|^labs/([A-Z]+\.md|course\.json)$|^Labs\.sln$"));
         Assert.That(
             files.Single(file => file.Path == "labs/README.md").Text, Does.Contain("(kv-server/README.md)").And.Not.Contain("(raft/"));
         Assert.That(tool.Entries.Select(entry => entry.FullName), Has.None.Contains("raft").IgnoreCase);
