@@ -80,8 +80,8 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "Once all faults have ended, every operation that is still waiting must return within {}. Slowness is not a fault, so the "
-        + "limit also holds on a link that stays slow, even if the operation's first request was lost there.",
+        "Once all faults have ended, every operation that is still waiting must return within {}. The same limit holds if a slow "
+        + "link loses an operation's first request, and then stays slow but loses nothing more.",
         35.Seconds(),
         "no-answer");
 

@@ -117,9 +117,9 @@ internal static class Rules
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
         "B",
-        "Suppose that the services have finished calling `Done`. Then every server proposes a value, so that its messages spread its "
-        + "`Done` value. Within {} after that, `Min` on every server is one more than the lowest `Done` value. This holds even if a "
-        + "service has restarted, and has not called `Done` again.",
+        "Suppose that the services have finished calling `Done`, and that each service then proposes a value, so that its server's "
+        + "messages spread the `Done` values. Within {} after that, `Min` on every server is one more than the lowest `Done` value. "
+        + "This holds even if a service has restarted, and has not called `Done` again.",
         5.Seconds(),
         "min");
 
@@ -261,7 +261,8 @@ internal static class Rules
         "idle-servers-learn",
         "C",
         "A server without clients must still learn a decision that it has missed, once it has heard of that instance or knows the "
-        + "decision of a later one. From then on, it may take up to {} per missed decision.",
+        + "decision of a later one. From then on, it has {} to learn the first missed decision, the same time again for the next one, "
+        + "and so on.",
         20.Seconds(),
         "saved-state");
 
