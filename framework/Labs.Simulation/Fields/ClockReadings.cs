@@ -3,6 +3,7 @@ namespace Labs.Simulation;
 /// <summary>Recognizes the timestamps and dates in a node's fields, and translates them into virtual times.</summary>
 internal sealed class ClockReadings(SimulatedNode node)
 {
+    // A number is shown as a virtual time if it is at most this far after a timestamp that the code has just read.
     private const long DeadlineTicksMax = 10 * TimeSpan.TicksPerSecond;
 
     private readonly Dictionary<long, TimeSpan> _times = [];

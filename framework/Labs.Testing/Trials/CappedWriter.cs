@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <summary>A writer that keeps only the beginning of the text.</summary>
 internal sealed class CappedWriter : TextWriter
 {
+    // The characters of console output that a trial keeps. Further ones are only counted.
     private const int Limit = 64 * 1024;
 
     private readonly StringBuilder _kept = new();

@@ -16,7 +16,8 @@ internal sealed class LargeSteps
     // If stopped clocks run for longer than this, no faults are drawn during that time.
     private static readonly TimeSpan WatchedRun = 2.Seconds();
 
-    // The wait for a repeated operation. It can't depend on the drawn style, which a saved plan doesn't have.
+    // The wait for a repeated operation. If the operation has no answer by then, the repetitions stop.
+    // The wait can't depend on the drawn style, which a saved plan doesn't have.
     private static readonly TimeSpan Patience = 3.Seconds();
 
     private readonly SearchParts _search;
