@@ -7,6 +7,7 @@ namespace Labs.Simulation;
 public static class StudentFrames
 {
     private const int ShownMax = 20;
+    private const string SimulatorFrames = "   at Labs.Simulation... (the simulator)";
 
     private static readonly string[] Framework =
     [
@@ -29,13 +30,22 @@ public static class StudentFrames
             && !method.Contains(".Tests.", StringComparison.Ordinal);
     }
 
-    /// <summary>Removes the framework's files from a stack trace, because a student's repository doesn't have them.</summary>
-    internal static string WithoutFrameworkFiles(string trace) => string.Join('\n', trace.Split('\n').Select(line =>
+    /// <summary>Prepares a stack trace for a student, whose repository lacks the framework's files.</summary>
+    /// <remarks>One line replaces each series of the simulator's frames. Their names contain numbers that the compiler has chosen, so any
+    /// edit of the simulator would otherwise change reports and result files.</remarks>
+    internal static string WithoutInternals(string trace)
     {
-        bool isFramework = Framework.Any(name => line.StartsWith($"   at {name}.", StringComparison.Ordinal)
-            && !line.StartsWith($"   at {name}.Tests.", StringComparison.Ordinal));
-        return isFramework && line.IndexOf(") in ", StringComparison.Ordinal) is >= 0 and var end ? line[..(end + 1)] : line;
-    }));
+        var lines = new List<string>();
+        foreach (string line in trace.Split('\n'))
+        {
+            if (!IsFrameOf("Labs.Simulation", line))
+                lines.Add(WithoutFrameworkFile(line));
+            else if (lines is not [.., SimulatorFrames])
+                lines.Add(SimulatorFrames);
+        }
+
+        return string.Join('\n', lines);
+    }
 
     /// <summary>Whether a stack frame belongs to the submission.</summary>
     internal static bool Has(StackFrame frame) =>
@@ -65,5 +75,14 @@ public static class StudentFrames
         name = name.TrimStart('<').Split('>')[0];
         var line = frame.GetFileName() is { } file ? $" in {file}:line {frame.GetFileLineNumber()}" : "";
         return $"{type?.Name}.{name}{line}";
+    }
+
+    private static bool IsFrameOf(string project, string line) => line.StartsWith($"   at {project}.", StringComparison.Ordinal)
+        && !line.StartsWith($"   at {project}.Tests.", StringComparison.Ordinal);
+
+    private static string WithoutFrameworkFile(string line)
+    {
+        int end = line.IndexOf(") in ", StringComparison.Ordinal);
+        return end >= 0 && Framework.Any(project => IsFrameOf(project, line)) ? line[..(end + 1)] : line;
     }
 }

@@ -14,7 +14,7 @@ internal static class ExceptionText
 
     /// <summary>Returns the exception's type, message and stack trace.</summary>
     public static string WithStackTrace(Exception error) =>
-        StudentFrames.WithoutFrameworkFiles(Read(error, FromWhereItWasThrown));
+        StudentFrames.WithoutInternals(Read(error, FromWhereItWasThrown));
 
     /// <summary>Shortens the text of a failure, which may contain a student's values.</summary>
     /// <remarks>The end stays, because it says what to do.</remarks>

@@ -123,6 +123,21 @@ public sealed class ExceptionTests
     }
 
     [Test]
+    public void One_line_of_a_stack_trace_stands_for_the_simulators_frames()
+    {
+        var result = Worlds.RunOne(node =>
+        {
+            node.Handle<Echo, Echoed>(Echoed (e) => throw new FormatException("boom"));
+            return node.Connect("n/0").CallAsync(new Echo(1));
+        });
+
+        string[] lines = result.Failure!.Details.Split('\n');
+        Assert.That(lines[1], Does.Contain(nameof(ExceptionTests)));
+        Assert.That(lines[2..], Is.EqualTo(["   at Labs.Simulation... (the simulator)"]));
+        Assert.That(StudentFrames.Has(lines[2]), Is.False);
+    }
+
+    [Test]
     public void An_exception_in_a_call_from_the_tester_fails_the_run()
     {
         var (world, node) = WithServant();
