@@ -22,9 +22,10 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
         1 - result.Tests.ExceptBy(result.ReferenceFailures.Keys, test => test.Name)
             .Aggregate(1.0, (chance, test) => chance * ChanceOfPoints(result, test));
 
-    /// <summary>Calculates the number of trials that a scenario needs for the mutants that no other scenario detects better.</summary>
+    /// <summary>Calculates the fewest trials that a scenario needs for the mutants that no other scenario detects better.</summary>
     /// <remarks>With this number, it detects each of them with a probability of 0.999, based on the lower 95 % bound of the measured
-    /// failure rate. The minimum is <see cref="MutantPlan.FirstTrials"/>.</remarks>
+    /// failure rate. The result is at least <see cref="MutantPlan.FirstTrials"/>. It is only a minimum for <c>lab.json</c>, because further
+    /// trials find the bugs for which there is no mutant.</remarks>
     public int TrialsNeeded(Scenario scenario) => Results
         .Where(result => result.Killers is [var best, ..] && best.Name == scenario.Name)
         .Select(result => TrialsFor(scenario, result))

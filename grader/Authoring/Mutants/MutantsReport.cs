@@ -195,7 +195,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         int kills = matrix.Results.Count(result => result.Killers.Any(test => test.Name == name));
         int best = matrix.Results.Count(result => result.Killers is [var first, ..] && first.Name == name);
         int needed = matrix.TrialsNeeded(matrix.Scenarios[index]);
-        console.Print($"{index + 1,4}  {matrix.Scenarios[index].Part}  kills {kills,3}, best for {best,2}, needs {needed,3} trials  {name}");
+        string part = matrix.Scenarios[index].Part;
+        console.Print($"{index + 1,4}  {part}  kills {kills,3}, best for {best,2}, needs at least {needed,3} trials  {name}");
     }
 
     private void PrintFailures(IEnumerable<TestResult> tests)
