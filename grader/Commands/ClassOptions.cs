@@ -16,7 +16,8 @@ internal sealed class ClassOptions
     private readonly Option<string[]> _columns = Inputs.Values(
         "--roster-column",
         "FIELD=HEADING",
-        "The roster's column for a field, as in login=Account; group= ignores the groups; can be repeated");
+        "Read a field, such as login, email, name or group, from the roster's column with this heading, as in login=Account. To "
+        + "ignore the roster's groups, write 'group=' without a heading. Can be repeated");
 
     private readonly Option<string?> _sheet = Inputs.Value(
         "--roster-sheet", "NAME", "The roster's sheet in a workbook (default: the first with students' ids)");
@@ -34,7 +35,8 @@ internal sealed class ClassOptions
 
     private readonly Option<string?> _teams = new Option<string?>("--teams")
     {
-        Description = "Whether the roster's groups are teams, whose members share a submission (default: ask if they may be tutorials)",
+        Description = "'yes' if the roster's groups are teams that share a submission, or 'no' if their members work alone. "
+            + "By default, Labs decides for each group, and asks you if it is in doubt",
     }.AcceptOnlyFromAmong("yes", "no");
 
     /// <summary>The options, to add to a command.</summary>

@@ -7,10 +7,10 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs debug</c>: says which trial a debugger runs, chooses an event to stop at, and builds the program to debug.</summary>
 internal sealed class DebugCommand(CommandContext context)
-    : LabsCommand(context, "debug", "Says which trial your debugger runs, and lets it stop at an event of the picture.")
+    : LabsCommand(context, "debug", "Shows which failed trial your debugger will run; --event chooses where it stops.")
 {
     private readonly Option<int?> _event = Inputs.Count(
-        "--event", "Stop before the event with this number in the last picture; 0 for no stop", int.MaxValue, min: 0);
+        "--event", "Stop before the event that has this number in the last failure's picture; 0 for no stop", int.MaxValue, min: 0);
 
     private readonly Option<bool> _build = Inputs.Flag(
         "--build", "Build .labs/debug/trial.dll, which runs the trial; F5 in VS Code does this");

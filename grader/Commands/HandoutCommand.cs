@@ -28,7 +28,10 @@ internal sealed class HandoutCommand(CommandContext context)
         "--feed", "SOURCE", "Get the packages of Labs from this NuGet feed, an address or a folder (default: the handout contains them)");
 
     private readonly Option<string?> _packages = Inputs.Value(
-        "--packages", "DIR", "Write the packages of Labs to this folder; with --feed, those that the handout expects in that feed");
+        "--packages",
+        "DIR",
+        "Write the NuGet packages of Labs to this folder. With --feed, these are the packages that the handout needs, so push them "
+        + "to that feed");
 
     private readonly Option<bool> _noHints = Inputs.Flag("--no-hints", "Leave the folded hints out of the labs' pages");
     private readonly Option<bool> _hints = Inputs.Flag("--hints", $"Keep the hints, even if {CourseSettings.FilePath} leaves them out");

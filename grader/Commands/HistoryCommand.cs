@@ -16,7 +16,10 @@ internal sealed class HistoryCommand(CommandContext context)
     };
 
     private readonly Option<string?> _model = Inputs.Value(
-        "--model", "NAME", $"The model to check against: {Names}, or labs/LAB for a declared service (default: the one that the file names or implies)");
+        "--model",
+        "NAME",
+        $"The specification to check against: {Names}. For a service that was made with 'labs new', write labs/LAB (default: the one "
+        + "that the file names or implies)");
 
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The longest time for the check", TimeLimits.History);
     private readonly Option<string?> _html = Inputs.Html();

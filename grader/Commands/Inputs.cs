@@ -33,7 +33,8 @@ internal static class Inputs
     public static Option<string[]> Models() => Values(
         "--with-model",
         "LAB",
-        "Use the suite's model of this earlier lab instead of a solution; 'none' for no model (default: withModel in lab.json)");
+        "Replace the solution of this earlier lab with the suite's stand-in for it, called a model; 'none' uses no model (default: "
+        + "withModel in lab.json)");
 
     /// <summary>Returns the labs after <see cref="Models"/>; null if the option is not given.</summary>
     public static IReadOnlyList<string>? ModelsIn(ParseResult parsed, Option<string[]> option) => parsed.GetValue(option) switch
@@ -72,7 +73,8 @@ internal static class Inputs
     public static Option<string?> Html() => Value("--html", "FILE", "Write a picture of the run to this file, to open in a browser");
 
     /// <summary>Creates the option for the student's own tests.</summary>
-    public static Option<bool> Mine() => Flag("--mine", "Run only your own scenarios and plans in labs/LAB/my-tests, which give no points");
+    public static Option<bool> Mine() => Flag(
+        "--mine", "Run only your own tests, which are in labs/LAB/my-tests and give no points");
 
     /// <summary>Creates the option for the parts of the lab to run.</summary>
     public static Option<string?> Part() => Value("--part", "A,B", "Only these parts");

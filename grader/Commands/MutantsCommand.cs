@@ -17,12 +17,15 @@ internal sealed class MutantsCommand(CommandContext context)
     private const int BestMax = 1024;
 
     private readonly Argument<string> _labs = Inputs.Lab(context, "; or several names, separated by commas");
-    private readonly Option<string?> _mutant = Inputs.Value("--mutant", "NAME|FILE", "Only this mutant or stub");
+    private readonly Option<string?> _mutant = Inputs.Value(
+        "--mutant", "NAME|FILE", "Run only this mutant, or this stub (a solution that skips the work of one part)");
     private readonly Option<bool> _generated = Inputs.Flag(
         "--generated", "Use mutants that are generated from the reference; each runs only until it fails");
 
     private readonly Option<bool> _variants = Inputs.Flag(
-        "--variants", "Use variants instead, which must pass each trial, and vacuous solutions and stubs, which must lose their points");
+        "--variants",
+        "Run the lab's other solutions instead of its mutants. Correct solutions (variants) must pass every trial. Solutions that do "
+        + "nothing must get no points. Solutions that skip a part (stubs) must lose their points for it");
 
     private readonly Option<int?> _sample = Inputs.Count(
         "--sample", "Run only this many mutants of each lab; for the others, check only that their edits apply", TrialsMax);
@@ -48,7 +51,7 @@ internal sealed class MutantsCommand(CommandContext context)
     private readonly Option<int?> _jobs = Inputs.Jobs();
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The processor time that a trial may use", TimeLimits.Trial);
     private readonly Option<string?> _json = Inputs.Value(
-        "--json", "FILE", $"Write the kill matrix to this file, in the schema {KillFile.Schema}");
+        "--json", "FILE", $"Write to this file which scenarios detect each mutant (the kill matrix), in the schema {KillFile.Schema}");
     private readonly Option<string?> _write = Inputs.Value(
         "--write", "DIR", "Write each mutant to this folder as a submission for grade and replay, and run nothing");
 

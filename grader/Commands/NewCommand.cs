@@ -7,7 +7,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs new NAME</c>: creates a new lab.</summary>
 internal sealed class NewCommand(CommandContext context) : LabsCommand(
-    context, "new", "Creates a new lab that can be built and graded: contract, declaration, skeleton, solution, mutants and README.")
+    context, "new", "Creates a small working lab, with tests, starter code and a solution, for you to turn into your own.")
 {
     private readonly Argument<string> _name = new("NAME")
     {

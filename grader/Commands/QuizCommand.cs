@@ -31,7 +31,8 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     private readonly Option<string?> _gradeFile = Inputs.Value(
         "--grade-file",
         "FILE",
-        "A grade file from Canvas, Moodle, Blackboard or Brightspace, which adds ids to the roster, or is the roster");
+        "A grade file from Canvas, Moodle, Blackboard or Brightspace, to take the students' ids from. Without --roster, this file "
+        + "also serves as the roster");
 
     private readonly Option<int?> _jobs = Inputs.Jobs("sheets to make");
     private readonly Option<bool> _requireIsolation = Inputs.RequireIsolation();

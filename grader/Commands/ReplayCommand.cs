@@ -14,18 +14,25 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 {
     private readonly Argument<string> _lab = Inputs.Lab(context, " (default: that of the last failure)", isOptional: true);
     private readonly Option<string?> _scenario =
-        Inputs.ScenarioName("The scenario's name (default: the one in the schedule, or the last failure)");
-    private readonly Option<ulong?> _seed = Inputs.Seed("The trial's own seed, as shown in a report (default: the one in the schedule)");
+        Inputs.ScenarioName("The scenario's name (default: the one in the file of --schedule, or that of the last failure)");
+    private readonly Option<ulong?> _seed =
+        Inputs.Seed("The trial's own seed, as shown in a report (default: the one in the file of --schedule)");
     private readonly Option<string?> _release = Inputs.Release();
     private readonly Option<string?> _schedule = Inputs.Value(
         "--schedule", "FILE", "Inject only the faults listed in this file, which 'labs shrink' wrote");
 
-    private readonly Option<string?> _plan = Inputs.Value("--plan", "FILE", "Run the steps of a search in this file, which you can edit");
+    private readonly Option<string?> _plan = Inputs.Value(
+        "--plan",
+        "FILE",
+        "Run the plan in this file. A plan is a list of steps that you can edit; 'labs search' and 'labs shrink' write such files");
     private readonly Option<string?> _trace = Inputs.Value(
         "--trace", "FILE", "Write the events to this file, one JSON object on each line");
     private readonly Option<string?> _html = Inputs.Html();
     private readonly Option<string?> _server = Inputs.Value(
-        "--server", "0,2", "Print only the events of these servers, with the calls inside them, and faults");
+        "--server",
+        "0,2",
+        "Print only the faults, and the events of these servers. This also shows the calls within a server, such as those from a "
+        + "service to an earlier lab's code");
 
     private readonly Option<string?> _field = Inputs.Value(
         "--field", "NAME", "Print only the changes of this field or key of your code, such as _table, _table.k1 or k1, and faults");

@@ -14,8 +14,8 @@ internal sealed class ReportFiles(CommandContext context)
     private readonly Option<string?> _junit = Option("--junit", "Write a JUnit report to this file");
     private readonly Option<string?> _classroom = Option(
         "--classroom",
-        "Write a line for classroom-resources/autograding-grading-reporter to this file: base64, to be passed as the variable "
-        + "NAME_RESULTS beside 'runners: NAME'");
+        "Write the points to this file, as one line of base64 for GitHub Classroom's action autograding-grading-reporter. In your "
+        + "workflow, give that action 'runners: NAME', and put the line into its variable NAME_RESULTS");
     private readonly Option<string?> _classroom50 = Option(
         "--classroom50", $"Write a result.json for Classroom 50 to this file, in the schema {Classroom50File.Schema}");
     private readonly Option<string?> _gradescope = Option("--gradescope", "Write a results.json for Gradescope to this file");

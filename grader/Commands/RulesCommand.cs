@@ -8,7 +8,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs rules LAB</c>: checks that the handout, the suite and the mutants agree on the lab's rules.</summary>
 internal sealed class RulesCommand(CommandContext context)
-    : LabsCommand(context, "rules", "Checks that a lab's README states each rule of the suite, and that a mutant breaks it.")
+    : LabsCommand(context, "rules", "Checks that each rule of a lab's suite is stated in the README, and is broken by some mutant.")
 {
     private const int TrialsMax = 100_000;
 

@@ -17,7 +17,9 @@ internal sealed partial class RunCommand
     private const int WorkersDefault = 4;
 
     private readonly Option<string?> _input = Inputs.Value(
-        "--input", "DIR", "Run a job on copies of this folder's text files, and kill some workers while it runs");
+        "--input",
+        "DIR",
+        "For a lab whose workers process files: run a job on copies of this folder's text files, and kill some workers while it runs");
 
     private readonly Option<int?> _workers = Inputs.Count("--workers", "The number of workers for --input (default: 4)", 32);
     private readonly Option<string?> _output = Inputs.Value("--output", "DIR", "Put the output of --input into this folder");

@@ -12,7 +12,10 @@ internal sealed partial class RunCommand
         Inputs.Count("--gets", "The percentage of gets among the operations of the load test (default: about half)", 100, min: 0);
 
     private readonly Option<string?> _reads = Inputs.Value(
-        "--reads", "MODES", "How servers answer gets, if the lab has several ways; with a list, run a load test of each and compare them");
+        "--reads",
+        "MODES",
+        "How the servers answer gets, if the lab has several ways, such as log, index or lease. To compare several ways in load "
+        + "tests, separate them with commas");
 
     private string[] ReadModes(ParseResult parsed, string lab, Deployment deployment)
     {

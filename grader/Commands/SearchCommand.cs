@@ -21,7 +21,9 @@ internal sealed class SearchCommand(CommandContext context)
         "--time", "The time to search, such as 90s, 20m or 8h (default: 5m; with --exhaustive, until it is done)", hoursMax: 7 * 24);
 
     private readonly Option<int?> _exhaustive = Inputs.Count(
-        "--exhaustive", "Try every run with at most N faults in a few short, fixed plans, instead of random plans", FaultsMax);
+        "--exhaustive",
+        "Don't search at random. Instead, run a few short, fixed sequences of steps with every choice of at most N faults",
+        FaultsMax);
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed (default: a new one; with --exhaustive, the lab's)");
     private readonly Option<int?> _jobs = Inputs.Jobs();

@@ -15,12 +15,14 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     private readonly Option<string?> _scenario = Inputs.ScenarioName("The scenario's name (default: the last failure)");
     private readonly Option<ulong?> _seed = Inputs.Seed("The failing trial's own seed, as shown in a report");
     private readonly Option<string?> _plan = Inputs.Value(
-        "--plan", "FILE", "Shrink the plan of a search in this file, instead of a seed's trial");
+        "--plan", "FILE", "Shrink the plan (a list of steps) in this file, instead of the trial that --seed names");
     private readonly Option<string?> _release = Inputs.Release();
     private readonly Option<string?> _out = Inputs.Value(
         "--out",
         "FILE",
-        $"The file for the shrunk run: {ScheduleFile.Schema}, or for a search {PlanFile.Format} (default: a file in .labs/)");
+        "The file for the shrunk run (default: a file in .labs/). For a search, it contains the remaining steps, in the format "
+        + $"{PlanFile.Format}. For any other scenario, or if the file's name ends in .json, it contains the remaining faults, "
+        + $"in the format {ScheduleFile.Schema}");
 
     private readonly Option<int?> _jobs = Inputs.Jobs("runs to try");
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The longest time for the search", TimeLimits.Shrink);

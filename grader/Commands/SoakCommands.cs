@@ -34,7 +34,10 @@ internal sealed class SoakCommands(CommandContext context)
         var subsets = Inputs.Count(
             "--subsets", "Repeat each trial this many times without some of its faults and delays; it must still pass", CountMax, min: 0);
         var servers = Inputs.Count(
-            "--servers", "Use only this many servers, as an edited plan may; skips scenarios that don't use more", 1024);
+            "--servers",
+            "Run with only this many servers, as a student can by editing a plan. Scenarios that normally have this many or fewer "
+            + "are skipped",
+            1024);
         var command = new Command("soak", "Runs many trials of a correct solution, and shows how near it came to each limit.")
         {
             _lab, _submission, part, pattern, trials, grades, seed, subsets, servers, _jobs, _models,
@@ -66,7 +69,8 @@ internal sealed class SoakCommands(CommandContext context)
     {
         var attempts = Inputs.Count("--attempts", "The number of smaller runs to try for each mutant (default: 300)", CountMax);
         var every = Inputs.Count("--every", "Only every N-th mutant", CountMax);
-        var command = new Command("phantoms", "Shrinks a failing run of each mutant, and checks that the reference solution passes it.")
+        var command = new Command(
+            "phantoms", "Looks for false alarms: checks that the reference solution passes each mutant's shrunk failing run.")
         {
             _lab, attempts, every, _jobs,
         };
@@ -82,7 +86,7 @@ internal sealed class SoakCommands(CommandContext context)
     public Command MakeRecord()
     {
         var trials = Inputs.Count("--trials", "The number of trials for each scenario (default: 20)", 10_000);
-        var command = new Command("record", "Records the trace hashes of a lab's trials, before a change that must not affect them.")
+        var command = new Command("record", "Records a hash of each trial's events (its trace), to compare with after a change.")
         {
             _lab, _file, _submission, trials, _jobs,
         };

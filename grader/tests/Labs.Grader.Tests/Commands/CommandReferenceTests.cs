@@ -29,7 +29,7 @@ public sealed class CommandReferenceTests
         (ExitStatus.PointsLost, "The submission lost points, a trial failed, the history is illegal, a mutant survived, or trace hashes differ."),
         (ExitStatus.WrongInput, "The submission, an input file, a `lab.json` or the command line is wrong. The message says what to change."),
         (ExitStatus.GraderFailed, "The grader itself failed."),
-        (ExitStatus.Undecided, "Undecided: a history's check or a search ended too early, a real run was inconclusive, the trial has changed since the release that recorded it, or `batch --detailed-status` has an unresolved case."),
+        (ExitStatus.Undecided, "Undecided. For `history` and `search`, the work ended too early for a verdict. For `run`, the test of the real processes was inconclusive. For `replay` and `shrink`, the trial may have changed since the release that recorded it. For `batch --detailed-status`, you still have to decide a case."),
         (ExitStatus.Interrupted, "Ctrl-C or a termination signal ended the command."),
     ];
 
@@ -38,7 +38,7 @@ public sealed class CommandReferenceTests
         ("LABS_TRIALS", "`dotnet test`", "The number of trials for each scenario."),
         ("LABS_SEED", "`dotnet test`", "The base seed, from which the seeds of all trials are derived; `random` picks one."),
         ("LABS_TIME_LIMIT", "`dotnet test`", "The wall-clock time of one trial, in seconds."),
-        ("LABS_APPROVE", "`dotnet test`", "With `1`, tests rewrite their approved texts, such as this page, unless `CI` is `true`."),
+        ("LABS_APPROVE", "`dotnet test`", "For contributors: with `1`, snapshot tests rewrite the files that hold their expected output, such as this page. It has no effect if `CI` is `true`."),
         ("LABS_ROOT", "`labs`", "The repository of the course ([default](packages.md#which-labs-a-command-uses))."),
         ("LABS_CACHE", "`labs`", "An absolute path for the [cache of checked submissions](limits.md#the-cache), or `off`."),
         ("LABS_COURSE", "the recipe for Classroom 50", "The Git address of the course's repository."),
