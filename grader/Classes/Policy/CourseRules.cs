@@ -87,7 +87,7 @@ internal sealed class CourseRules
         int expected = counted.IsUnchanged || counted.IsCloneWithoutLab ? 0 : MaxScore;
         int score = result?.Score ?? expected;
         bool getsNothing = score == 0 || counted.IsUnchanged;
-        var question = work.Question ?? (getsNothing ? WorkElsewhere(submission) : null);
+        var question = NewerWork(submission) ?? work.Question ?? (getsNothing ? WorkElsewhere(submission) : null);
         var authorQuestion = Authorship.CaseOf(submission.Name);
         var recipients = _recipients[submission.Name].ToList();
         bool areAllScoresSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
@@ -98,6 +98,7 @@ internal sealed class CourseRules
             Counted = counted,
             HandedIn = work.Versions.HandedIn,
             SetAside = [.. work.Versions.Answers.Where(answer => answer.Submission is null).SelectMany(answer => answer.Others.HandedIn)],
+            Uploads = [.. UploadsOf(submission).Select(upload => upload.Times)],
             Replaced = [.. replaced.Select(one => one.Name)],
             Authors = Authorship.Of(submission),
             Lateness = work.Version.Lateness,
@@ -191,11 +192,7 @@ internal sealed class CourseRules
     {
         RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
         if (copies.Length == 1 || version.IsOtherCommit)
-        {
-            var elsewhere = Authorship.OverruledBy(submission).SelectMany(one => Authorship.TimedOnlyBy(one.Other));
-            RosterStudent[] authors = [.. team.ExceptBy(elsewhere.Select(member => member.Login), member => member.Login)];
-            return new Lateness(submission.Name, version, authors, team, Deadline, KnownTimes) { GradedAt = gradedAt };
-        }
+            return new Lateness(submission.Name, version, TimedBy(submission, team), team, Deadline, KnownTimes) { GradedAt = gradedAt };
 
         var times = copies.OrderBy(copy => TimeOf(copy).At ?? AssumedTime(copy.First)).Select(TimeOf).ToList();
         var earliest = times[0];
@@ -211,6 +208,25 @@ internal sealed class CourseRules
         static DateTimeOffset AssumedTime(SubmittedVersion version) =>
             version.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue;
     }
+
+    // Leaves out the members whose times in the roster are about an overruled submission.
+    private RosterStudent[] TimedBy(ClassSubmission submission, IEnumerable<RosterStudent> team)
+    {
+        var elsewhere = Authorship.OverruledBy(submission).SelectMany(one => Authorship.TimedOnlyBy(one.Other));
+        return [.. team.ExceptBy(elsewhere.Select(member => member.Login), member => member.Login)];
+    }
+
+    private IEnumerable<(string Name, ListedTimes Times)> UploadsOf(ClassSubmission submission)
+    {
+        var zone = Deadline?.Zone ?? Zones.OfMachine;
+        yield return (submission.Name, new ListedTimes(submission.First, TimedBy(submission, Authorship.Of(submission)), zone, KnownTimes));
+        foreach (var (other, _) in Authorship.OverruledBy(submission))
+            yield return (other.Name, new ListedTimes(other.First, Authorship.TimedOnlyBy(other), zone, KnownTimes));
+    }
+
+    // A team has one score, so any member's newer upload holds it back.
+    private OpenQuestion? NewerWork(ClassSubmission submission) => Authorship.CopiesOf(submission).SelectMany(UploadsOf)
+        .Select(upload => upload.Times.NewerUpload?.QuestionAbout(upload.Name)).FirstOrDefault(question => question is not null);
 
     private static IEnumerable<Fact> FactsOf(ClassSubmission submission, CountedWork work, int score)
     {

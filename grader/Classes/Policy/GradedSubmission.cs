@@ -16,6 +16,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The attempts and folders that a decision leaves out.</summary>
     public IReadOnlyList<WorkVersion> SetAside { get; init; } = [];
 
+    /// <summary>The roster's times for its latest upload, and for those of teammates that a decision leaves out.</summary>
+    public IReadOnlyList<ListedTimes> Uploads { get; init; } = [];
+
     /// <summary>The names of the uploads that the download no longer has.</summary>
     public IReadOnlyList<string> Replaced { get; init; } = [];
 

@@ -12,19 +12,28 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
 
     private readonly ILookup<WrittenTime, string> _hashes = stored.ToLookup(one => one.Time, one => one.Hash);
 
+    /// <summary>When the last run wrote the record, in UTC.</summary>
+    public DateTime WrittenAt { get; private init; }
+
     /// <summary>Reads the record of a results folder. Before release 1.4.0, only the gradebook had the times with their sources.</summary>
     /// <exception cref="InputException">The file is damaged.</exception>
     public static KnownTimes Read(UserPath folder, Moment? deadline = null)
     {
-        var rows = TimeRecord.Read(ResultsLayout.Find(folder, ResultsLayout.Times), deadline, needsTimes: true);
+        var path = ResultsLayout.Find(folder, ResultsLayout.Times);
+        var writtenAt = File.GetLastWriteTimeUtc(path);
+        var rows = TimeRecord.Read(path, deadline, needsTimes: true);
         if (!File.Exists(ResultsLayout.Find(folder, ResultsLayout.Inputs))) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
-        return new(
+        var times =
             from row in rows
             let at = row.At
             where at is not null && row.Hash.Length > 0
             from name in new[] { row.Text("student"), row.Text("login") }.Except([""])
-            select (new WrittenTime(name, at, row.Text("source")), row.Hash));
+            select (new WrittenTime(name, at, row.Text("source")), row.Hash);
+        return new(times) { WrittenAt = writtenAt };
     }
+
+    /// <summary>Whether an earlier run has recorded a time.</summary>
+    public bool Has(WrittenTime time) => HashesOf(time).Length > 0;
 
     /// <summary>Whether a time was first read with other sources.</summary>
     public bool IsOutdated(WrittenTime time, string hash) => HashesOf(time) is [_, ..] known && !known.Contains(hash);
@@ -38,7 +47,7 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
 
     /// <summary>Lists the times that a roster had for some sources of a student.</summary>
     public IEnumerable<Moment> Of(string login, string hash) => _hashes
-        .Where(same => same.Key.Student == login && same.Key.Source == "roster" && same.Contains(hash))
+        .Where(same => same.Key.Student == login && same.Key.Source == WrittenTime.OfRoster && same.Contains(hash))
         .Select(same => Moment.Parse(same.Key.Clock));
 
     /// <summary>Returns the file with the times that are new; null if there are no times.</summary>
@@ -57,8 +66,14 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
             let owner = row.Submission.TimeOwner
             where owner is { Basis: not TimeBasis.Sources }
             select (Time: new WrittenTime(row.Submission.Name, owner.At, WrittenTime.OfDecision), owner.Hash);
+        // A teammate's upload may not count, but a later run must still see whether its time has changed.
+        var uploaded =
+            from upload in rows.SelectMany(row => row.Uploads)
+            from time in upload.Written
+            where upload.Hash.Length > 0 && !Has(time)
+            select (Time: time, upload.Hash);
         var lines = _hashes.SelectMany(same => same, (same, hash) => (Time: same.Key, Hash: hash)).Where(one => one.Time.Source.Length > 0)
-            .Union(current).Union(owned)
+            .Union(current).Union(owned).Union(uploaded)
             .Select(one => (string[])[CsvFile.Plain(one.Time.Student), one.Time.Clock, one.Time.Source, one.Hash]).ToList();
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
@@ -74,6 +89,9 @@ internal sealed record WrittenTime(string Student, string Clock, string Source)
 {
     /// <summary>The source of a time in the decisions.</summary>
     public const string OfDecision = "decision";
+
+    /// <summary>The source of a time in the roster or the grade file.</summary>
+    public const string OfRoster = "roster";
 
     /// <summary>Leaves out the zone, which a time may get only from the deadline.</summary>
     public WrittenTime(string student, Moment at, string source)

@@ -11,11 +11,13 @@ namespace Labs.Grader.Classes;
 internal sealed class SubmissionTimes(
     string name, SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, KnownTimes known)
 {
+    private readonly ListedTimes _listed = new(version, authors, zone, known);
+
     /// <summary>The time that these sources had when they were graded; null if it is unknown.</summary>
     public DateTimeOffset? GradedAt { get; init; }
 
-    /// <summary>The authors' rows of the roster.</summary>
-    public IReadOnlyList<RosterStudent> Rows { get; } = [.. authors.SelectMany(author => author.Rows())];
+    /// <inheritdoc cref="ListedTimes.Rows"/>
+    public IReadOnlyList<RosterStudent> Rows => _listed.Rows;
 
     /// <summary>All times. The first one counts, unless another has a different penalty.</summary>
     public IReadOnlyList<SourcedTime> All => field ??= Find();
@@ -29,7 +31,7 @@ internal sealed class SubmissionTimes(
     };
 
     /// <summary>The times from the roster, even if a decision replaces them.</summary>
-    public IEnumerable<WrittenTime> InRoster => Listed().Select(time => new WrittenTime(authors[0].Login, time.At, "roster"));
+    public IEnumerable<WrittenTime> InRoster => _listed.Written;
 
     /// <summary>The time that the instructor has given to this commit, or else to the submission; null for most.</summary>
     public Moment? Decided => OfCommit ?? OfName;
@@ -74,7 +76,7 @@ internal sealed class SubmissionTimes(
             return null;
 
         // Work is committed before it is handed in, so only a later commit contradicts the roster.
-        bool isAfterRoster = Listed().TrueForAll(time => time.At.In(zone) < committed);
+        bool isAfterRoster = _listed.Times.All(time => time.At.In(zone) < committed);
         return isAfterRoster ? clone : null;
     }
 
@@ -93,13 +95,13 @@ internal sealed class SubmissionTimes(
         if (Decided is { } decided)
             return [new SourcedTime(decided, Committed?.Name is { } row ? $"{Decisions.FileName}, for {row}" : Decisions.FileName)];
 
-        var times = Listed();
+        var times = _listed.Times.ToList();
         // Moodle's time is that of the last change of any file, such as a report.
         bool isFromMoodle = Rows.Any(row => row.LateMark is not null);
         if (isFromMoodle && times is [var listed, ..])
         {
             var earlier = known.Of(authors[0].Login, version.Hash).Where(at => at.Clock < listed.At.Clock);
-            times.AddRange(earlier.Select(at => new SourcedTime(at, "an earlier worksheet")));
+            times.AddRange(earlier.Select(at => new SourcedTime(at, ListedTimes.EarlierWorksheet)));
         }
 
         if (version.At is { } own)
@@ -118,25 +120,6 @@ internal sealed class SubmissionTimes(
             times.Add(new SourcedTime(Moment.Of(graded), "when these sources were graded"));
 
         return times;
-    }
-
-    // The roster's times, the latest first.
-    private List<SourcedTime> Listed()
-    {
-        // A roster has only the time of the latest attempt.
-        bool isLatestAttempt = version.Age == 0;
-        if (version.IsOtherCommit || (!isLatestAttempt && !DownloadSaysNothing))
-            return [];
-
-        List<SourcedTime> times = [];
-        foreach (var row in Rows)
-        {
-            if (row.HandedInAt is not { } at) continue;
-            bool isOnlyDayOfDownload = at.IsDateOnly && at.Clock.Date == version.At?.Clock.Date;
-            if (!isOnlyDayOfDownload) times.Add(new SourcedTime(at, row.Place));
-        }
-
-        return [.. times.OrderByDescending(time => time.At.In(zone))];
     }
 }
 

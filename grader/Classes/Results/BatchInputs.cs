@@ -16,9 +16,10 @@ internal static class BatchInputs
     {
         string? grades = gradeFile is { } given ? NameOf(given.Path) : null;
         var names = files.Select(NameOf).Prepend(ResultsLayout.Adjustments).Prepend(Decisions.FileName).Append(grades).OfType<string>();
+        string[] ofGrades = gradeFile is var (path, scores) ? [scores, .. TimeHeadingIn(path)] : [];
         return Unfinished + CsvFile.Write(
             from name in names.Distinct()
-            let column = name == grades ? gradeFile!.Value.Column : ""
+            from column in name == grades ? ofGrades : [""]
             select (string[])[CsvFile.Plain(name), HashOf(folder, name, column) ?? "", CsvFile.Plain(column)]);
 
         string NameOf(UserPath file) => file.RelativeTo(folder);
@@ -55,7 +56,7 @@ internal static class BatchInputs
             ResultsLayout.Adjustments => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ when new FileInfo(file) is not { Exists: true, Length: > 0 } => null,
             _ when Path.GetFileName(name) == Lab.FileName => Bytes(PointsIn(Lab.Load(file))),
-            _ => gradeColumn.Length > 0 ? Bytes(GrantsIn(GradeSheet.Of(Table.Read(file)), gradeColumn)) : File.ReadAllBytes(file),
+            _ => gradeColumn.Length > 0 ? Bytes(CellsIn(GradeSheet.Of(Table.Read(file)), gradeColumn)) : File.ReadAllBytes(file),
         };
         return content is null ? null : SourceHash.Of([new SourceFile("", content)]);
 
@@ -68,7 +69,21 @@ internal static class BatchInputs
     private static IEnumerable<string> PointsIn(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
         .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);
 
-    // A grade file is exported again before each upload, so only its extensions count, and who is excused in the lab's column.
+    private static int? TimeColumnOf(GradeSheet? sheet) => sheet?.Fields.FirstOrDefault(one => one.Field == RosterField.Submitted).Column;
+
+    private static string[] TimeHeadingIn(UserPath gradeFile)
+    {
+        var sheet = GradeSheet.Of(Table.Read(gradeFile));
+        return TimeColumnOf(sheet) is { } column ? [PlainText.Line(sheet!.Columns.Head[column])] : [];
+    }
+
+    // A grade file is exported again before each upload, so only the cells that can change a score count.
+    private static IEnumerable<string> CellsIn(GradeSheet? sheet, string heading) =>
+        TimeColumnOf(sheet) is { } times && PlainText.Line(sheet!.Columns.Head[times]) == heading
+            ? sheet.Columns.Rows.Select(row => $"{row[0]}|{row[times]}").Order(StringComparer.Ordinal)
+            : GrantsIn(sheet, heading);
+
+    // Lists the extensions, and who is excused in the lab's column.
     private static IEnumerable<string> GrantsIn(GradeSheet? sheet, string gradeColumn) =>
         from column in sheet?.Columns.Head.Cells.Index() ?? []
         let scores = sheet!.Assignments.FirstOrDefault(one => one.Index == column.Index)

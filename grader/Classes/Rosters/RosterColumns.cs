@@ -147,12 +147,11 @@ internal sealed partial class RosterColumns
     /// <summary>Names the columns that are used and ignored.</summary>
     public string Describe()
     {
-        var used = Used.Select(column =>
-            (Heading: Heading(column), Field: NameOf(_columns.First(field => field.Value.Contains(column)).Key)))
-            .Select(one => Names.Letters(one.Heading) == Names.Letters(one.Field) ? one.Heading : $"{one.Heading} as {one.Field}");
+        int[] read = [.. Used.Union(MoodlesExtensionColumns()).Order()];
+        var used = read.Select(UseOf);
         if (Assignment is { } scores) used = used.Append($"{Heading(scores)} as the lab's assignment");
-        string ignored =
-            NameList.Of(Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(Used).Select(Heading), ", ");
+        var others = Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(read);
+        string ignored = NameList.Of(others.Select(Heading), ", ");
         return $"Columns used: {string.Join(", ", used)}. Ignored: {(ignored.Length > 0 ? ignored : "none")}.";
     }
 
@@ -202,6 +201,17 @@ internal sealed partial class RosterColumns
            where _headings[column].Length > 0 && parts[false].Count() * 5 <= parts[true].Count()
            where parts[true].Distinct().Count() < parts[true].Count()
            select Header[column]).FirstOrDefault();
+
+    private string UseOf(int column)
+    {
+        string heading = Heading(column);
+        if (!Used.Contains(column)) return $"{heading} for Moodle's extensions";
+        string name = NameOf(_columns.First(field => field.Value.Contains(column)).Key);
+        return Names.Letters(heading) == Names.Letters(name) ? heading : $"{heading} as {name}";
+    }
+
+    private IEnumerable<int> MoodlesExtensionColumns() =>
+        Sheet is MoodleSheet { DueColumn: { } due } ? Sheet.StatusColumns.Append(due) : Sheet?.StatusColumns ?? [];
 
     private int[] UsedNow() => [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
 

@@ -46,7 +46,9 @@ internal sealed class Download : IDisposable
             var top = new Download(results, settings, ofClass);
             if (File.Exists(path)) top.ListArchive(path);
             else top.ListFolder(path);
-            return top.Unwrapped();
+            var inner = top.Unwrapped();
+            inner.Entries = [.. inner.Entries.Select(entry => entry with { SavedAt = LastSaving(inner.ArchivePath ?? entry.Path) })];
+            return inner;
         }
     }
 
@@ -64,6 +66,14 @@ internal sealed class Download : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _archive?.Dispose();
+
+    // Unpacking may give files their old dates, but a folder is then new.
+    private static Lazy<DateTime> LastSaving(string path) => new(() => InputException.OnFileError($"{path} can't be read", () =>
+    {
+        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var inside = Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(path, "*", options) : [];
+        return inside.Append(path).SelectMany(file => new[] { File.GetLastWriteTimeUtc(file), File.GetCreationTimeUtc(file) }).Max();
+    }));
 
     private static bool IsHidden(string name) => name.StartsWith('.') || name == "__MACOSX";
 
@@ -220,6 +230,9 @@ internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IRe
 {
     /// <summary>Whether it is a symbolic link.</summary>
     public bool IsLink { get; init; }
+
+    /// <summary>When the instructor last saved or unpacked it, in UTC; null if that is unknown.</summary>
+    public Lazy<DateTime>? SavedAt { get; init; }
 
     /// <summary>Whether it is a folder or an archive, and so can be a whole submission.</summary>
     public bool IsContainer => IsFolder || Archive.IsArchive(Name);

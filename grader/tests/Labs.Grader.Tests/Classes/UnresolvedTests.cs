@@ -166,6 +166,9 @@ public sealed class UnresolvedTests
         using var echo = ClassOf($"{Worksheet}Remis{OfInes.Replace("samedi 17", "jeudi 15", StringComparison.Ordinal)}", Ines);
         Run(echo, "--dry-run");
         File.WriteAllText(echo.PathOf("roster.csv"), $"{Worksheet}Remis - En retard de 1 jour 10 heures{OfInes}");
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("download the submissions again"));
+
+        File.SetLastWriteTimeUtc(echo.PathOf($"class/{Ines}"), DateTime.UtcNow);
 
         Assert.That(Run(echo, "--dry-run").Output, Does.Contain(" and 2026-10-15 10:12 (an earlier worksheet)."));
     }

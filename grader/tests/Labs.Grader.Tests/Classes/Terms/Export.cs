@@ -6,6 +6,10 @@ namespace Labs.Grader.Tests.Terms;
 /// <summary>The platform's grade files of a term, and the cells that the files to upload must have.</summary>
 internal sealed class Export
 {
+    private const string Header =
+        "Identifier,Full name,Email address,Status,Grade,Maximum Grade,Grade can be changed,"
+        + "Last modified (submission),Last modified (grade)";
+
     private readonly Term _term;
     private readonly char _mark;
     private readonly decimal _possible;
@@ -76,10 +80,35 @@ internal sealed class Export
         return table[row, column];
     }
 
+    /// <summary>Returns Moodle's worksheet of a week, with the teams, the extensions and the time of each team's latest upload.</summary>
+    public string WorksheetWithUploads(Week week)
+    {
+        var rows =
+            from team in _term.Teams
+            from one in team.Members
+            let at = team.Histories[week.Index].Steps.LastOrDefault()?.At
+            select (string[])
+            [
+                $"Participant {one.Id + 500}", one.Name, $"{one.Login}@uni.example", StatusOf(one, week, at),
+                team.Members.Length > 1 ? $"Team {(one.Id / 2) + 1}" : "", OldCell(one, week), Marked($"{_possible}.00"), "Yes",
+                at is null ? "-" : ClockOf(at.Value), "-",
+            ];
+        return Spelling.Table(rows.Prepend(Header.Replace("Status,", "Status,Group,", StringComparison.Ordinal).Split(',')));
+    }
+
+    private static string ClockOf(DateTimeOffset at) => $"{Berlin.ClockAt(at):dddd, d MMMM yyyy, h:mm tt}";
+
+    private static string StatusOf(Student student, Week week, DateTimeOffset? at)
+    {
+        List<string> parts = [at is null ? "No submission" : "Submitted for grading"];
+        int hours = student.Weeks[week.Index].Extension ?? student.LabExtension ?? student.GeneralExtension ?? 0;
+        if (hours > 0) parts.Add($"Extension granted until: {ClockOf(TrueScore.Extended(week.Due, hours))}");
+        if (at - week.Due is { TotalMinutes: >= 1 } delay) parts.Add($"{delay.Days} days {delay.Hours} hours {delay.Minutes} mins late");
+        return string.Join(" - ", parts);
+    }
+
     private string Worksheet(Week? week)
     {
-        const string Header =
-            "Identifier,Full name,Email address,Status,Grade,Maximum Grade,Grade can be changed,Last modified (submission),Last modified (grade)";
         var rows = _term.Students.Select(one => (string[])
         [
             $"Participant {one.Id + 500}", one.Name, $"{one.Login}@uni.example", "No submission", OldCell(one, week),

@@ -35,6 +35,14 @@ internal static class TermCheck
         }
     }
 
+    /// <summary>Checks that a student has no total, and that no file to upload has a new score.</summary>
+    public static void AssertNothingIsUploaded(TermRun run, Student student, Week week)
+    {
+        Assert.That(run.Score(student, null), Is.Null, Describe(run, student, week));
+        AssertUpload(run, student, week, score: null, max: 0);
+        AssertUpload(run, student, week: null, score: null, max: 0);
+    }
+
     private static IEnumerable<string> BetterWorkIn(string output) => output.Split('\n')
         .SkipWhile(line => !line.StartsWith("  Graded work would get more", StringComparison.Ordinal)).Skip(1)
         .TakeWhile(line => line.StartsWith("    ", StringComparison.Ordinal));

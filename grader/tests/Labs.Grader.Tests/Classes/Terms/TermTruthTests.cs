@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Compares generated terms with a plain calculation, up to the files to upload, and checks the laws of the policy.</summary>
-/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 30 shares.</remarks>
+/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 31 shares.</remarks>
 [Parallelizable(ParallelScope.Children)]
 [Platform(Exclude = "Win")]
 [Category("Thorough")]
@@ -312,6 +312,42 @@ public sealed class TermTruthTests
             // A 0 may also wait for work that only shared late days would save.
             bool mayWait = !now.IsSet && now.OfWork(0) == 0 && Enumerable.Range(1, 20).Any(days => pulled.OfWork(days) != now.OfWork(days));
             Assert.That(run.Score(student, first), Is.AnyOf(right, mayWait ? null : right), TermCheck.Describe(run, student, first));
+        }
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 30, 1 })]
+    public void An_upload_after_the_last_download_holds_its_score_until_the_next_one(int seed)
+    {
+        var random = new Random(seed);
+        var drawn = UploadsOf(seed, "moodle");
+        var old = Enumerable.Range(seed, 1000).Select(next => drawn with { Seed = next })
+            .First(one => new Export(one).Platform == "moodle");
+        var now = old.WithHistories((week, history) => random.OneIn(2) ? history.WithMoreWork(week, random) : history);
+        var first = old.Weeks[0];
+        using var run = new TermRun(old, grades: false);
+        GradeWith(roster: old, export: old);
+
+        GradeWith(roster: seed % 3 == 0 ? old : now, export: seed % 3 == 1 ? old : now);
+
+        foreach (var student in old.Students)
+        {
+            var truth = new TrueScore(old, student, first);
+            bool waits = !truth.IsSet && new TrueScore(now, student, first).Steps.Length > truth.Steps.Length;
+            Assert.That(run.Score(student, first), Is.EqualTo(waits ? null : truth.With(0)), TermCheck.Describe(run, student, first));
+            if (waits) TermCheck.AssertNothingIsUploaded(run, student, first);
+        }
+
+        run.Write(now);
+        GradeWith(roster: now, export: random.OneOf(old, now));
+
+        AssertTrueAndFinal(run, now);
+        TermCheck.AssertTrue(run);
+
+        void GradeWith(Term roster, Term export)
+        {
+            run.Folder.Write($"roster-{first.Part}.csv", new Export(roster).WorksheetWithUploads(first));
+            run.Folder.Write($"export-{first.Part}.csv", new Export(export).WorksheetWithUploads(first));
+            run.Grade();
         }
     }
 
