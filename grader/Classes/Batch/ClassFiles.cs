@@ -57,12 +57,13 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     {
         results.Tidy();
         var others = Others(rows);
-        var filled = GradeFile?.Fill(
+        FinalScore[] scores =
         [
             .. rows.Where(row => !row.IsIncomplete).SelectMany(row => row.Grades).Concat(request.MissingPoints > 0 ? [] : others)
                 .Where(grade => grade.Score is not null)
                 .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
-        ]);
+        ];
+        var filled = GradeFile?.Fill(scores, Teams(rows));
         var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
         string gradebook = Gradebook.Write(rows, others);
         var known = rows.Where(row => row.Counted.Former is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted))
@@ -70,16 +71,27 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: known));
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.Report(row))).ToList();
         foreach (var (row, report) in graded) Write(row, report, results.Of(row.Submission).PicturesOf(report.Result));
-        var reports = graded.ConvertAll(one => (one.Row.Submission, one.Report));
         if (filled is not null) results.Write(filled.Name, filled.Content);
-        if (Feedback is not null) notes.Add(new FeedbackFolder(Feedback, results).Write(reports));
-        string[] outdated = Outdated([.. reports.Select(one => one.Submission.Name)], gradebook, filled);
+        if (Feedback is not null) notes.AddRange(new FeedbackFolder(Feedback, results).Write(graded, request.Rules.Authorship.Roster));
+        string[] outdated = Outdated([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filled);
         notes.AddRange(outdated);
         results.Write(ResultsLayout.PageName, Overview(rows, others, outdated, filled));
         // The gradebook is written last. If this is interrupted, the next run can still find all changes.
         results.Write(ResultsLayout.GradebookName, gradebook);
         results.WriteShared(ResultsLayout.Inputs, Inputs);
         return notes;
+    }
+
+    // The members of a team may each have a copy of its submission. Canvas's download shows this even if the roster has no teams.
+    private IEnumerable<Person[]> Teams(IReadOnlyList<GradedSubmission> rows)
+    {
+        var authorship = request.Rules.Authorship;
+        var canvas = new CanvasComments(rows, authorship.Roster);
+        return from row in rows
+               let copies = authorship.CopiesOf(row.Submission).Concat(canvas.CopiesOf(row))
+               from grade in row.Grades
+               group grade.Recipient.Person by copies.Select(copy => copy.Name).Min(StringComparer.Ordinal) into team
+               select team.ToArray();
     }
 
     // Names all that earlier runs made from the grades, and that this run hasn't written again.

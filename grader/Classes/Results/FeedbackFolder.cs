@@ -14,26 +14,29 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
     // A fixed date makes the archive reproducible.
     private static readonly DateTimeOffset Epoch = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Writes the report of each submission, and returns a sentence that says where they are.</summary>
+    /// <summary>Writes the report of each submission, and returns the lines that say where they are.</summary>
     /// <exception cref="InputException">A file can't be written, or the folder contains something else.</exception>
-    public string Write(IReadOnlyList<(ClassSubmission Submission, StudentReport Report)> reports) =>
-        InputException.OnFileError($"{folder} can't be written", () =>
+    public string[] Write(IReadOnlyList<(GradedSubmission Row, StudentReport Report)> reports, Roster roster) =>
+        InputException.OnFileError<string[]>($"{folder} can't be written", () =>
         {
             Directory.CreateDirectory(folder);
+            var canvas = new CanvasComments([.. reports.Select(one => one.Row)], roster);
             var comments = new List<(string, byte[])>();
-            foreach (var (submission, report) in reports)
+            foreach (var (row, report) in reports)
             {
-                var files = Write(submission, report, report.Visible(results.Of(submission).PicturesOf(report.Result)));
-                var downloads = submission.First.Uploads.Select(upload => upload.Canvas).OfType<CanvasDownload>();
-                if (downloads.Where(file => file.Number > 0).MinBy(RankOf) is { } download)
-                    comments.Add((download.Name, CommentOf(download, files)));
+                var files = Write(row.Submission, report, report.Visible(results.Of(row.Submission).PicturesOf(report.Result)));
+                if (canvas.AddressOf(row) is { } download) comments.Add((download.Name, CommentOf(download, files)));
             }
 
             if (comments.Count > 0) File.WriteAllBytes(folder.Combine(CommentsName), Zip(comments));
             else File.Delete(folder.Combine(CommentsName));
             new BatchOutputs(results).AddFeedback(folder);
-            string canvas = comments.Count == 0 ? "" : $" {folder.Combine(CommentsName)} has those for Canvas: {comments.Count}.";
-            return $"Reports to hand back in {folder}: {reports.Count}.{canvas}";
+            string archive = comments.Count == 0 ? "" : $" {folder.Combine(CommentsName)} has those for Canvas: {comments.Count}.";
+            string unreached = string.Join("; ", canvas.Unreached().Select(name => PlainText.Line(name)));
+            string summary = $"Reports to hand back in {folder}: {reports.Count}.{archive}";
+            return unreached.Length == 0
+                ? [summary]
+                : [summary, $"{CommentsName} has no report for these students, so send them their folders yourself: {unreached}."];
         });
 
     /// <summary>Lists the names of the submissions that have a report in the folder, from this run or an earlier one.</summary>
@@ -63,14 +66,6 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
 
     private static bool IsFeedback(string name) =>
         name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" || Litter.Is(name);
-
-    // The comment gets the name of one of the student's files, and a text that is called 'report.pdf' can't be opened.
-    private static int RankOf(CanvasDownload download) => Path.GetExtension(download.FileName).ToLowerInvariant() switch
-    {
-        ".zip" => 0,
-        ".cs" => 1,
-        _ => 2,
-    };
 
     // Canvas matches a comment to the student's file by its name, so the comment on an archive must be an archive.
     private static byte[] CommentOf(CanvasDownload download, List<string> files) =>

@@ -69,7 +69,9 @@ internal sealed partial class GradeFile
     }
 
     /// <summary>Enters scores in the assignment's column, but only where it is certain whose row it is.</summary>
-    public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores)
+    /// <param name="scores">The final scores.</param>
+    /// <param name="teams">The students who share a submission, for each submission; null for none.</param>
+    public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores, IEnumerable<Person[]>? teams = null)
     {
         var index = new PersonIndex<Enrolled>(_students, student => student.Person);
         var found = scores.Select(score => (Score: score, Match: index.Find(score.Person))).ToList();
@@ -82,6 +84,7 @@ internal sealed partial class GradeFile
         string[] notes =
         [
             $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{Scaling(scores)}.",
+            .. _sheet is CanvasSheet ? UnequalTeams(teams ?? [], index, entered) : [],
             .. NameList.Note(
                 $"Scores in {_sheet.Platform} that were replaced",
                 entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
@@ -109,6 +112,27 @@ internal sealed partial class GradeFile
                 found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Person.Label)),
         ];
         return new FilledGradeFile(Name, Write(entered), notes, problems);
+    }
+
+    // A member without a final score keeps the old cell, which a teammate's score would replace, too.
+    private IEnumerable<string> UnequalTeams(
+        IEnumerable<Person[]> teams, PersonIndex<Enrolled> index, Dictionary<Enrolled, decimal> entered)
+    {
+        var unequal =
+            from team in teams
+            let members = team.Select(person => index.Find(person)).Where(match => match.IsCertain).Select(match => match.Rows[0]).ToList()
+            where members.Exists(entered.ContainsKey) && members.DistinctBy(CellOf).Count() > 1
+            select string.Join(" and ", members.Select(member => $"{member.Person.Label} ({CellOf(member)})"));
+        return NameList.Note($"These teammates have different scores in {Name}", unequal).Select(note =>
+            $"{note} In a group assignment, Canvas gives an imported score to the whole group, so first turn on "
+            + "'Assign Grades to Each Student Individually' in the assignment's settings.");
+
+        string CellOf(Enrolled student)
+        {
+            if (entered.TryGetValue(student, out decimal points)) return PointsText.Write(points);
+            if (PointsText.Read(OldScore(student)) is { } old) return PointsText.Write(old);
+            return OldScore(student).Length > 0 ? OldScore(student) : "no score";
+        }
     }
 
     private string OldScore(Enrolled student) => student.Rows[0][_column.Index].Trim();
