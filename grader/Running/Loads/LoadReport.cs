@@ -110,9 +110,12 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         if (plan.Faults.Count > 0) PrintLine($"The longest gap between any two answers, including those to older operations, was {Seconds(record.LongestOutage)}.");
     }
 
-    private static string Times(TimeSpan[] outages) => outages.Length == 0
+    /// <summary>Describes some outages, which are sorted by their length.</summary>
+    public static string Times(TimeSpan[] outages) => outages.Length == 0
         ? "no answers until the end"
-        : $"outage of {Seconds(outages[outages.Length / 2])} (median), at most {Seconds(outages[^1])}";
+        : $"outage of {Seconds(MedianOf(outages))} (median), at most {Seconds(outages[^1])}";
+
+    private static TimeSpan MedianOf(TimeSpan[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
     private static string Group(MemberChange change) =>
         $"{change.Name}{(change is { Name: CommandCall.Remove, HitLeader: true } ? " the leader" : "")}{Circumstances(change)}"

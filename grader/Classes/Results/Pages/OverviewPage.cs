@@ -80,11 +80,13 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     {
         Title = title,
         Points = string.Join(" or ", scores.Select(one => one.Max).Distinct().Order()),
-        Median = PointsText.Write(scores.Select(one => one.Score).Order().ElementAt((scores.Length - 1) / 2)),
+        Median = PointsText.Write(MedianOf([.. scores.Select(one => one.Score).Order()])),
         Mean = scores.Average(one => one.Score).ToString("0.0", CultureInfo.InvariantCulture),
         WithAll = scores.Count(one => one.Score >= one.Max),
         WithNone = scores.Count(one => one.Score == 0),
     };
+
+    private static decimal MedianOf(decimal[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
     private IEnumerable<object> Histogram()
     {

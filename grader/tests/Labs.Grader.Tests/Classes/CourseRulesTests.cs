@@ -225,6 +225,20 @@ public sealed class CourseRulesTests
         Assert.That(page, Does.Contain("<td>Final scores<td class=\"n\">14 or 30"));
     }
 
+    [TestCase("24 26 30 30", "28")]
+    [TestCase("30 25", "27.5")]
+    [TestCase("30 0 26", "26")]
+    public void The_median_of_an_even_class_lies_between_the_two_middle_scores(string scores, string median)
+    {
+        var students = scores.Split(' ').Select((score, index) => (Login: $"s{index}", Score: score)).ToList();
+        var sample = new SampleGradebook(
+            [.. students.Select(one => Member(one.Login))],
+            [.. students.Select(one => Work(one.Login))],
+            adjustments: string.Concat(students.Select(one => $"{one.Login},,{one.Score},Oral exam.\n")));
+
+        Assert.That(Page(sample), Does.Contain($"<td>Final scores<td class=\"n\">30<td class=\"n\">{median}<"));
+    }
+
     private static string Page(SampleGradebook sample, IReadOnlyList<GradedSubmission>? rows = null) =>
         new OverviewPage(AnyLab, rows ?? sample.Rows, sample.Rules.Others(maxScore: 30), sample.Rules).Write();
 }

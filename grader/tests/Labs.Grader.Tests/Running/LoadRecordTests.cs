@@ -6,6 +6,11 @@ namespace Labs.Grader.Tests;
 
 public sealed class LoadRecordTests
 {
+    [TestCase("1.50", 1, 2)]
+    [TestCase("2.00", 1, 2, 9)]
+    public void The_median_outage_is_the_usual_median(string median, params int[] seconds) => Assert.That(
+        LoadReport.Times([.. seconds.Select(one => TimeSpan.FromSeconds(one))]), Does.StartWith($"outage of {median} s (median)"));
+
     [Test]
     public void A_full_disk_is_reported_even_if_more_operations_follow()
     {
