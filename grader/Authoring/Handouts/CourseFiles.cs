@@ -117,6 +117,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
         var files = HandoutPages.Cut(
             [.. given.Select(file => SuiteOf(file) is { } suite ? ForStudents(file, suite) : file)],
             suites.ToDictionary(suite => suite.Key, suite => new LabPages(suite.Value.Built, Settings.Hints)));
+        files = StrayFiles.WithoutCutPictures(files, uncut: sources);
         Warnings.UnionWith(HiddenCopies.Refuse(files, withheld));
         foreach (var file in files) StrayFiles.RefuseSubmissionPath(file);
         Warnings.UnionWith(StrayFiles.Warnings(files));

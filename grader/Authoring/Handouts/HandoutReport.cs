@@ -14,7 +14,7 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     public IEnumerable<string> ForStudents(string lab)
     {
         var suite = catalog.Open(lab).Suite;
-        foreach (string line in DroppedParts.Describe(catalog, suite)) yield return line;
+        foreach (string line in DroppedParts.Name(suite)) yield return line;
         foreach (string lower in suite.Lab.WithModel) yield return $"{lab} runs on the model of {lower}.";
         if (Due(lab) is { } due) yield return $"A push to {lab} grades {due.Text}";
         if (HiddenOf(suite) is not { } hidden) yield break;

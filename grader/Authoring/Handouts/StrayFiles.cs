@@ -15,6 +15,16 @@ internal static partial class StrayFiles
             .Select(path => $"Students also get {path}, which is not one of a lab's usual files.");
     }
 
+    /// <summary>Leaves out the pictures to which only the text that was cut from the pages links.</summary>
+    /// <param name="files">The files for students.</param>
+    /// <param name="uncut">The files before dropped parts and hints were cut.</param>
+    public static IReadOnlyList<SourceFile> WithoutCutPictures(IReadOnlyList<SourceFile> files, IEnumerable<SourceFile> uncut)
+    {
+        var unlinked = uncut.SelectMany(PageLinks.TargetsOf).Except(files.SelectMany(PageLinks.TargetsOf));
+        var pictures = unlinked.Where(path => Path.GetExtension(path) is ".gif" or ".jpg" or ".png" or ".svg").ToHashSet();
+        return [.. files.Where(file => !pictures.Contains(file.Path))];
+    }
+
     /// <summary>Refuses a file whose folder seems meant to be hidden, but has the wrong name or place.</summary>
     public static void RefuseMisplaced(SourceFile file)
     {

@@ -230,6 +230,21 @@ public sealed class CutPagesTests
         DroppedParts.Gaps(Catalog, Without(lab, parts.Split(' ')).Suite).Select(gap => gap.Split('.')[0]),
         Is.EqualTo(gaps.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(gap => $"Students need the dropped {gap}")));
 
+    [Test]
+    public void A_lab_that_the_course_does_not_hand_out_needs_no_repair()
+    {
+        using var folder = new ScratchFolder();
+        folder.Write("solutions-private/README.md", "");
+        folder.Write(CourseSettings.FilePath, """{ "labs": ["raft"] }""");
+        foreach (string lab in Catalog.Labs())
+            folder.Write($"labs/{lab}/{Lab.FileName}", LabFileWithout(lab));
+        var suite = Without("raft", "D", "E", "F", "G").Suite;
+
+        Assert.That(DroppedParts.Gaps(new LabCatalog(folder.Path), suite), Is.Empty);
+        folder.Write(CourseSettings.FilePath, """{ "labs": ["raft", "kv-raft"] }""");
+        Assert.That(DroppedParts.Gaps(new LabCatalog(folder.Path), suite).Single(), Does.Contain(" of kv-raft."));
+    }
+
     private static IReadOnlyList<SourceFile> Cut(bool hasHints, params (string Name, string Text)[] pages) => HandoutPages.Cut(
         [.. pages.Select(page => new SourceFile($"labs/kv-server/{page.Name}", System.Text.Encoding.UTF8.GetBytes(page.Text)))],
         new Dictionary<string, LabPages> { ["kv-server"] = new(Without("kv-server", "C"), hasHints) });

@@ -310,6 +310,22 @@ public sealed class HandoutTests
         Assert.That(files["labs/kv-server/README.md"], Does.Contain("## Part B").And.Not.Contain("Part C"));
     }
 
+    [Test]
+    public void The_pictures_of_a_dropped_part_are_left_out_without_a_warning()
+    {
+        var course = Copy("pictures");
+        string lab = Path.Combine(course.LabsFolder, "kv-server");
+        File.WriteAllLines($"{lab}/lab.json", File.ReadAllLines($"{lab}/lab.json").Where(line => !line.Contains("\"name\": \"C\"")));
+        File.AppendAllText($"{lab}/README.md", "\n## More\n\n![Kept](kept.png)\n\n## Part C: more\n\n![Cut](cut.png) ![Kept](kept.png)\n");
+        foreach (string name in (string[])["kept", "cut", "stray"]) File.WriteAllText($"{lab}/{name}.png", name);
+        var files = new CourseFiles(course);
+
+        var paths = files.Of(["kv-server"]).Select(file => Path.GetFileName(file.Path));
+
+        Assert.That(paths, Does.Contain("kept.png").And.No.Member("cut.png"));
+        Assert.That(files.Warnings.Where(warning => warning.Contains(".png")), Has.One.Items.And.All.Contain("stray.png"));
+    }
+
     [TestCase("labs/AGENTS.md", "Ours.", false, "Ours.")]
     [TestCase("labs/AGENTS.md", " ", false, null)]
     [TestCase("AGENTS.md", "Private notes.", false, "# For coding assistants")]
