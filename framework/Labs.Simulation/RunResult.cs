@@ -55,7 +55,14 @@ public sealed record RunResult(
     /// <summary>The whole values behind the nodes' last states; empty unless the run has stalled, and has kept its events.</summary>
     internal IReadOnlyList<FinalValue> FinalValues { get; init; } = [];
 
-    /// <summary>Returns this result with the events of another run of its trial, and with all that refers to their numbers.</summary>
-    internal RunResult WithEventsOf(RunResult traced) =>
-        this with { Trace = traced.Trace, Fields = traced.Fields, Announcements = traced.Announcements, FinalValues = traced.FinalValues };
+    /// <summary>Returns this result with the events of another run of its trial, and all else that only a traced run records.</summary>
+    internal RunResult WithEventsOf(RunResult traced) => this with
+    {
+        Trace = traced.Trace,
+        Deviations = traced.Deviations,
+        Traffic = traced.Traffic,
+        Fields = traced.Fields,
+        Announcements = traced.Announcements,
+        FinalValues = traced.FinalValues,
+    };
 }

@@ -44,6 +44,17 @@ public sealed class EndlessLoopTests
         Assert.That(replayed.Run.Trace, Has.Count.LessThan(100));
     }
 
+    [Test]
+    public void The_deviations_before_a_loop_keep_their_texts()
+    {
+        var subject = Load("await Node.Delay(TimeSpan.Zero); while (true) Node.Clock.GetTimestamp();");
+
+        var replayed = TrialRunner.Replay(_scenario, subject, TrialRunner.Run(_scenario, subject, seed: 1));
+
+        Assert.That(replayed.Run.Failure?.Kind, Is.EqualTo(FailureKind.BusyLoop));
+        Assert.That(replayed.Run.Deviations.Select(deviation => deviation.Text), Is.Not.Empty.And.None.Empty);
+    }
+
     [TestCase(OptimizationLevel.Debug)]
     [TestCase(OptimizationLevel.Release)]
     public void The_reported_loop_is_not_one_around_it_or_inside_it(OptimizationLevel level)
