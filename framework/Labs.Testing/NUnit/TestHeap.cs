@@ -45,11 +45,7 @@ internal static class TestHeap
     private static bool Holds(long bytes) =>
         GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
 
-    private static TrialResult Overflowed(ulong seed, string details)
-    {
-        string reason = $"used more than {Limit / Megabyte:N0} MB of memory; look for a list that grows in a loop that never ends";
-        return TrialResult.WithoutRun(seed, new Failure(FailureKind.Memory, reason, TimeSpan.Zero, details));
-    }
+    private static TrialResult Overflowed(ulong seed, string details) => TrialResult.WithoutRun(seed, MemoryFailure.Of(Limit, details));
 
     private static void NoteOverflow(object? sender, FirstChanceExceptionEventArgs args)
     {

@@ -158,8 +158,7 @@ internal sealed class WorkerProcess : IDisposable
         {
             { IsKilled: true } => new(FailureKind.Worker, HostEnded.Killed, TimeSpan.Zero),
             { IsOfSubmission: false } => throw new WorkerFaultException(death),
-            { Status: ChildExit.Memory } =>
-                new(FailureKind.Memory, $"the trial used more than {_memory / (1024 * 1024)} MB of memory", TimeSpan.Zero),
+            { Status: ChildExit.Memory } => MemoryFailure.Of(_memory),
             _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", TimeSpan.Zero, death.Output),
         };
     }

@@ -131,7 +131,8 @@ public sealed class HostileTests
 
         var failure = submission.RunUnverified(trials: 1, seed: 1).Failures.Single();
 
-        Assert.That((failure.Kind, failure.Reason), Is.EqualTo(("memory", "the trial used more than 400 MB of memory")));
+        Assert.That(failure.Kind, Is.EqualTo("memory"));
+        Assert.That(failure.Reason, Does.StartWith("the trial used more than 400 MB of memory; look for messages that multiply"));
     }
 
     [Test]
