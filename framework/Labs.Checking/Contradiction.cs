@@ -30,6 +30,9 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
         }
     }
 
+    /// <summary>The value that <see cref="Blocked"/> should have found, or the most similar result that the model allows.</summary>
+    internal string? RightValue { get; init; }
+
     // The state of such a model is not that of one key.
     private bool IsOfOwnModel => Blocked.Kind == OperationKind.Defined;
 
@@ -42,7 +45,8 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     {
         time ??= static number => $"{number}";
         string key = $"Key {OperationText.Quote(Key)}";
-        string Line(Operation operation) => $"  {place?.Invoke(operation)}{OperationText.Sentence(operation, time)}";
+        string Line(Operation operation, string? beside = null) =>
+            $"  {place?.Invoke(operation)}{OperationText.Sentence(operation, time, beside)}";
         if (Prefix.Count == 0 && IsFirst)
         {
             string start = IsOfOwnModel ? $"At the beginning, the state {State}" : $"{key} {State} at the beginning";
@@ -56,7 +60,7 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
             yield return $"Then the {(IsOfOwnModel ? "state" : "key")} {State}. {(IsFirst ? "No legal order" : "No order that was tried before the limit")} continues with:";
         }
 
-        yield return Line(Blocked);
+        yield return Line(Blocked, RightValue);
     }
 
     /// <summary>Describes the contradiction in one sentence, without a full stop.</summary>
@@ -64,7 +68,7 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     public string InOneSentence(Func<long, string>? time = null)
     {
         string orders = IsFirst ? "no order of the operations" : "no order that was tried before the limit";
-        string blocked = OperationText.Sentence(Blocked, time ?? (static number => $"{number}"));
+        string blocked = OperationText.Sentence(Blocked, time ?? (static number => $"{number}"), RightValue);
         string when = Prefix.Count == 0 ? "at the beginning" : $"after the longest legal order, of {Counted(Prefix.Count)},";
         return $"{orders} explains this: {blocked}; {when} the {(IsOfOwnModel ? "state" : $"key {OperationText.Quote(Key)}")} {State}";
     }

@@ -22,7 +22,8 @@ internal sealed class KvModel : SequentialModel
         _ => state.Value == operation.Value ? state : null,
     };
 
-    internal override string Describe(KeyState state) => state.Value?.Length > 0 ? $"holds {OperationText.Quote(state.Value)}" : "is empty";
+    internal override string Describe(KeyState state, string? beside) =>
+        state.Value?.Length > 0 ? $"holds {OperationText.Quote(state.Value, beside)}" : "is empty";
 
     internal override Automaton Compile(IReadOnlyList<Operation> operations) => new KvAutomaton(operations);
 

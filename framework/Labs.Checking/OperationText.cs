@@ -18,45 +18,57 @@ internal static class OperationText
     public static string Name(OperationResult result) => result == OperationResult.NoKey ? "no-key" : result.ToString().ToLowerInvariant();
 
     /// <summary>Describes an operation with its times, without a full stop.</summary>
-    public static string Sentence(Operation operation, Func<long, string> time) =>
-        $"{WithoutTimes(operation)}, {Span(operation, time)}";
+    public static string Sentence(Operation operation, Func<long, string> time, string? beside = null) =>
+        $"{WithoutTimes(operation, beside)}, {Span(operation, time)}";
 
     /// <summary>Describes what a client asked for, and the result.</summary>
-    public static string WithoutTimes(Operation operation) => $"client {operation.Client} {DescribeAction(operation)}";
+    /// <param name="operation">The operation.</param>
+    /// <param name="beside">The value with which the message contrasts the operation's <see cref="Observed"/> value, if any.</param>
+    public static string WithoutTimes(Operation operation, string? beside = null) =>
+        $"client {operation.Client} {DescribeAction(operation, beside)}";
+
+    /// <summary>Returns the value that an operation of a built-in model has found in its key, or has expected there.</summary>
+    public static string? Observed(Operation operation) => operation.IsRead ? operation.Value : operation.Expected;
 
     /// <summary>Writes the call of an operation that a <see cref="Model{TState}"/> defines, as in <c>transfer("a", "b", 5)</c>.</summary>
     public static string Call(Operation operation) => $"{operation.Name}({ContentText.Short(operation.Input ?? "")})";
 
     /// <summary>Quotes a value in one line, and shortens a long one in the middle.</summary>
-    public static string Quote(string? value)
+    /// <param name="value">The value.</param>
+    /// <param name="beside">The value with which the message contrasts it, if any. Their first difference stays visible.</param>
+    public static string Quote(string? value, string? beside = null)
     {
         if (value is null) return "null";
         if (value.Length <= WholeMax) return $"\"{Escape(value)}\"";
-        // The end is more useful than the middle, because it shows the latest appends.
-        return $"\"{Escape(value[..(CharsMax / 3)])} ... {Escape(value[^(CharsMax / 2)..])}\" ({value.Length:N0} characters)";
+        return $"\"{Escape(TextContrast.Shorten(value, beside, Shorten))}\" ({value.Length:N0} characters)";
     }
 
-    private static string DescribeAction(Operation operation)
+    // The end is more useful than the middle, because it shows the latest appends.
+    private static string Shorten(string value) =>
+        value.Length <= WholeMax ? value : $"{value[..(CharsMax / 3)]} ... {value[^(CharsMax / 2)..]}";
+
+    private static string DescribeAction(Operation operation, string? beside)
     {
         string key = Quote(operation.Key);
         return operation.Kind switch
         {
-            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {ContentText.Short(operation.Value!)}")}",
-            OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation)} from {key}",
+            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {ContentText.Short(operation.Value!, beside)}")}",
+            OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation, beside)} from {key}",
             OperationKind.Put when operation is { Result: OperationResult.Ok, Version: 0 } => $"put {Quote(operation.Value)} in {key}",
             OperationKind.Append => $"appended {Quote(operation.Value)} to {key}",
             OperationKind.Write => $"wrote {Quote(operation.Value)} to {key}",
-            OperationKind.Cas => $"{Change(operation)} {key} from {Quote(operation.Expected)} to {Quote(operation.Value)}",
+            OperationKind.Cas => $"{Change(operation)} {key} from {Quote(operation.Expected, beside)} to {Quote(operation.Value)}",
             _ => $"put {Quote(operation.Value)} in {key} if its version was {operation.Version}{Outcome(operation)}",
         };
     }
 
-    private static string DescribeRead(Operation operation)
+    private static string DescribeRead(Operation operation, string? beside)
     {
         if (operation.Return is null) return "asked for the value";
         if (operation.Result == OperationResult.NoKey) return "got 'no such key'";
         string version = operation.Version > 0 ? $" of version {operation.Version}" : "";
-        return operation.Kind == OperationKind.Get ? $"got {Quote(operation.Value)}{version}" : $"read {Quote(operation.Value)}";
+        string value = Quote(operation.Value, beside);
+        return operation.Kind == OperationKind.Get ? $"got {value}{version}" : $"read {value}";
     }
 
     private static string Change(Operation operation) => (operation.Return, operation.Result) switch

@@ -23,7 +23,7 @@ internal sealed class RegisterModel : SequentialModel
         _ => state.Value == operation.Expected ? new KeyState(operation.Value, 0) : null,
     };
 
-    internal override string Describe(KeyState state) => $"holds {OperationText.Quote(state.Value)}";
+    internal override string Describe(KeyState state, string? beside) => $"holds {OperationText.Quote(state.Value, beside)}";
 
     internal override Automaton Compile(IReadOnlyList<Operation> operations) => new RegisterAutomaton(operations);
 

@@ -36,8 +36,8 @@ internal sealed class VersionedKvModel : SequentialModel
         return !isRight && exists == (operation.Result == OperationResult.Version) ? state : null;
     }
 
-    internal override string Describe(KeyState state) =>
-        state.Version == 0 ? "does not exist" : $"holds {OperationText.Quote(state.Value)} with version {state.Version}";
+    internal override string Describe(KeyState state, string? beside) =>
+        state.Version == 0 ? "does not exist" : $"holds {OperationText.Quote(state.Value, beside)} with version {state.Version}";
 
     internal override Automaton Compile(IReadOnlyList<Operation> operations) => new VersionedKvAutomaton(operations);
 

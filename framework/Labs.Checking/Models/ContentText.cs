@@ -36,6 +36,9 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     /// <summary>Shortens a long text in the middle.</summary>
     public static string Short(string text) => text.Length <= ShownMax ? text : Short(text, ShownMax / 3, ShownMax / 2);
 
+    /// <summary>Shortens a long text, but keeps the part in which it begins to differ from another text, if there is one.</summary>
+    public static string Short(string text, string? beside) => TextContrast.Shorten(text, beside, Short);
+
     /// <inheritdoc cref="Wire.Ellipsis.InMiddle"/>
     public static string Short(string text, int head, int tail) => Wire.Ellipsis.InMiddle(text, head, tail);
 

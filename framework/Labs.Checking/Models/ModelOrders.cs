@@ -54,9 +54,12 @@ internal sealed class ModelOrders(object? initial, Type stateType) : IOrders
         var automaton = new ModelAutomaton(this, order, new SearchLimit(CheckLimit.None));
         var states = automaton.StatesOf(automaton.ClassOf.Aggregate(automaton.Initial, automaton.Step)).ToList();
         var results = states.SelectMany(blocked.Meaning!.Outcomes).Select(outcome => outcome.Result).ToList();
-        string then = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results)}";
+        string then = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results, blocked.Value)}";
         var texts = states.Select(state => Equality.TextOf(state, stateType));
-        return new Contradiction(blocked.Key, order, $"is {AnyOf(texts)}, so {then}", blocked, isFirst);
+        return new Contradiction(blocked.Key, order, $"is {AnyOf(texts, beside: null)}, so {then}", blocked, isFirst)
+        {
+            RightValue = TextContrast.Closest(blocked.Value, results.Distinct().Take(ShownMax)),
+        };
     }
 
     /// <summary>Counts the configurations that a search visits if it has to try all orders of these operations.</summary>
@@ -95,9 +98,10 @@ internal sealed class ModelOrders(object? initial, Type stateType) : IOrders
         return (count, letters);
     }
 
-    private static string AnyOf(IEnumerable<string> values)
+    private static string AnyOf(IEnumerable<string> values, string? beside)
     {
         string[] texts = [.. values.Distinct()];
-        return string.Join(" or ", texts.Take(ShownMax).Select(ContentText.Short)) + (texts.Length > ShownMax ? " or the like" : "");
+        var shown = texts.Take(ShownMax).Select(text => ContentText.Short(text, beside));
+        return string.Join(" or ", shown) + (texts.Length > ShownMax ? " or the like" : "");
     }
 }

@@ -49,16 +49,17 @@ public static class Convergence
         var (value, stamp) = replicas[0];
         for (int i = 1; i < replicas.Count; i++)
         {
-            if (replicas[i] != replicas[0]) return $"server {i} has {Describe(replicas[i])}, but server 0 has {Describe(replicas[0])}";
+            if (replicas[i] != replicas[0])
+                return $"server {i} has {Describe(replicas[i], value)}, but server 0 has {Describe(replicas[0], replicas[i].Value)}";
         }
 
         if (puts.Where(put => !put.IsUncertain).MaxBy(put => put.Version) is { } newest && newest.Version > stamp)
-            return $"all servers have {Describe(replicas[0])}, but {OperationText.Quote(newest.Value)} was put with stamp {newest.Version}";
+            return $"all servers have {Describe(replicas[0], newest.Value)}, but {OperationText.Quote(newest.Value, value)} was put with stamp {newest.Version}";
         return stamp == 0 || puts.Any(put => put.Value == value && (put.IsUncertain || put.Version == stamp))
             ? null
             : $"all servers have {Describe(replicas[0])}, which is not a put that any client made";
     }
 
-    private static string Describe((string? Value, long Stamp) found) =>
-        found.Stamp == 0 ? "nothing" : $"{OperationText.Quote(found.Value)} with stamp {found.Stamp}";
+    private static string Describe((string? Value, long Stamp) found, string? beside = null) =>
+        found.Stamp == 0 ? "nothing" : $"{OperationText.Quote(found.Value, beside)} with stamp {found.Stamp}";
 }

@@ -22,15 +22,16 @@ public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, 
     public string InOneSentence(Func<long, string>? time = null, Func<long, string>? client = null) =>
         $"{Summary}: {string.Join("; ", Operations.Select(operation => Sentence(operation, time ?? (static number => $"{number}"), client)))}";
 
-    private static string Sentence(Operation operation, Func<long, string> time, Func<long, string>? client = null)
+    private string Sentence(Operation operation, Func<long, string> time, Func<long, string>? client = null)
     {
         string key = OperationText.Quote(operation.Key);
+        string? beside = TextContrast.Closest(operation.Value, Operations.Select(other => other.Value));
         string action = (operation.IsRead, operation.Value) switch
         {
             (true, null) => $"found no {key}",
-            (true, var value) => $"got {OperationText.Quote(value)} from {key}",
+            (true, var value) => $"got {OperationText.Quote(value, beside)} from {key}",
             (_, null) => $"deleted {key}",
-            (_, var value) => $"put {OperationText.Quote(value)} in {key}",
+            (_, var value) => $"put {OperationText.Quote(value, beside)} in {key}",
         };
         string stamp = operation.IsUncertain || operation.Version == 0 ? "" : $" with stamp {operation.Version}";
         return $"{client?.Invoke(operation.Client) ?? $"client {operation.Client}"} {action}{stamp}, {OperationText.Span(operation, time)}";

@@ -23,6 +23,7 @@ internal sealed class KeyOrders(SequentialModel model) : IOrders
     public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
     {
         var state = order.Aggregate(model.Initial, (state, operation) => model.Apply(state, operation)!.Value);
-        return new Contradiction(blocked.Key, order, model.Describe(state), blocked, isFirst);
+        string described = model.Describe(state, OperationText.Observed(blocked));
+        return new Contradiction(blocked.Key, order, described, blocked, isFirst) { RightValue = state.Value };
     }
 }

@@ -95,7 +95,8 @@ internal sealed class ListHistory
         for (int i = 0; i < list.Count; i++)
         {
             if (list[i] == key.Longest[i]) continue;
-            string wrong = $"T1 and T2 read different values at place {i + 1} of {name}, although values are only added at the end";
+            // The summary names both values, because the transactions show only the end of a long list.
+            string wrong = $"T1 reads {list[i]} and T2 reads {key.Longest[i]} at place {i + 1} of {name}, although values are only added at the end";
             return Wrong(wrong, reader, key.Reader);
         }
 

@@ -11,7 +11,7 @@ public sealed class EventLog<T> : IReadOnlyList<ProtocolEvent<T>>
     private readonly Dictionary<int, List<ProtocolEvent<T>>> _byServer = [];
     private readonly Dictionary<(int? Server, object? Content), ProtocolEvent<T>> _first = [];
 
-    internal EventLog(Func<T, string> describe) => Describe = describe;
+    internal EventLog(Func<string, string> describe) => Describe = describe;
 
     /// <inheritdoc/>
     public int Count => _all.Count;
@@ -23,7 +23,8 @@ public sealed class EventLog<T> : IReadOnlyList<ProtocolEvent<T>>
         internal set;
     }
 
-    internal Func<T, string> Describe { get; }
+    /// <summary>Describes an event, given the text of its value.</summary>
+    internal Func<string, string> Describe { get; }
 
     /// <summary>The checks of each new event.</summary>
     internal Action<ProtocolEvent<T>>? Check { get; set; }

@@ -34,7 +34,7 @@ internal sealed class EventRecorder(World world)
     public EventLog<T> AddUpcall<T>(string name)
     {
         CheckType<T>(name);
-        var log = new EventLog<T>(value => $"reports {name}({Show(value)})");
+        var log = new EventLog<T>(shown => $"reports {name}({shown})");
         log.Record = value =>
         {
             if (Print is null)
@@ -49,7 +49,7 @@ internal sealed class EventRecorder(World world)
     public EventLog<T> AddView<T>(string name, Func<object, T> read)
     {
         CheckType<T>(name);
-        var log = new EventLog<T>(value => $"shows {name} = {Show(value)}");
+        var log = new EventLog<T>(shown => $"shows {name} = {shown}");
         Dictionary<Incarnation, byte[]> known = [];
         _viewReaders.Add(node =>
         {
@@ -61,7 +61,7 @@ internal sealed class EventRecorder(World world)
             LastChanges[node.Id] = change;
             _dueChecks.Enqueue(() => log.Check?.Invoke(change));
         });
-        ViewTexts.Add(server => log.Describe(read(server)));
+        ViewTexts.Add(server => log.Describe(Show(read(server))));
         world.ShowState(node => [new(name, Show(node.Inspect(read)))]);
         return log;
     }
@@ -142,7 +142,7 @@ internal sealed class EventRecorder(World world)
         };
         log.Add(happened);
         if (world.Kernel.Trace.IsKept)
-            happened.Traced = Note(node, happened.Text, Show(value), origin);
+            happened.Traced = Note(node, happened.TextBeside(null), Show(value), origin);
         return happened;
     }
 

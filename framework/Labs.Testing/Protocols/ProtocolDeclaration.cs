@@ -59,11 +59,11 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         CheckCommand("a request", name);
         Demand(!Requests.Exists(other => other.Name == name), $"two requests are named '{name}'; rename one");
         Demand(!words.Any(word => word.IsCaller), "StepWord.Caller is only for a service; each event of a protocol has its Server");
-        var log = new EventLog<T>(value => words.Length switch
+        var log = new EventLog<T>(shown => words.Length switch
         {
             0 => $"gets the request {name}()",
-            1 => $"gets the request {name}({EventRecorder.Show(value)})",
-            _ => $"gets the request {name}{EventRecorder.Show(value)}",
+            1 => $"gets the request {name}({shown})",
+            _ => $"gets the request {name}{shown}",
         });
         Requests.Add(new ProtocolRequest(
             name,

@@ -22,9 +22,15 @@ public abstract class ProtocolEvent
     /// <summary>The number of the event in the trace, if the run keeps one.</summary>
     internal int Traced { get; set; }
 
-    /// <summary>What the server does, such as <c>reports deliver(7)</c>.</summary>
-    internal abstract string Text { get; }
+    /// <summary>The whole text of the event's value.</summary>
+    internal abstract string Content { get; }
 
     /// <inheritdoc/>
-    public override string ToString() => $"server {Server} {Text}";
+    public override string ToString() => DescribeBeside(null);
+
+    /// <summary>Describes the event. If a message contrasts it with another event, the text shows where their values differ.</summary>
+    internal string DescribeBeside(ProtocolEvent? other) => $"server {Server} {TextBeside(other)}";
+
+    /// <summary>Describes what the server does, such as <c>reports deliver(7)</c>.</summary>
+    internal abstract string TextBeside(ProtocolEvent? other);
 }

@@ -1,3 +1,5 @@
+using Labs.Checking.Models;
+
 namespace Labs.Testing;
 
 /// <summary>An event of a protocol, with its value.</summary>
@@ -11,5 +13,7 @@ public sealed class ProtocolEvent<T> : ProtocolEvent
     /// <summary>The input of the request, or a copy of what the server has reported or shown.</summary>
     public T Value { get; }
 
-    internal override string Text => _log.Describe(Value);
+    internal override string Content => ContentText.Of(Value);
+
+    internal override string TextBeside(ProtocolEvent? other) => _log.Describe(ContentText.Short(Content, other?.Content));
 }

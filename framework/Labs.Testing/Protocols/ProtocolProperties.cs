@@ -65,7 +65,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             world.Kernel.Trace.BeginPart(happened.Traced);
             foreach (var cited in new[] { happened, breach.Because }.OfType<ProtocolEvent>())
                 world.Nodes[cited.Server].Cite(cited.Traced);
-            throw rule.Fail(world, $"{happened}, but {breach.Message}{Cite(breach.Because)}");
+            throw rule.Fail(world, $"{happened.DescribeBeside(breach.Because)}, but {breach.Message}{Cite(breach.Because, happened)}");
         };
     }
 
@@ -128,8 +128,8 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     }
 
     /// <summary>Returns the end of a failure's sentence, which names an earlier event.</summary>
-    public static string Cite(ProtocolEvent? earlier) =>
-        earlier is null ? "" : FormattableString.Invariant($" (at {earlier.Time.TotalSeconds:0.000} s, {earlier})");
+    public static string Cite(ProtocolEvent? earlier, ProtocolEvent? beside = null) =>
+        earlier is null ? "" : FormattableString.Invariant($" (at {earlier.Time.TotalSeconds:0.000} s, {earlier.DescribeBeside(beside)})");
 
     private TimeRule AddTimeRule(string id, string sentence, TimeSpan limit, string hints)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Labs.Checking;
 using Labs.Simulation;
 using Labs.Wire;
 
@@ -7,8 +8,6 @@ namespace Labs.Testing;
 /// <summary>Formats a run's events as lines with virtual times.</summary>
 public static class TraceText
 {
-    private const int ExcerptMax = 60;
-
     /// <summary>Formats an event, such as <c>     1.234567 s  raft/2    send      RequestVote { Term = 3 } to raft/0</c>.</summary>
     public static string Line(TraceEvent happened)
     {
@@ -46,23 +45,27 @@ public static class TraceText
     {
         ArgumentNullException.ThrowIfNull(seen);
         ArgumentNullException.ThrowIfNull(right);
-        int at = Math.Max(seen.Length, right.Length) <= ExcerptMax ? 0 : seen.AsSpan().CommonPrefixLength(right);
-        return $"{Excerpt(seen, at)} instead of {Excerpt(right, at)}";
+        return $"{Contrast(seen, right)} instead of {Contrast(right, seen)}";
     }
 
     /// <summary>Formats a text in quotation marks. A long text is cut to the part around a position.</summary>
     public static string Excerpt(string text, int at)
     {
         ArgumentNullException.ThrowIfNull(text);
-        if (text.Length <= ExcerptMax + "...  ...".Length)
-            return Plain(Notation.Of(text));
-        int start = Math.Clamp(at - (ExcerptMax / 2), 0, text.Length - ExcerptMax);
-        int end = start + ExcerptMax;
-        return Plain(Notation.Of($"{(start > 0 ? "... " : "")}{text[start..end]}{(end < text.Length ? " ..." : "")}"));
+        return Plain(Notation.Of(TextContrast.Around(text, at)));
     }
 
     /// <summary>Formats a text in quotation marks. A long text is cut to the part in which it begins to differ from another.</summary>
-    internal static string Contrast(string text, string other) => Excerpt(text, text.AsSpan().CommonPrefixLength(other));
+    /// <remarks>If one of the two texts is the beginning of the other, a text that is cut is followed by its length.</remarks>
+    public static string Contrast(string text, string other)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        ArgumentNullException.ThrowIfNull(other);
+        string part = TextContrast.AroundDifference(text, other);
+        string quoted = Plain(Notation.Of(part));
+        bool isPrefix = text.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(text, StringComparison.Ordinal);
+        return isPrefix && part != text ? Invariant($"{quoted} ({text.Length:N0} characters)") : quoted;
+    }
 
     /// <summary>Makes a student's text safe to print, as one line without control characters.</summary>
     public static string Plain(string text)

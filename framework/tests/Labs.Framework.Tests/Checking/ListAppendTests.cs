@@ -115,7 +115,7 @@ public sealed class ListAppendTests
     [TestCase("T1 reads 1 in \"x\" before it appends it", "1 10..20 r1 a1")]
     [TestCase("T1 reads \"x\" as if its own earlier steps had not happened", "1 10..20 a1 r")]
     [TestCase(
-        "T1 and T2 read different values at place 1 of \"x\", although values are only added at the end",
+        "T1 reads 1 and T2 reads 2 at place 1 of \"x\", although values are only added at the end",
         "1 10..20 a1", "2 10..20 a2", "3 11..30 r2,1", "4 11..30 r1")]
     [TestCase("T1 reads 2 in \"x\" before 1, or without it, but T2 appended 1 first", "1 10..20 a1 a2", "2 11..30 r2,1")]
     public void A_read_that_is_impossible_in_any_order_is_explained_in_one_sentence(string expected, params string[] lines) =>

@@ -64,4 +64,27 @@ public sealed class PropertyKindTests
 
         Assert.That(failures.FirstOrDefault(failure => failure is not null)?.Rule, Is.EqualTo("broken"));
     }
+
+    [Test]
+    public void An_event_and_the_one_that_it_contradicts_show_where_their_long_values_differ()
+    {
+        const string Source = """
+            public sealed class Pokes : Protocol<object>
+            {
+                public Pokes(Trial trial) : base(trial)
+                {
+                    AddServers(Harm.Cut, node => new object());
+                    var told = Upcall<string>("tell");
+                    var side = new string('z', 200);
+                    Request("poke", NewNumber, (server, number) => { told.Record(side + "#" + side); told.Record(side + "%" + side); });
+                    Always("same", "All values are equal.", told, one => Require(one.Value == told[0].Value, "it differs", told[0]));
+                }
+            }
+            """;
+        var suite = ProtocolTests.Load(Source, bug: "", Listed);
+
+        var failure = TrialRunner.Run(suite.Scenarios[0], Any, seed: 1).Run.Failure;
+
+        Assert.That(failure?.Reason, Does.Match("z%z.* but it differs .*z#z"));
+    }
 }

@@ -208,4 +208,28 @@ public sealed class FailureReportTests
             TraceText.Difference(start + "[old]", start + "[new]"),
             Does.Match("""^"\.\.\. .{40,60}\[old\]" instead of "\.\.\. .{40,60}\[new\]"$"""));
     }
+
+    [Test]
+    public void Texts_that_repeat_a_pattern_do_not_look_alike([Values("", "end")] string end, [Values(1, 10, 300)] int more)
+    {
+        string[] sides = TraceText.Difference(new string('x', 700) + end, new string('x', 700 + more) + end).Split(" instead of ");
+
+        Assert.That(sides.Select(side => side.Split('"')[1]), Is.Unique.And.Exactly(2).Items);
+    }
+
+    [Test]
+    public void A_text_that_lacks_only_its_end_is_shown_with_its_length() => Assert.That(
+        TraceText.Difference(new string('.', 700), new string('.', 1000)),
+        Does.Contain("(700 characters) instead of").And.EndWith("(1,000 characters)"));
+
+    // Guard fails every trial that runs while any code of the process meets this exception.
+    [Test]
+    [NonParallelizable]
+    public void A_trial_that_fills_the_heap_of_the_tests_is_told_the_usual_causes()
+    {
+        // The runtime refuses an array of this size without using any memory.
+        var result = TestHeap.Guard(seed: 1, () => throw new InvalidOperationException($"{new byte[int.MaxValue].Length}"));
+
+        Assert.That(result.Run.Failure?.Reason, Does.Contain("MB of memory").And.Contain("messages that multiply").And.Contain("a list"));
+    }
 }
