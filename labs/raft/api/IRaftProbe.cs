@@ -14,11 +14,11 @@ public interface IRaftProbe
     /// <summary>The latest term that this server has seen and saved.</summary>
     int CurrentTerm { get; }
 
-    /// <summary>The saved vote in <see cref="CurrentTerm"/>: the candidate's id, or <see langword="null"/> if this server hasn't
+    /// <summary>The saved vote in <see cref="CurrentTerm"/>: the candidate's id, or <see langword="null"/> or -1 if this server hasn't
     /// voted.</summary>
     int? VotedFor { get; }
 
-    /// <summary>The last index that the snapshot covers; 0 without a snapshot.</summary>
+    /// <summary>The last index that the snapshot covers; 0 or -1 without a snapshot.</summary>
     int LastIncludedIndex { get; }
 
     /// <summary>The index of the log's last entry; <see cref="LastIncludedIndex"/> if the log is empty.</summary>

@@ -49,11 +49,11 @@ internal static class ShownState
         var fate = status.Fate == Fate.Decided ? $"decided \"{status.Value}\"" : "";
         try
         {
-            if (paxos is IPaxosProbe probe && probe.PromisedBallot(sequence) is > 0 and var promised)
+            var probed = paxos is IPaxosProbe probe ? ProbedInstance.Of(paxos, probe, sequence) : default;
+            if (probed is { Promised: > 0 } or { Promised: 0, HasVote: true })
             {
-                var accepted = probe.AcceptedBallot(sequence);
-                var vote = accepted == 0 ? "" : $", accepted \"{probe.AcceptedValue(sequence)}\" in {accepted}";
-                return (promised, $"promised {promised}{vote}{(fate.Length == 0 ? "" : ", ")}{fate}");
+                var vote = probed.HasVote ? $", accepted \"{probed.Value}\" in {probed.Accepted}" : "";
+                return (probed.Promised, $"promised {probed.Promised}{vote}{(fate.Length == 0 ? "" : ", ")}{fate}");
             }
         }
         catch (NotImplementedException)

@@ -64,6 +64,10 @@ internal sealed class DecisionLog
     /// <summary>Returns the value that was decided in an instance; <see langword="null"/> if no server has reported a decision.</summary>
     public string? Decided(int sequence) => _decided.TryGetValue(sequence, out var decision) ? decision.Value : null;
 
+    /// <summary>Quotes a value for a message that contrasts it with another value, and shows where the two differ.</summary>
+    public static string Contrast(string value, string other) =>
+        PaxosServer.Show(value) == PaxosServer.Show(other) ? TraceText.Contrast(value, other) : $"\"{PaxosServer.Show(value)}\"";
+
     /// <summary>Checks a decision that a server reports.</summary>
     public void Decide(PaxosServer server, int sequence, string? value)
     {
@@ -88,6 +92,6 @@ internal sealed class DecisionLog
 
         Rules.OneValue.Check(
             first == value,
-            $"instance {sequence} has two values: {by} decided \"{PaxosServer.Show(first)}\", and {server} \"{PaxosServer.Show(value)}\"");
+            $"instance {sequence} has two values: {by} decided {Contrast(first, value)}, and {server} {Contrast(value, first)}");
     }
 }

@@ -33,5 +33,12 @@ internal static class Commands
         : command.Length > ShownMax + "... (99 bytes)".Length ? $"\"{command[..ShownMax]}...\" ({command.Length} bytes)"
         : $"\"{command}\"";
 
+    /// <summary>Formats a command for a message that contrasts it with another command, and shows where the two differ.</summary>
+    public static string Contrast(string command, string other)
+    {
+        var looksAlike = Show(command) == Show(other) || command.AsSpan().CommonPrefixLength(other) >= ShownMax;
+        return looksAlike && command != other ? TraceText.Contrast(command, other) : Show(command);
+    }
+
     private static bool IsChange(string text) => text.StartsWith(Change, StringComparison.Ordinal);
 }

@@ -62,7 +62,7 @@ internal sealed class CommittedLog
             $"Propose of {server} returned index {index} of term {term}, but its status was {status}");
         Rules.Proposals.Check(
             _promised.TryAdd((index, term), command),
-            $"index {index} of term {term} was promised to {Commands.Show(_promised[(index, term)])}, but {server} also promised it to {Commands.Show(command)}");
+            $"index {index} of term {term} was promised to {Commands.Contrast(_promised[(index, term)], command)}, but {server} also promised it to {Commands.Contrast(command, _promised[(index, term)])}");
         _proposed[command][_proposed[command].IndexOf(null)] = promise;
         CheckNext(server, promise);
         CheckComplete(server, promise);
@@ -136,7 +136,7 @@ internal sealed class CommittedLog
 
             Rules.SameCommands.Check(
                 isSame,
-                $"index {index}: {first.By} applied {Commands.Show(first.Command)} (term {first.Term}), {server} applied {Commands.Show(command)} (term {term})");
+                $"index {index}: {first.By} applied {Commands.Contrast(first.Command, command)} (term {first.Term}), {server} applied {Commands.Contrast(command, first.Command)} (term {term})");
             return;
         }
 
@@ -189,7 +189,7 @@ internal sealed class CommittedLog
         _appliedAt[command].Add(index);
         Rules.OnlyProposed.Check(
             !_promised.TryGetValue((index, term), out var promised) || string.Equals(promised, command, StringComparison.Ordinal),
-            $"index {index} of term {term} was promised to {Commands.Show(promised!)}, but {server} applied {Commands.Show(command)} there");
+            $"index {index} of term {term} was promised to {Commands.Contrast(promised!, command)}, but {server} applied {Commands.Contrast(command, promised!)} there");
         CheckPlace(server, command, index, term);
     }
 

@@ -12,8 +12,9 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
 
     public void Check(RaftServer server)
     {
+        // Many solutions write -1 for 'no vote'.
         var seen = server.Node.Inspect<IRaftProbe, (RaftRole Role, int Term, int? VotedFor)?>(
-            static probe => (probe.Role, probe.CurrentTerm, probe.VotedFor));
+            static probe => (probe.Role, probe.CurrentTerm, probe.VotedFor is >= 0 and var vote ? vote : null));
         if (seen is not var (role, term, votedFor))
             return;
 
@@ -56,7 +57,7 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
                 _votes[(term, voter)] == candidate,
                 $"{voter} voted twice in term {term}: for server {_votes[(term, voter)]} and for server {candidate}");
         }
-        else if (candidate >= 0 && candidate < servers.Count)
+        else if (candidate < servers.Count)
         {
             Votes.Check(
                 MayHaveBeenIn(term, servers[candidate]),
