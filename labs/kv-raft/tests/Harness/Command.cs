@@ -30,6 +30,9 @@ public sealed record Command(Server Server, string Text)
         _ => $"{text[..(ShownMax / 2)].TrimEnd('.', ' ')} ({text.Length:N0} characters)",
     };
 
+    /// <summary>Formats a command for a message that contrasts it with another command, and shows where the two differ.</summary>
+    internal static string Contrast(string text, string other) => Show(text) == Show(other) ? TraceText.Contrast(text, other) : Show(text);
+
     internal void End(string? answer)
     {
         Answer = answer;

@@ -56,8 +56,8 @@ internal sealed class ExecutionLog(World world)
             first.By.Node.Cite(first.Event);
             server.Node.Cite(server.Node.CurrentEvent);
             if (first.By == server)
-                throw Rules.SameCommands.Fail(world, $"{server} executed {Command.Show(first.Command)} as command {position} before a restart, and {Command.Show(command)} as command {position} after it");
-            throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.Show(first.Command)}, and {server} executed {Command.Show(command)}");
+                throw Rules.SameCommands.Fail(world, $"{server} executed {Command.Contrast(first.Command, command)} as command {position} before a restart, and {Command.Contrast(command, first.Command)} as command {position} after it");
+            throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.Contrast(first.Command, command)}, and {server} executed {Command.Contrast(command, first.Command)}");
         }
 
         if (!_submitted.TryGetValue(command, out var submissions))

@@ -41,7 +41,7 @@ internal static class ShownState
         [
             Role(probe.Role),
             Term(probe.CurrentTerm),
-            new("vote", probe.VotedFor is { } vote ? $"for {vote}" : ""),
+            new("vote", probe.VotedFor is >= 0 and var vote ? $"for {vote}" : ""),
             new("log", string.Join(' ', first > 0 ? log.Prepend($"{first}") : log), StateRole.Log),
             new("commit", $"{probe.CommitIndex}", StateRole.Commit),
             new("applied", $"{probe.LastApplied}"),
