@@ -1,7 +1,7 @@
 namespace Labs.KeeperLab.Tests;
 
 /// <summary>The servers of a trial.</summary>
-/// <remarks><c>framework/LAB-REFERENCE.md</c> lists what every cluster can do.</remarks>
+/// <remarks><c>framework/LAB-SUITES.md</c> lists what every cluster can do.</remarks>
 public sealed class KeeperCluster : Cluster<Server>
 {
     /// <summary>Starts the servers.</summary>

@@ -1,7 +1,7 @@
 namespace Labs.KeeperLab.Tests;
 
 /// <summary>The search: it draws plans of writes, reads and crashes, and finds bugs that no scenario was written for.</summary>
-/// <remarks><c>framework/LAB-REFERENCE.md</c> explains how to add steps and faults.</remarks>
+/// <remarks><c>framework/LAB-SUITES.md</c> explains how to add steps and faults.</remarks>
 internal sealed class KeeperSearch : PlanSearch
 {
     private readonly Server _server;
