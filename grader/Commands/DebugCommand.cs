@@ -7,7 +7,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs debug</c>: says which trial a debugger runs, chooses an event to stop at, and builds the program to debug.</summary>
 internal sealed class DebugCommand(CommandContext context)
-    : LabsCommand(context, "debug", "Shows which failed trial your debugger will run; --event chooses where it stops.")
+    : LabsCommand(context, "debug", "Shows how to run your last failed trial in a debugger.")
 {
     private readonly Option<int?> _event = Inputs.Count(
         "--event", "Stop before the event that has this number in the last failure's picture; 0 for no stop", int.MaxValue, min: 0);

@@ -30,8 +30,8 @@ internal sealed class HandoutCommand(CommandContext context)
     private readonly Option<string?> _packages = Inputs.Value(
         "--packages",
         "DIR",
-        "Write the NuGet packages of Labs to this folder. With --feed, these are the packages that the handout needs, so push them "
-        + "to that feed");
+        "Write the NuGet packages of Labs to this folder. If you use --feed, push them to that feed afterwards, because the "
+        + "handout gets them from there");
 
     private readonly Option<bool> _noHints = Inputs.Flag("--no-hints", "Leave the folded hints out of the labs' pages");
     private readonly Option<bool> _hints = Inputs.Flag("--hints", $"Keep the hints, even if {CourseSettings.FilePath} leaves them out");

@@ -74,7 +74,7 @@ internal static class Inputs
 
     /// <summary>Creates the option for the student's own tests.</summary>
     public static Option<bool> Mine() => Flag(
-        "--mine", "Run only your own tests, which are in labs/LAB/my-tests and give no points");
+        "--mine", "Run only your own scenarios and .plan files, which are in labs/LAB/my-tests and give no points");
 
     /// <summary>Creates the option for the parts of the lab to run.</summary>
     public static Option<string?> Part() => Value("--part", "A,B", "Only these parts");
@@ -98,7 +98,9 @@ internal static class Inputs
 
     /// <summary>Creates the option that refuses to run a submission if a part of the sandbox is missing.</summary>
     public static Option<bool> RequireIsolation() => Flag(
-        "--require-isolation", "Refuse to run if this system lacks a part of the sandbox other than 'network'");
+        "--require-isolation",
+        "Refuse to run unless this system supports the whole sandbox. Only the protections 'network' and 'reads' may be missing; see "
+        + "grader/reference/limits.md");
 
     /// <summary>Creates the option to print only the summary.</summary>
     public static Option<bool> Quiet() => Flag("--quiet", "Print only the summary line");

@@ -7,7 +7,7 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs list [LAB]</c>: lists the labs, or a lab's parts and scenarios.</summary>
 internal sealed class ListCommand(CommandContext context) : LabsCommand(context, "list", "Lists the labs, or the scenarios of one lab.")
 {
-    private readonly Argument<string> _lab = Inputs.Lab(context, ", to list its scenarios", isOptional: true);
+    private readonly Argument<string> _lab = Inputs.Lab(context, " (default: list the labs instead of scenarios)", isOptional: true);
 
     protected override Symbol[] Symbols => [_lab];
 

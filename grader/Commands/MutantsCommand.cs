@@ -45,7 +45,10 @@ internal sealed class MutantsCommand(CommandContext context)
         "--trials", "The number of trials for each scenario (default: the number in lab.json)", TrialsMax);
 
     private readonly Option<int?> _best = Inputs.Count(
-        "--best", $"After {MutantPlan.FirstTrials} trials, run only the given number of scenarios: those in which the mutant fails most often", BestMax);
+        "--best",
+        $"To save time, run {MutantPlan.FirstTrials} trials of each scenario, and then continue only the N scenarios in which the mutant "
+        + "has failed most often",
+        BestMax);
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one");
     private readonly Option<int?> _jobs = Inputs.Jobs();

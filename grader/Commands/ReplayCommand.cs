@@ -14,9 +14,9 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 {
     private readonly Argument<string> _lab = Inputs.Lab(context, " (default: that of the last failure)", isOptional: true);
     private readonly Option<string?> _scenario =
-        Inputs.ScenarioName("The scenario's name (default: the one in the file of --schedule, or that of the last failure)");
+        Inputs.ScenarioName("The scenario's name (default: read from the --schedule file; without one, the scenario that failed last)");
     private readonly Option<ulong?> _seed =
-        Inputs.Seed("The trial's own seed, as shown in a report (default: the one in the file of --schedule)");
+        Inputs.Seed("The trial's own seed, as shown in a report (default: read from the --schedule file)");
     private readonly Option<string?> _release = Inputs.Release();
     private readonly Option<string?> _schedule = Inputs.Value(
         "--schedule", "FILE", "Inject only the faults listed in this file, which 'labs shrink' wrote");
@@ -31,14 +31,16 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     private readonly Option<string?> _server = Inputs.Value(
         "--server",
         "0,2",
-        "Print only the faults, and the events of these servers. This also shows the calls within a server, such as those from a "
-        + "service to an earlier lab's code");
+        "Leave out the events of all other nodes, except for faults. The chosen servers are shown in more detail, with their calls "
+        + "to an earlier lab's code");
 
     private readonly Option<string?> _field = Inputs.Value(
-        "--field", "NAME", "Print only the changes of this field or key of your code, such as _table, _table.k1 or k1, and faults");
+        "--field", "NAME", "Print only the faults, and the changes of one field or key in your code, such as _table, _table.k1 or k1");
 
     private readonly Option<int?> _last = Inputs.Count(
-        "--last", "Print only the last N lines of events (default: all, but in a terminal the last few up to the failure)", 1_000_000);
+        "--last",
+        "Print only the last N lines of events. By default, a terminal shows the last few before the failure, and a file or pipe gets all",
+        1_000_000);
 
     private readonly Option<bool> _verbose = Inputs.Flag("--verbose", "Print all evidence of the failure, with its events and code");
 

@@ -14,8 +14,8 @@ internal sealed class ReportFiles(CommandContext context)
     private readonly Option<string?> _junit = Option("--junit", "Write a JUnit report to this file");
     private readonly Option<string?> _classroom = Option(
         "--classroom",
-        "Write the points to this file, as one line of base64 for GitHub Classroom's action autograding-grading-reporter. In your "
-        + "workflow, give that action 'runners: NAME', and put the line into its variable NAME_RESULTS");
+        "Write the points to this file for GitHub Classroom, as one line of base64. In your workflow, pass that line to the action "
+        + "autograding-grading-reporter: set its input 'runners: NAME', and put the line into the variable NAME_RESULTS");
     private readonly Option<string?> _classroom50 = Option(
         "--classroom50", $"Write a result.json for Classroom 50 to this file, in the schema {Classroom50File.Schema}");
     private readonly Option<string?> _gradescope = Option("--gradescope", "Write a results.json for Gradescope to this file");

@@ -14,8 +14,8 @@ internal sealed partial class RunCommand
     private readonly Option<string?> _reads = Inputs.Value(
         "--reads",
         "MODES",
-        "How the servers answer gets, if the lab has several ways, such as log, index or lease. To compare several ways in load "
-        + "tests, separate them with commas");
+        "The servers' method for answering reads, if the lab offers a choice, such as 'log', 'index' or 'lease'. With several "
+        + "methods, separated by commas, run a load test of each and compare them");
 
     private string[] ReadModes(ParseResult parsed, string lab, Deployment deployment)
     {

@@ -22,7 +22,7 @@ internal sealed class SearchCommand(CommandContext context)
 
     private readonly Option<int?> _exhaustive = Inputs.Count(
         "--exhaustive",
-        "Don't search at random. Instead, run a few short, fixed sequences of steps with every choice of at most N faults",
+        "Don't search at random. Instead, take a few short, fixed runs, and try every way to add up to N faults to them",
         FaultsMax);
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed (default: a new one; with --exhaustive, the lab's)");

@@ -20,9 +20,8 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     private readonly Option<string?> _out = Inputs.Value(
         "--out",
         "FILE",
-        "The file for the shrunk run (default: a file in .labs/). For a search, it contains the remaining steps, in the format "
-        + $"{PlanFile.Format}. For any other scenario, or if the file's name ends in .json, it contains the remaining faults, "
-        + $"in the format {ScheduleFile.Schema}");
+        $"The file for the shrunk run (default: a file in .labs/). A search is saved as a list of steps ({PlanFile.Format}), and any "
+        + $"other scenario as a list of faults ({ScheduleFile.Schema}). To get the list of faults for a search, end the name with .json");
 
     private readonly Option<int?> _jobs = Inputs.Jobs("runs to try");
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The longest time for the search", TimeLimits.Shrink);

@@ -32,11 +32,14 @@ internal sealed class SoakCommands(CommandContext context)
             "PATTERN",
             "Only scenarios whose name contains this; * matches any text, and needs quotation marks; can be repeated");
         var subsets = Inputs.Count(
-            "--subsets", "Repeat each trial this many times without some of its faults and delays; it must still pass", CountMax, min: 0);
+            "--subsets",
+            "Repeat each trial N times, each time with a random subset of its faults and delays; no repetition may fail",
+            CountMax,
+            min: 0);
         var servers = Inputs.Count(
             "--servers",
-            "Run with only this many servers, as a student can by editing a plan. Scenarios that normally have this many or fewer "
-            + "are skipped",
+            "Run only the scenarios that normally have more than N servers, and give them N. This tests the suite with the smaller "
+            + "clusters that students can choose in a .plan file",
             1024);
         var command = new Command("soak", "Runs many trials of a correct solution, and shows how near it came to each limit.")
         {

@@ -20,7 +20,9 @@ internal sealed class UpdateCommand(CommandContext context)
     private readonly Option<string?> _into = Inputs.Value("--into", "DIR", "The students' repository to update (default: this one)");
     private readonly Option<string?> _branch = Inputs.Value("--branch", "NAME", "The branch or tag of a Git repository");
     private readonly Option<bool> _force = Inputs.Flag(
-        "--force", "Accept an older release, another course or fewer labs, and restore the course's files; your work is still kept");
+        "--force",
+        "Update even if the handout is older, belongs to another course, or lacks a lab that you have begun. Also undo your edits "
+        + "of the course's files, such as tests. Your own work is still kept");
 
     protected override Symbol[] Symbols => [_source, _dryRun, _into, _branch, _force];
 
