@@ -24,7 +24,7 @@ public sealed record RunResult(
     /// <summary>The faults, delays and unusual orders of the run, by time; empty for a run without a schedule.</summary>
     public IReadOnlyList<Deviation> Deviations { get; init; } = [];
 
-    /// <summary>The messages that have broken a budget; <see langword="null"/> for other runs, and if no events were kept.</summary>
+    /// <summary>The messages that have broken a budget; <see langword="null"/> for other runs, and for untraced ones.</summary>
     public CountedTraffic? Traffic { get; init; }
 
     /// <summary>The changes of the submission's fields; <see langword="null"/> if they were not recorded.</summary>
@@ -49,10 +49,10 @@ public sealed record RunResult(
     /// <summary>Whether the suite has recorded a history, but has given <see cref="World.AtAnyEnd"/> no check.</summary>
     public bool HasUncheckedHistory { get; init; }
 
-    /// <summary>The changes of the scenario's story, oldest first; empty if no events were kept.</summary>
+    /// <summary>The changes of the scenario's story, oldest first; empty in an untraced run.</summary>
     internal IReadOnlyList<Announcement> Announcements { get; init; } = [];
 
-    /// <summary>The whole values behind the nodes' last states; empty unless the run has stalled, and has kept its events.</summary>
+    /// <summary>The whole values behind the nodes' last states; empty unless the run has stalled, and is traced.</summary>
     internal IReadOnlyList<FinalValue> FinalValues { get; init; } = [];
 
     /// <summary>Returns this result with the events of another run of its trial, and all else that only a traced run records.</summary>

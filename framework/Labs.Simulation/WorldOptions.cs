@@ -2,13 +2,13 @@ using System.Reflection;
 
 namespace Labs.Simulation;
 
-/// <summary>The options of a run: its seed, its limits, and whether its events are kept.</summary>
+/// <summary>The options of a run: its seed, its limits, and whether it is traced.</summary>
 public sealed record WorldOptions
 {
     /// <summary>The seed, which decides everything random in the run.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>Whether the run keeps its events and log lines.</summary>
+    /// <summary>Whether the run is traced, which means that it records its events and log lines.</summary>
     /// <remarks>The trace hash doesn't depend on it.</remarks>
     public bool KeepTrace { get; init; }
 
@@ -52,14 +52,14 @@ public sealed record WorldOptions
     /// <remarks>If there are more, the first ones are dropped.</remarks>
     public int TraceLimit { get; init; } = 200_000;
 
-    /// <summary>The assemblies whose objects' fields a run with events records, that of the tested lab first.</summary>
+    /// <summary>The assemblies whose objects' fields a traced run records, that of the tested lab first.</summary>
     internal IReadOnlyList<Assembly> FieldsOf { get; init; } = [];
 
     /// <summary>The ids of the rules that only give advice. A run that breaks one may still have a failure that counts.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];
 
     /// <summary>The number of events after which the submission counts as slow; null to decide that by its steps.</summary>
-    internal long? SlowSince { get; init; }
+    internal long? LoadCutoff { get; init; }
 
     /// <summary>Whether the host will soon end the run for its time or its memory; null if it never does.</summary>
     internal Func<bool>? IsNearHostLimit { get; init; }

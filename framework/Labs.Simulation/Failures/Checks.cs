@@ -1,9 +1,11 @@
 namespace Labs.Simulation;
 
-/// <summary>The suite's code that looks at a node after its events: invariants, explanations, and the state for the trace.</summary>
+/// <summary>Runs the suite's code that looks at a node after each of its turns.</summary>
+/// <remarks>An <i>invariant</i> can fail the run. A <i>probe</i> is an optional interface through which a student's server shows its state.
+/// Code that reads probes only looks for the cause of a failure, or for values to show, and must never change the verdict.</remarks>
 /// <param name="kernel">The kernel.</param>
-/// <param name="explains">Whether explanations are looked for.</param>
-internal sealed class Checks(Kernel kernel, bool explains)
+/// <param name="isProbed">Whether this run reads the probes. Most runs don't, because that takes time.</param>
+internal sealed class Checks(Kernel kernel, bool isProbed)
 {
     private readonly List<Action<SimulatedNode>> _invariants = [];
     private readonly List<Action<SimulatedNode>> _explanations = [];
@@ -12,16 +14,21 @@ internal sealed class Checks(Kernel kernel, bool explains)
     public Explanation? Explanation { get; private set; }
 
     /// <summary>Whether the run skipped checks that could explain a failure.</summary>
-    public bool CanBeExplained { get; private set; }
+    public bool HasSkippedProbes { get; private set; }
+
+    public bool IsProbed => isProbed;
+
+    /// <summary>Whether the running code only reads probes, so that its exceptions and side effects can't fail the run.</summary>
+    public bool IsObserving { get; private set; }
 
     public void AddInvariant(Action<SimulatedNode> check) => _invariants.Add(check);
 
     public void AddExplanation(Action<SimulatedNode> check)
     {
-        if (explains)
+        if (isProbed)
             _explanations.Add(check);
         else
-            CanBeExplained = true;
+            HasSkippedProbes = true;
     }
 
     /// <summary>Runs the invariants, until one of them ends the run.</summary>
@@ -53,7 +60,7 @@ internal sealed class Checks(Kernel kernel, bool explains)
     {
         // This comes first, because a change of state may become an event, and then replaces the cause of the turn.
         kernel.Fields?.Record(node);
-        kernel.IsExplaining = true;
+        IsObserving = true;
         try
         {
             kernel.States.Record(node);
@@ -63,13 +70,31 @@ internal sealed class Checks(Kernel kernel, bool explains)
             // A state that can't be read is not shown.
         }
 
-        kernel.IsExplaining = false;
+        IsObserving = false;
     }
 
-    /// <summary>Looks for a wrong state. The first one explains the failure, so the search ends there.</summary>
-    public void Explain(SimulatedNode node)
+    /// <summary>Evaluates a condition that may read probes. If a probe throws, the condition counts as false.</summary>
+    public bool Observe(Func<bool> holds)
     {
-        kernel.IsExplaining = true;
+        IsObserving = true;
+        try
+        {
+            return holds();
+        }
+        catch (Exception error) when (error is not SuiteException)
+        {
+            return false;
+        }
+        finally
+        {
+            IsObserving = false;
+        }
+    }
+
+    /// <summary>Looks for a wrong state. The first one explains the failure, so no probe is read after it.</summary>
+    public void Probe(SimulatedNode node)
+    {
+        IsObserving = true;
         for (var i = 0; i < _explanations.Count; i++)
         {
             try
@@ -86,11 +111,11 @@ internal sealed class Checks(Kernel kernel, bool explains)
                 var violation = (found as FailureException)?.Violation ?? Violation.Quoting(
                     $"the probe of {node.Address} can't be read: {found.GetType().Name}: ", ExceptionText.Message(found));
                 Explanation = new Explanation("", node.World.Now) { Violation = violation.WithTexts(ExceptionText.Shorten) };
-                kernel.Trace.Note(kernel.Now, "world", EventKind.Explanation, violation.ToString());
+                kernel.Trace.Record(kernel.Now, "world", EventKind.Explanation, violation.ToString());
                 _explanations.Clear();
             }
         }
 
-        kernel.IsExplaining = false;
+        IsObserving = false;
     }
 }

@@ -1,6 +1,10 @@
 namespace Labs.Simulation;
 
-/// <summary>Decides which deviations happen in a run with a schedule, and lists them.</summary>
+/// <summary>Decides which faults and delays happen in a run with a schedule, and lists them, so that a failure can be shrunk.</summary>
+/// <remarks>Each fault, unusual delay or unusual order is a <see cref="Deviation"/> from an undisturbed run, and has a key that is the same
+/// in every run of its seed. A <see cref="Schedule"/> lists the keys that may happen. Leaving out deviations must never make a correct
+/// solution fail. So a failed check of the scenario is inconclusive while a fault is left out (<see cref="RunJudge.FailScenario"/>).
+/// <c>labs soak --subsets</c> and <c>labs phantoms</c> test that.</remarks>
 internal sealed class Deviations(Schedule schedule, Kernel kernel)
 {
     private readonly HashSet<string>? _listed = schedule.Keys is null ? null : new(schedule.Keys, StringComparer.Ordinal);
@@ -15,7 +19,7 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
     public IReadOnlyList<string> Unused => [.. (schedule.Keys ?? []).Where(key => !IsKind(key) && !_used.ContainsKey(key))];
 
     /// <summary>The number of the event that describes the latest deviation.</summary>
-    public int Noted { get; private set; }
+    public int LatestEvent { get; private set; }
 
     /// <summary>The key of the first injected fault that was left out.</summary>
     public string? FirstSuppressedFault { get; private set; }
@@ -37,7 +41,7 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
         if (_listed is not null && !_listed.Contains(key) && !(_kinds.Count > 0 && _kinds.Contains(key.Split(' ', 2)[0])))
             return false;
         if (!_used.ContainsKey(key))
-            Note(new Deviation(key, kernel.Trace.IsKept ? text() : "", TimeSpan.FromTicks(kernel.Now)));
+            Note(new Deviation(key, kernel.IsTraced ? text() : "", TimeSpan.FromTicks(kernel.Now)));
         return true;
     }
 
@@ -46,7 +50,7 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
     {
         _used.Add(deviation.Key, deviation);
         string kind = deviation.Key.Split(' ', 2)[0];
-        Noted = kernel.Trace.Note(TraceEvent.Of(deviation.At, "world", EventKind.Deviates, deviation.Text) with
+        LatestEvent = kernel.Trace.Record(TraceEvent.Of(deviation.At, "world", EventKind.Deviates, deviation.Text) with
         {
             Type = kind,
             Value = deviation.Key,

@@ -27,11 +27,11 @@ internal static class FirstChanceExceptions
             StepBudget.Charge(Steps);
         if (_kernel is { Announcer: { } announcer, Current.IsTester: true })
             announcer.NoteThrown(args.Exception);
-        if (_isNoting || _kernel is not { Current: { IsAlive: true, IsTester: false } node, IsExplaining: false } kernel)
+        if (_isNoting || _kernel is not { Current: { IsAlive: true, IsTester: false } node, Checks.IsObserving: false } kernel)
             return;
-        node.Threw(args.Exception);
+        node.Exceptions.NoteThrown(args.Exception);
         // The suite throws a FailureException through a node's code, and the trace already contains the failure.
-        if (!kernel.Trace.IsKept || args.Exception is FailureException)
+        if (!kernel.IsTraced || args.Exception is FailureException)
             return;
         ClassCall.Abandon();
         _isNoting = true;
@@ -40,7 +40,7 @@ internal static class FirstChanceExceptions
             var frame = new StackTrace(fNeedFileInfo: true).GetFrames().FirstOrDefault(StudentFrames.Has);
             var where = frame is null ? "" : $"at {StudentFrames.Describe(frame)}";
             string text = $"{args.Exception.GetType().Name} {where}".TrimEnd();
-            kernel.Trace.Note(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Throw, text) with
+            kernel.Trace.Record(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Throw, text) with
             {
                 Type = args.Exception.GetType().Name,
                 Source = frame?.GetFileName() is { } file ? new SourceLine(file, frame.GetFileLineNumber()) : null,

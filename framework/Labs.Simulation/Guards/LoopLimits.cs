@@ -1,8 +1,14 @@
 namespace Labs.Simulation;
 
 /// <summary>Finds endless loops with costly rounds, long before they have used up their steps.</summary>
-/// <remarks>A <i>standstill</i> is a part of a run in which virtual time moves by no more than the shortest delay at once, and nothing
-/// is answered. Nearly every standstill is a single instant.</remarks>
+/// <remarks>
+/// <para>The classes in this folder stop code that runs away: endless loops and recursion, floods of events or log lines, and code that
+/// leaves the simulation's thread. They count actions, and never measure real time, so that each machine gives the same verdict.</para>
+/// <para><see cref="StepBudget"/> limits the rounds of loops. But a loop that sends a message in each round would take very long to reach
+/// that limit, so this class also counts such costly actions. It also counts the events of a <i>standstill</i>: a part of a run in which
+/// virtual time moves by no more than the shortest delay at once, and no operation or wait ends. Nearly every standstill is a single
+/// instant.</para>
+/// </remarks>
 internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
 {
     /// <summary>Loops are watched when only this fraction of a limit is left.</summary>
@@ -24,7 +30,7 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
     private int _standstillEvents;
     private int _effects;
     private int _reads;
-    private long _answers;
+    private long _completions;
 
     public LoopFinder Finder { get; } = new();
 
@@ -46,12 +52,12 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
     public void BeginInstant(long ticks)
     {
         EventsThisInstant = 0;
-        if (ticks <= ShortestDelayTicks && kernel.Answers == _answers)
+        if (ticks <= ShortestDelayTicks && kernel.Progress.Completions == _completions)
             return;
-        _answers = kernel.Answers;
+        _completions = kernel.Progress.Completions;
         _standstillEvents = 0;
         HashBeforeStandstill = kernel.Trace.Hash;
-        FirstEventOfStandstill = kernel.Trace.Next;
+        FirstEventOfStandstill = kernel.Trace.NextNumber;
         Finder.Clear();
     }
 
@@ -59,7 +65,7 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
     {
         _effects = 0;
         _reads = 0;
-        FirstEventOfTurn = kernel.Trace.Next;
+        FirstEventOfTurn = kernel.Trace.NextNumber;
         if (IsNear(EventsThisInstant, _instantEventsMax) || IsNear(_standstillEvents, _standstillEventsMax))
             StepBudget.WatchLoops();
     }

@@ -22,7 +22,7 @@ internal sealed class WorkLimits(WorldOptions options)
     public long SlowSteps { get; set; } = long.MaxValue;
 
     /// <summary>The number of events after which the submission counted as slow; null if it doesn't.</summary>
-    public long? SlowSince { get; private set; }
+    public long? LoadCutoff { get; private set; }
 
     /// <summary>Begins an instant of virtual time, which has a new budget of steps.</summary>
     public void BeginInstant(Kernel kernel)
@@ -33,9 +33,9 @@ internal sealed class WorkLimits(WorldOptions options)
             return;
         _nextSample = kernel.Events + 1 + (kernel.Events / SampleFraction);
         SampledSteps = _steps;
-        bool isSlow = options.SlowSince is { } given ? kernel.Events >= given : _steps > SlowSteps;
+        bool isSlow = options.LoadCutoff is { } given ? kernel.Events >= given : _steps > SlowSteps;
         if (isSlow)
-            SlowSince ??= kernel.Events;
+            LoadCutoff ??= kernel.Events;
     }
 
     /// <summary>Gives this instant and all later ones a multiple of their steps.</summary>

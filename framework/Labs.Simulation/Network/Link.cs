@@ -1,16 +1,20 @@
 namespace Labs.Simulation;
 
-/// <summary>One direction of the network between two nodes.</summary>
+/// <summary>One direction of the network between two nodes, with its faults. It also gives each of its messages a key.</summary>
+/// <remarks>A link holds no messages: those in flight are events in the kernel's queue. A message's <i>key</i> is the input of all random
+/// decisions about it. The key must depend only on this link's equal messages, and never on other traffic. Otherwise, removing one fault
+/// from a failed run would change the fate of all later messages.</remarks>
 internal sealed class Link
 {
+    // For each hash of a message's content, the number of such messages so far.
     private readonly Dictionary<ulong, ulong> _equalMessages = [];
     private readonly Fault _cut;
     private readonly Fault _latency;
 
-    // The incarnation that has sent the newest request, and when the last requests of all incarnations and of the earlier ones arrive.
+    // The life of the source that has sent the newest request. A node begins a new life at each restart.
     private int _senderLife;
-    private long _lastArrival = -1;
-    private long _lastArrivalOfEarlierLives = -1;
+    private long? _lastArrival;
+    private long? _lastArrivalOfEarlierLives;
 
     public Link(SimulatedNode source, SimulatedNode target)
     {
@@ -34,29 +38,30 @@ internal sealed class Link
     /// <summary>The link's delay, if it differs from the network profile.</summary>
     public NetworkProfile.Range? Latency { get; private set; }
 
-    /// <summary>Whether the link's usual delays vary in a run with a schedule; null before the first draw.</summary>
-    public bool? IsUneven { get; set; }
+    /// <summary>Whether the link's usual delays vary, which shrinking can switch off; null until that is first needed.</summary>
+    public bool? HasJitter { get; set; }
 
-    /// <summary>For requests and for replies, the event that began the newest call of which one has arrived, if events are kept.</summary>
+    /// <summary>For requests and for replies, the newest call whose message has arrived, by the number of the event that sent it.</summary>
+    /// <remarks>Only a traced run keeps this, so that its report can mark a message that another one has overtaken.</remarks>
     public Dictionary<EventKind, int> NewestArrived => field ??= [];
 
-    /// <summary>The time at which the last request arrives whose sender has crashed since; -1 if there was none.</summary>
-    public long LastArrivalAfterCrash => Source.IsUp && Source.Incarnation == _senderLife ? _lastArrivalOfEarlierLives : _lastArrival;
+    /// <summary>The time at which the last request arrives whose sender has crashed since; null if there was none.</summary>
+    public long? LastArrivalAfterCrash => Source.IsUp && Source.Incarnation == _senderLife ? _lastArrivalOfEarlierLives : _lastArrival;
 
-    /// <summary>Records when a request will arrive that the source sends now.</summary>
-    public void NoteRequest(long arrival)
+    /// <summary>Notes until when a request that the source sends now is in flight, for <see cref="LastArrivalAfterCrash"/>.</summary>
+    public void NoteRequestInFlight(long until)
     {
         if (_senderLife != Source.Incarnation)
             (_senderLife, _lastArrivalOfEarlierLives) = (Source.Incarnation, _lastArrival);
-        _lastArrival = Math.Max(_lastArrival, arrival);
+        _lastArrival = Math.Max(_lastArrival ?? until, until);
     }
 
-    /// <summary>Cuts the link, unless the schedule suppresses the fault.</summary>
+    /// <summary>Cuts the link, unless shrinking has left this fault out.</summary>
     public void Cut(bool happens) => _cut.Inject(happens);
 
     public void Join() => _cut.End();
 
-    /// <summary>Sets the link's delay, unless the schedule suppresses the change.</summary>
+    /// <summary>Sets the link's delay, unless shrinking has left this fault out.</summary>
     public void SetLatency(NetworkProfile.Range latency, bool happens)
     {
         ResetLatency();
@@ -70,8 +75,7 @@ internal sealed class Link
         Latency = null;
     }
 
-    /// <summary>Computes the key of a message's random draws from the link, the content, and the number of earlier equal
-    /// messages.</summary>
+    /// <summary>Counts a new message, and returns its key: a hash of the link, the content, and the number of earlier equal ones.</summary>
     public ulong KeyOf(ulong content)
     {
         var ordinal = _equalMessages.GetValueOrDefault(content);

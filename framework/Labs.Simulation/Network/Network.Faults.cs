@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
-/// <content>Faults that a scenario injects into links. Ending a suppressed fault has no effect.</content>
+/// <content>The faults that a scenario injects into links. Each fault first asks <c>Happens</c>, so that shrinking can suppress it.
+/// Ending a suppressed fault changes nothing for the nodes.</content>
 public sealed partial class Network
 {
     /// <summary>Cuts a link in one direction.</summary>
@@ -13,7 +14,7 @@ public sealed partial class Network
             $"cut {source.Address}>{target.Address}", () => $"{source.Address} can no longer reach {target.Address}");
         LinkBetween(source, target).Cut(happens);
         if (happens)
-            _world.TraceFault(source, EventKind.Cut, $"its messages to {target.Address}");
+            _world.FaultRecorder.Record(source, EventKind.Cut, $"its messages to {target.Address}");
     }
 
     /// <summary>Restores a link in one direction.</summary>
@@ -22,7 +23,7 @@ public sealed partial class Network
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(target);
         LinkBetween(source, target).Join();
-        _world.TraceFault(source, EventKind.Join, $"its messages to {target.Address}");
+        _world.FaultRecorder.Record(source, EventKind.Join, $"its messages to {target.Address}");
     }
 
     /// <summary>Cuts a node off from all others, in both directions.</summary>
@@ -33,7 +34,7 @@ public sealed partial class Network
         foreach (var link in LinksAround(node))
             link.Cut(happens);
         if (happens)
-            _world.TraceFault(node, EventKind.Cut, "from and to all others");
+            _world.FaultRecorder.Record(node, EventKind.Cut, "from and to all others");
     }
 
     /// <summary>Connects a node with all others, in both directions, even with nodes that were isolated themselves.</summary>
@@ -42,7 +43,7 @@ public sealed partial class Network
         ArgumentNullException.ThrowIfNull(node);
         foreach (var link in LinksAround(node))
             link.Join();
-        _world.TraceFault(node, EventKind.Join, "from and to all others");
+        _world.FaultRecorder.Record(node, EventKind.Join, "from and to all others");
     }
 
     /// <summary>Splits the network.</summary>
@@ -66,10 +67,11 @@ public sealed partial class Network
             }
         }
 
+        // Even a suppressed partition has restored the links within its sides, and the trace must show that.
         if (happens)
-            _world.TraceFault(null, EventKind.Partition, Names(" "));
+            _world.FaultRecorder.Record(null, EventKind.Partition, Names(" "));
         else
-            _world.NoteCuts(cause: 0);
+            _world.FaultRecorder.RecordCuts(Trace.NoEvent);
 
         string Names(string separator) =>
             string.Join(" | ", sides.Select(side => string.Join(separator, side.Select(node => node.Address))));
@@ -84,7 +86,7 @@ public sealed partial class Network
             link.ResetLatency();
         }
 
-        _world.TraceFault(null, EventKind.Heal, "every link");
+        _world.FaultRecorder.Record(null, EventKind.Heal, "every link");
     }
 
     /// <summary>Sets the delay of a link in one direction, which replaces the profile's delay.</summary>
@@ -98,7 +100,7 @@ public sealed partial class Network
             $"latency {source.Address}>{target.Address}", () => $"messages from {source.Address} to {target.Address} take {range}");
         LinkBetween(source, target).SetLatency(new(least, most), happens);
         if (happens)
-            _world.TraceFault(source, EventKind.Latency, $"{range} to {target.Address}");
+            _world.FaultRecorder.Record(source, EventKind.Latency, $"{range} to {target.Address}");
     }
 
     /// <summary>Whether the link between two nodes works in both directions.</summary>
@@ -107,6 +109,24 @@ public sealed partial class Network
         ArgumentNullException.ThrowIfNull(one);
         ArgumentNullException.ThrowIfNull(other);
         return !LinkBetween(one, other).IsCut && !LinkBetween(other, one).IsCut;
+    }
+
+    /// <summary>Cuts or restores several links as one fault. It is a step of a search, so shrinking removes the whole step.</summary>
+    /// <param name="links">The links.</param>
+    /// <param name="isCut">Whether to cut them.</param>
+    /// <param name="node">The node at which the trace shows the fault.</param>
+    /// <param name="text">The description in the trace.</param>
+    internal void Change(IEnumerable<(SimulatedNode From, SimulatedNode To)> links, bool isCut, SimulatedNode node, string text)
+    {
+        foreach (var (from, to) in links)
+        {
+            if (isCut)
+                LinkBetween(from, to).Cut(happens: true);
+            else
+                LinkBetween(from, to).Join();
+        }
+
+        _world.FaultRecorder.Record(node, isCut ? EventKind.Cut : EventKind.Join, text);
     }
 
     /// <summary>Lists the nodes that a node is cut off from.</summary>

@@ -4,9 +4,15 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>The disk of a node, as one incarnation uses it.</summary>
-/// <remarks>A ghost writes to a separate copy of the disk. It can read what it wrote, so its code stays consistent, but nothing is
-/// saved.</remarks>
+/// <summary>The disk of a node, as one life of that node (an <see cref="Incarnation"/>) uses it.</summary>
+/// <remarks>
+/// <para>A save takes no virtual time, is atomic, and is durable when it returns. So a student needs no await between a change and its
+/// save, and a crash falls either before the save or after it. The disk holds bytes, so later changes of the saved object don't reach
+/// it.</para>
+/// <para>After a crash, the node's code still runs on until its next await. That code must see its own saves, so that it stays consistent,
+/// but the next life must not. So this class reads from its own version of the disk, and passes a save on to the node only if the node is
+/// still alive.</para>
+/// </remarks>
 internal sealed class Persister(Incarnation owner) : IPersister
 {
     private Disk _disk = owner.Node.Disk;
@@ -18,6 +24,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
     public T? Load<T>()
         where T : class
     {
+        // Reads are counted, so that an endless loop around one is stopped early.
         owner.Kernel.Loops.CountRead();
         return SavedState.Load<T>(_disk.State);
     }
@@ -35,27 +42,27 @@ internal sealed class Persister(Incarnation owner) : IPersister
         byte[] earlier = _disk.Snapshot;
         var saved = new Disk(encoded, snapshot ?? _disk.Snapshot);
         bool happens = owner.BeginEffect(EffectKind.Save);
-        // If the incarnation has just crashed, this changes only the ghost's copy of the disk.
+        // If the incarnation has just crashed, this changes only its own version of the disk.
         _disk = saved;
         if (!happens)
             return;
         owner.Node.Disk = saved;
         owner.Node.Saves++;
         var content = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
-        owner.Kernel.Trace.Add(TraceKind.Save, owner.Node.Index, content);
-        if (owner.Kernel.Trace.IsKept)
-            Note(state, snapshot, hasNewSnapshot: !saved.Snapshot.AsSpan().SequenceEqual(earlier));
+        owner.Kernel.Trace.AddToHash(TraceKind.Save, owner.Node.Index, content);
+        if (owner.Kernel.IsTraced)
+            Record(state, snapshot, hasNewSnapshot: !saved.Snapshot.AsSpan().SequenceEqual(earlier));
         owner.EndEffect(EffectKind.Save);
     }
 
-    private void Note<T>(T state, byte[]? snapshot, bool hasNewSnapshot)
+    private void Record<T>(T state, byte[]? snapshot, bool hasNewSnapshot)
         where T : class
     {
         var text = new StringBuilder();
         Shape.Of<T>().Describe(state, text);
         string value = text.ToString();
         string whole = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
-        int number = owner.Note(EventKind.Save, whole, owner.Kernel.Trail?.Take(), save => save with
+        int number = owner.Record(EventKind.Save, whole, owner.Kernel.Trail?.Take(), save => save with
         {
             Value = value,
             Type = typeof(T).Name.Split('`')[0],

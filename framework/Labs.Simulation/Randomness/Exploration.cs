@@ -2,16 +2,19 @@ namespace Labs.Simulation;
 
 /// <summary>Chooses the order of simultaneous events and the delays of messages.</summary>
 /// <remarks>No single method finds all bugs. Some that random orders show once in a thousand runs appear immediately with a steady network
-/// or a starved node. So the seed also chooses the method. Half of all runs are random and uniform.</remarks>
+/// or a starved node. So the seed also chooses the method. Half of all runs are random and uniform. Whatever the method, a delay must stay
+/// within the range that the scenario has set.</remarks>
 internal sealed class Exploration
 {
     private const int UnusualPerMille = 150;
     private const int ChangesPerMille = 2;
     private const int WaitsPerMille = 20;
 
+    /// <summary>The priority of events that must run before the others of their instant, such as a node's constructor.</summary>
+    public const ulong Urgent = 0;
+
     /// <summary>The priority of events that run first in, first out.</summary>
-    /// <remarks>Priority 0 is for starts and for events that a pause has delayed.</remarks>
-    public const ulong InTurn = 1UL << 63;
+    public const ulong FirstInFirstOut = 1UL << 63;
 
     private const ulong AtTheEnd = ulong.MaxValue;
 
@@ -46,7 +49,7 @@ internal sealed class Exploration
     public ulong Priority(ulong draw, ulong ofEpoch) => Interleaving switch
     {
         Interleaving.PriorityBased => ofEpoch,
-        Interleaving.DelayBounded => KeyedRandom.Chance(draw, WaitsPerMille) ? AtTheEnd : InTurn,
+        Interleaving.DelayBounded => KeyedRandom.Chance(draw, WaitsPerMille) ? AtTheEnd : FirstInFirstOut,
         _ => draw,
     };
 

@@ -13,8 +13,8 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         var origin = owner.Kernel.Trail?.Take();
         await owner.Delay(folder.Latency);
         IReadOnlyList<string> names = [.. folder.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
-        owner.Note(EventKind.Read, $"the names that begin with \"{prefix}\"", origin, read => read with { Variant = EventVariant.Listing });
-        owner.Kernel.Gate?.Did(owner.Node, effect: null);
+        owner.Record(EventKind.Read, $"the names that begin with \"{prefix}\"", origin, read => read with { Variant = EventVariant.Listing });
+        owner.Kernel.Interceptor?.AfterEffect(owner.Node, effect: null);
         return names;
     }
 
@@ -24,12 +24,12 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         var origin = owner.Kernel.Trail?.Take();
         await owner.Delay(folder.Latency);
         string? text = folder.Read(name);
-        owner.Note(EventKind.Read, text is null ? $"{name}, which is missing" : name, origin, read => read with
+        owner.Record(EventKind.Read, text is null ? $"{name}, which is missing" : name, origin, read => read with
         {
             Variant = text is null ? EventVariant.Incomplete : EventVariant.None,
             WrittenIn = folder.LastChangeOf(name),
         });
-        owner.Kernel.Gate?.Did(owner.Node, effect: null);
+        owner.Kernel.Interceptor?.AfterEffect(owner.Node, effect: null);
         return text;
     }
 
@@ -54,9 +54,9 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
             throw SharedFileName.Missing(name);
         if (!owner.BeginEffect(EffectKind.Rename))
             return;
-        owner.Kernel.Trace.Add(TraceKind.Rename, owner.Node.Index, Content.Hash([name, newName]));
+        owner.Kernel.Trace.AddToHash(TraceKind.Rename, owner.Node.Index, Content.Hash([name, newName]));
         int written = folder.LastChangeOf(name);
-        int noted = owner.Note(EventKind.Rename, $"{name} to {newName}", origin, rename => rename with { WrittenIn = written });
+        int noted = owner.Record(EventKind.Rename, $"{name} to {newName}", origin, rename => rename with { WrittenIn = written });
         folder.NoteChange(name, noted);
         folder.NoteChange(newName, noted);
         folder.Rename(owner.Node, name, newName);
@@ -67,9 +67,9 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
     {
         if (!owner.BeginEffect(EffectKind.Write))
             return;
-        owner.Kernel.Trace.Add(TraceKind.Write, owner.Node.Index, Content.Hash([name, text]));
+        owner.Kernel.Trace.AddToHash(TraceKind.Write, owner.Node.Index, Content.Hash([name, text]));
         string what = variant == EventVariant.Incomplete ? $"a part of {name}" : name;
-        int noted = owner.Note(EventKind.Write, what, origin, write => write with { Variant = variant });
+        int noted = owner.Record(EventKind.Write, what, origin, write => write with { Variant = variant });
         folder.NoteChange(name, noted);
         folder.Write(owner.Node, name, text);
         owner.EndEffect(EffectKind.Write);

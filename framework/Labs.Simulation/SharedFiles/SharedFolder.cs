@@ -5,13 +5,15 @@ namespace Labs.Simulation;
 
 /// <summary>Files that several nodes share.</summary>
 /// <remarks>They survive all crashes, and every node can reach them even if the network is split. Writes and renames are effects, so a
-/// crash can fall before or after each. A write is two effects: after the first one, the file has only a part of its lines.</remarks>
+/// crash can fall before or after each. A write is two effects: after the first one, the file has only a part of its lines. Keep it
+/// so, because students should learn why programs write a temporary file and then rename it. The folder is not a part of
+/// <see cref="INode"/>, because servers that shared files would need no consensus.</remarks>
 /// <param name="world">The world of the nodes.</param>
 public sealed class SharedFolder(World world)
 {
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 
-    // The event that has last changed each file, in a run that keeps its events.
+    // The event that has last changed each file, in a traced run.
     private readonly Dictionary<string, int> _changes = new(StringComparer.Ordinal);
 
     /// <summary>The callback that runs after a node has changed a file, with the node and the file's name.</summary>
@@ -70,6 +72,6 @@ public sealed class SharedFolder(World world)
     private void Notify(SimulatedNode writer, string name)
     {
         if (Changed is { } changed)
-            world.RunAsTester(() => changed(writer, name));
+            world.SuiteCode.Run(() => changed(writer, name));
     }
 }

@@ -35,15 +35,15 @@ internal class Effects<TContract> : DispatchProxy
         if (!_owner.BeginEffect(EffectKind.Callback))
             return null;
         var trace = _owner.Kernel.Trace;
-        trace.Add(TraceKind.Callback, _owner.Node.Index, Content.Hash(copies));
+        trace.AddToHash(TraceKind.Callback, _owner.Node.Index, Content.Hash(copies));
         int cause = trace.Cause;
-        if (trace.IsKept)
+        if (_owner.Kernel.IsTraced)
         {
             string text = $"{targetMethod!.Name}({Content.Describe(copies)})";
-            trace.Cause = _owner.Note(EventKind.Call, text, _owner.Kernel.Trail?.Take(), static call => call with { Value = call.Text });
+            trace.Cause = _owner.Record(EventKind.Call, text, _owner.Kernel.Trail?.Take(), static call => call with { Value = call.Text });
         }
 
-        _owner.Node.World.RunAsTester(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
+        _owner.Node.World.SuiteCode.Run(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
         trace.Cause = cause;
         _owner.Kernel.Trail?.Entries.LeaveOut(targetMethod!.Name);
         _owner.EndEffect(EffectKind.Callback);

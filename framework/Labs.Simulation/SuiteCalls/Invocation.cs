@@ -1,6 +1,9 @@
 namespace Labs.Simulation;
 
 /// <summary>A call from the tester to a node, which returns a copy of the result.</summary>
+/// <remarks>The <i>tester</i> is the node on which the scenario runs. This folder has the calls between the suite and a student's code, in
+/// both directions. They use no network, but results and the arguments of callbacks are copied, so that neither side can later change
+/// what the other one has seen.</remarks>
 /// <param name="target">The incarnation to call.</param>
 /// <param name="call">The call. The node awaits its task, so a pause of the node delays the call, and a crash ends it.</param>
 internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TService, Task<TResult>> call) : IInvocation
@@ -26,7 +29,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
     public void Abandon()
     {
         var down = new NodeDownException(target.Node.Address);
-        target.Node.World.CompleteForTester(() => _returned.SetException(down));
+        target.Node.World.SuiteCode.CompleteTask(() => _returned.SetException(down));
     }
 
     private static string Describe(TService service)
@@ -57,19 +60,19 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         catch (Exception error)
         {
             NoteReturn();
-            target.Escaped(error, Describe(service));
+            target.Exceptions.Report(error, Describe(service));
             return;
         }
 
         // A ghost's call was already ended by the crash.
         if (!target.IsAlive)
             return;
-        target.Finish(this);
+        target.EndInvocation(this);
         // A call that returns at once may only be a poll of the scenario.
         if (_hasWaited)
-            target.Kernel.Answers++;
+            target.Kernel.Progress.Completions++;
         NoteReturn();
-        target.Node.World.CompleteForTester(() => _returned.SetResult(result));
+        target.Node.World.SuiteCode.CompleteTask(() => _returned.SetResult(result));
     }
 }
 

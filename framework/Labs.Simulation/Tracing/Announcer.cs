@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>Remembers which story of the scenario holds at each event, in a run that keeps its events.</summary>
+/// <summary>Remembers which story of the scenario holds at each event, in a traced run.</summary>
 /// <remarks>An announcement is not an event, so adding one to a scenario changes no event's number.</remarks>
 internal sealed class Announcer(Trace trace)
 {
@@ -12,7 +12,7 @@ internal sealed class Announcer(Trace trace)
     private readonly List<Announcement> _changes = [];
     private readonly ConditionalWeakTable<Exception, Announcement> _thrown = [];
 
-    /// <summary>The story of a run without events, which does nothing.</summary>
+    /// <summary>The story of an untraced run, which does nothing.</summary>
     public static IDisposable Unrecorded { get; } = new Story(null, Silence);
 
     private Announcement Current => _open is [.., var last] ? last.Announcement : Silence;
@@ -56,7 +56,7 @@ internal sealed class Announcer(Trace trace)
         ChangeTo(Current);
     }
 
-    private void ChangeTo(Announcement story) => _changes.Add(story with { AfterEvent = trace.Next - 1 });
+    private void ChangeTo(Announcement story) => _changes.Add(story with { AfterEvent = trace.NextNumber - 1 });
 
     private sealed class Story(Announcer? announcer, Announcement announcement) : IDisposable
     {

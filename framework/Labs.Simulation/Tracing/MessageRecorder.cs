@@ -1,9 +1,12 @@
 namespace Labs.Simulation;
 
-/// <summary>The network's bookkeeping: it counts messages, and adds them to the run's trace.</summary>
-/// <remarks><see cref="Trace.Add"/> feeds the run's hash, so every run must make the same calls of it, in the same order. Only a
-/// <i>traced</i> run (<see cref="Trace.IsKept"/>) also lists its events, with texts and numbers. In other runs, those texts are empty, the
-/// numbers mean nothing, and neither may affect the run.</remarks>
+/// <summary>The network's bookkeeping: it counts messages, and adds them to the run's trace. It decides nothing.</summary>
+/// <remarks>
+/// <para>A trace has two parts. Every run has a hash of what happened, which shows whether two runs were the same. Only a <i>traced</i> run
+/// also records a list of events, for a report. Each recorded event has a number, by which later events name it as their cause.</para>
+/// <para>So every run must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In an untraced run, the descriptions of
+/// messages are empty and the events' numbers mean nothing, so neither may affect the run.</para>
+/// </remarks>
 internal sealed class MessageRecorder(Kernel kernel)
 {
     /// <summary>The number of requests that nodes have sent.</summary>
@@ -14,32 +17,46 @@ internal sealed class MessageRecorder(Kernel kernel)
 
     public long LateReplies { get; private set; }
 
-    /// <summary>Finds the messages behind an exceeded limit on traffic, for the report; null unless the run is traced.</summary>
-    public TrafficMeter? Meter { get; } = kernel.Trace.IsKept ? new TrafficMeter(kernel) : null;
+    /// <summary>Lets a report list the messages with which a submission has exceeded a lab's limit; null in an untraced run.</summary>
+    /// <remarks>A scenario reads a counter before and after the time that it limits. So the meter must see each reading, too.</remarks>
+    public TrafficMeter? Meter { get; } = kernel.IsTraced ? new TrafficMeter(kernel) : null;
 
-    /// <summary>Returns <see cref="CallsSent"/>, and tells the meter that a scenario's measurement may begin or end here.</summary>
-    public long ReadCalls() => Meter?.Read(null, isBytes: false, CallsSent) ?? CallsSent;
+    /// <summary>Returns <see cref="CallsSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
+    public long ReadCalls() => Meter?.Read(node: null, isBytes: false, CallsSent) ?? CallsSent;
 
-    /// <summary>Returns <see cref="BytesSent"/>, and tells the meter that a scenario's measurement may begin or end here.</summary>
-    public long ReadBytes() => Meter?.Read(null, isBytes: true, BytesSent) ?? BytesSent;
+    /// <summary>Returns <see cref="BytesSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
+    public long ReadBytes() => Meter?.Read(node: null, isBytes: true, BytesSent) ?? BytesSent;
 
     /// <summary>Records a request, and fills in the envelope's members for the trace.</summary>
     public void RequestSent(Incarnation sender, Envelope envelope, object request, long size)
     {
-        var trace = kernel.Trace;
-        trace.Add(TraceKind.Send, sender.Node.Index, envelope.Key);
-        var origin = kernel.Trail is { } trail ? ClassCall.OriginOfRequest(trail.Take()) : null;
-        if (trace.IsKept)
+        kernel.Trace.AddToHash(TraceKind.Send, sender.Node.Index, envelope.Key);
+        if (!kernel.IsTraced)
         {
-            envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
-            envelope.SuiteMethod = origin?.SuiteCall?.Method;
+            Count(sender, envelope, size, isReply: false, origin: null);
+            return;
         }
 
-        envelope.SendEvent = trace.Next;
+        // The origin is the student's line that sends the request. If that line has called the lab's own code, which sends the request
+        // for it, the report shows that call instead: the student has never seen the lab's private messages.
+        var origin = ClassCall.OriginOfRequest(kernel.Trail!.Take());
+        envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
+        envelope.SuiteMethod = origin?.SuiteCall?.Method;
         Count(sender, envelope, size, isReply: false, origin);
-        if (trace.IsKept)
-            envelope.Note(envelope.Source, EventKind.Send, envelope.Text, content: envelope.Content, size: size, origin: origin);
+        // Each event of a call refers to the event that sent the request, and so does that event itself.
+        envelope.SendEvent = kernel.Trace.NextNumber;
+        envelope.Record(envelope.Source, EventKind.Send, envelope.Text, content: envelope.Content, size: size, origin: origin);
         kernel.States.RecordFromMessage(envelope.Source, request);
+    }
+
+    /// <summary>Records that a request reaches its handler. It becomes the cause of what the handler does.</summary>
+    public void RequestReceived(Envelope request)
+    {
+        kernel.Trace.AddToHash(TraceKind.Receive, request.Target.Index, request.Key);
+        if (!kernel.IsTraced)
+            return;
+        kernel.Trace.BeginActivity();
+        kernel.Trace.Cause = request.Record(request.Target, EventKind.Receive, request.Text, request.SendEvent);
     }
 
     /// <summary>Records a reply, and returns its description and the number of its event.</summary>
@@ -48,39 +65,47 @@ internal sealed class MessageRecorder(Kernel kernel)
     {
         var trace = kernel.Trace;
         Count(sender, request, size, isReply: true, origin);
-        trace.Add(TraceKind.Reply, sender.Node.Index, key);
-        string text = trace.IsKept ? request.DescribeReply(reply) : "";
-        int sendEvent = trace.IsKept
-            ? request.Note(request.Target, EventKind.Reply, text, content: contentHash, size: size, origin: origin)
-            : 0;
+        trace.AddToHash(TraceKind.Reply, sender.Node.Index, key);
+        string text = kernel.IsTraced ? request.DescribeReply(reply) : "";
+        int sendEvent = kernel.IsTraced
+            ? request.Record(request.Target, EventKind.Reply, text, content: contentHash, size: size, origin: origin)
+            : Trace.NoEvent;
         kernel.States.RecordFromMessage(request.Target, reply);
         return (text, sendEvent);
     }
 
     /// <summary>Records a reply that ends its call. It becomes the cause of what the caller does next.</summary>
+    /// <remarks>In a trace, a reply is a <c>Reply</c> where it is sent, and an <c>Answer</c> where it is received.</remarks>
     public void ReplyReceived(in ReplyEnvelope reply)
     {
         var request = reply.Request;
-        kernel.Trace.Add(TraceKind.Answer, request.Source.Index, request.Key);
-        if (kernel.Trace.IsKept)
-            kernel.Trace.Cause = request.Note(request.Source, EventKind.Answer, reply.Text, reply.SendEvent);
+        kernel.Trace.AddToHash(TraceKind.Answer, request.Source.Index, request.Key);
+        if (kernel.IsTraced)
+            kernel.Trace.Cause = request.Record(request.Source, EventKind.Answer, reply.Text, reply.SendEvent);
     }
 
-    /// <summary>Records a reply for which nobody waits anymore.</summary>
+    /// <summary>Records that a call returns null. That becomes the cause of what the caller does next.</summary>
+    public void CallEndedWithoutReply(Envelope request)
+    {
+        if (kernel.IsTraced && request.Call.Caller.IsAlive)
+            kernel.Trace.Cause = request.Record(request.Source, EventKind.Timeout, value: null);
+    }
+
+    /// <summary>Records a reply for which the caller no longer waits. No node sees it, so it doesn't enter the hash.</summary>
     public void ReplyTooLate(in ReplyEnvelope reply)
     {
         LateReplies++;
-        if (kernel.Trace.IsKept)
-            reply.Request.Note(reply.Request.Source, EventKind.Late, reply.Text, reply.SendEvent);
+        if (kernel.IsTraced)
+            reply.Request.Record(reply.Request.Source, EventKind.Late, reply.Text, reply.SendEvent);
     }
 
     /// <summary>Records the loss of a request or its reply, and returns the number of its event.</summary>
     public int MessageLost(Envelope request, int sendEvent, string reason, EventVariant variant)
     {
-        kernel.Trace.Add(TraceKind.Lost, request.Source.Index, request.Key);
-        if (!kernel.Trace.IsKept)
-            return 0;
-        int lossEvent = request.Note(request.Source, EventKind.Lost, reason, sendEvent);
+        kernel.Trace.AddToHash(TraceKind.Lost, request.Source.Index, request.Key);
+        if (!kernel.IsTraced)
+            return Trace.NoEvent;
+        int lossEvent = request.Record(request.Source, EventKind.Lost, reason, sendEvent);
         if (variant != EventVariant.None)
             SetVariant(lossEvent, variant);
         return lossEvent;
@@ -91,6 +116,7 @@ internal sealed class MessageRecorder(Kernel kernel)
 
     private void Count(Incarnation sender, Envelope call, long size, bool isReply, Origin? origin)
     {
+        // The lab's limits are for the submission, so the scenario's own messages don't count.
         if (sender.IsTester)
             return;
         int calls = isReply ? 0 : 1;

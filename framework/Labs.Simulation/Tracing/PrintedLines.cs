@@ -3,7 +3,7 @@ using System.Text;
 namespace Labs.Simulation;
 
 /// <summary>Passes a submission's console output on, and also adds each line to the trace, like a line of its node's log.</summary>
-/// <param name="kernel">The kernel of a run that keeps its events.</param>
+/// <param name="kernel">The kernel of a traced run.</param>
 /// <param name="linesMax">The number of lines after which the trace gets no more, so that they don't displace all other events.</param>
 internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
 {
@@ -35,7 +35,7 @@ internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
     public override void Write(ReadOnlySpan<char> buffer)
     {
         _output.Write(buffer);
-        if (!kernel.IsOnThread || kernel.IsExplaining || kernel.Current is not { IsLogging: true } node || _lines >= linesMax)
+        if (!kernel.Thread.IsCurrent || kernel.Checks.IsObserving || kernel.Current is not { IsLogging: true } node || _lines >= linesMax)
             return;
         if (_printer != node)
             EndLine();
@@ -54,7 +54,7 @@ internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
     public void EndLine()
     {
         if (_line.Length > 0 && _lines++ < linesMax)
-            _printer!.Note(EventKind.Log, _line.ToString(), _origin);
+            _printer!.Record(EventKind.Log, _line.ToString(), _origin);
         _line.Clear();
     }
 }

@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>An event of a run.</summary>
+/// <summary>Something that happened in a run, as a traced run records it for reports.</summary>
 /// <param name="At">The virtual time since the start of the run.</param>
 /// <param name="Node">The node, such as <c>raft/2</c>; <c>tester</c> for the scenario itself and <c>world</c> for faults.</param>
 /// <param name="Kind">The kind of event: <c>send</c>, <c>receive</c>, <c>reply</c>, <c>save</c>, <c>log</c>, <c>crash</c>...</param>

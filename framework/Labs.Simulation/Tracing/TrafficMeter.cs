@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>Finds the messages that a budget has counted, in a run that keeps its events.</summary>
+/// <summary>Finds the messages that a budget has counted, in a traced run.</summary>
 /// <remarks>A scenario reads a counter before and after the time that it measures, and checks only the difference. So its readings tell
 /// the time, the senders and the unit. The meter has its own list of messages, because a full trace drops those that repeat.</remarks>
 internal sealed class TrafficMeter(Kernel kernel)

@@ -20,7 +20,7 @@ internal sealed class QueuedCalls
         foreach (string client in open.Select(call => call.Node.Address).Distinct().Order(StringComparer.Ordinal))
         {
             var note = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Note, $"a call waits because {client} is busy");
-            kernel.Trace.Note(note with { Variant = EventVariant.QueuedCall, Value = client });
+            kernel.Trace.Record(note with { Variant = EventVariant.QueuedCall, Value = client });
         }
     }
 

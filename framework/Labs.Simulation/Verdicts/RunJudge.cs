@@ -1,7 +1,14 @@
 namespace Labs.Simulation;
 
-/// <summary>The owner of a run's end. Whatever can stop a run reports here, and the kernel runs events until there is an end.</summary>
-/// <remarks>The first end stays, because later ones are its consequences. Only a final check or an endless loop can replace it.</remarks>
+/// <summary>Decides how a run ends. Whatever can stop a run reports here, and the kernel runs events until there is an end.</summary>
+/// <remarks>
+/// <para>The first end stays, because later ones are usually its consequences. But grading tolerates some ends, such as a few timeouts, and
+/// a proven bug must not hide behind one of them. So such an end is replaced if the code then loops endlessly, or if a <i>final check</i>
+/// fails: a check that runs after any end, such as that of the clients' history.</para>
+/// <para>Two kinds of failed check don't count (<see cref="EndRules"/>). A lab's rule may be only <i>advice</i>. And budgets, such as that
+/// of messages, don't apply once the scenario has made the trial <i>large</i>, which is a stress test.</para>
+/// <para>A change must never let a run that has stopped early look like one that has completed.</para>
+/// </remarks>
 internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 {
     private const int StepsAfterFailure = 100_000;
@@ -29,7 +36,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     {
         get
         {
-            // Invariants ask after each event, and most runs have neither of the two reasons to leave out a fault.
+            // Invariants ask after each event, so the list is searched only if a fault can be missing: while a failure is being shrunk, or
+            // after the scenario has gone on despite advice.
             bool canSuppress = kernel.Deviations is not null || Advice is not null;
             return canSuppress ? _faults.Find(fault => fault.IsSuppressed) : null;
         }
@@ -73,7 +81,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (Advice is not null || !Rules.IsAdvice(violation))
             return;
         Advice = violation.WithTexts(ExceptionText.Shorten);
-        kernel.Trace.Note(kernel.Now, "tester", EventKind.Story, $"advice: {Advice.Text}");
+        kernel.Trace.Record(kernel.Now, "tester", EventKind.Story, $"advice: {Advice.Text}");
     }
 
     /// <summary>Ends the run, unless it already has an end.</summary>
@@ -82,7 +90,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (_end is not null)
             return;
         _end = end;
-        // The failed code may be in an endless loop. If that can't change the verdict, it need not use up its whole budget.
+        // The failed code may be in an endless loop. If that can't change the verdict, it is stopped after fewer steps.
         if (!Rules.ProvesBug(end))
             return;
         StepBudget.Limit(StepsAfterFailure);
@@ -114,7 +122,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
             Stop(new RunEnd.Undecided($"the failure may depend on a fault or step that was left out ({leftOut}): {failure.Message}"));
     }
 
-    /// <summary>Ends a run that has reached its total of events or steps.</summary>
+    /// <summary>Ends a run that has reached the limit on all its events, or on all the computation of the submission.</summary>
     public void FailAtTotal(string text)
     {
         var failure = NoteFailure(FailureKind.BusyLoop, new Violation(text), details: "");
@@ -124,7 +132,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     /// <summary>Ends a run whose thread will never return from the submission's code.</summary>
     public void FailInEndlessLoop(string text, string frames) => StopInTurn(text, frames, kernel.Loops.FirstEventOfTurn);
 
-    /// <summary>Ends a run whose thread was stopped because a turn has exceeded a limit.</summary>
+    /// <summary>Ends a run whose thread was stopped because code has done too much between two awaits.</summary>
     public void FailAtLimitOfTurn(Overrun overrun) => StopInTurn(overrun.Text, overrun.Frames, overrun.FirstEvent);
 
     /// <summary>Ends a run whose events keep virtual time from passing.</summary>
@@ -134,10 +142,10 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
             StopAtLoop(text, kernel.Loops.Finder.DescribeAcrossEvents(), kernel.Loops.FirstEventOfStandstill);
     }
 
-    /// <summary>Checks the histories of a run that has ended, so that no stop can hide a wrong answer.</summary>
+    /// <summary>Runs the final checks of a run that has ended, so that no early end can hide a wrong answer.</summary>
     public void RunFinalChecks()
     {
-        // These checks are about the whole run, and not about its last story.
+        // These checks are about the whole run, so a report must not name the scenario's last phase.
         kernel.Announcer?.EndAll();
         // A check may add further checks.
         for (int i = 0; i < _finalChecks.Count; i++)
@@ -150,7 +158,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         }
     }
 
-    // A final check reports in the same ways as any other check, so the run is open while it runs.
+    // A final check reports in the same ways as any other check, so the run has no end while it runs.
     private RunEnd EndOf(Action check)
     {
         _end = null;
@@ -179,11 +187,12 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     private Failure NoteFailure(FailureKind kind, Violation violation, string details)
     {
         NoteAdvice(violation);
+        // The trace gets the waits that are still open, or the call whose result is wrong, only now that they matter.
         if (kind == FailureKind.Liveness)
             kernel.Waits?.Note();
         if (kind == FailureKind.Safety)
             kernel.Waits?.NoteWrongResult();
-        kernel.Trace.Note(kernel.Now, "world", EventKind.Failure, violation.ToString());
+        kernel.Trace.Record(kernel.Now, "world", EventKind.Failure, violation.ToString());
         QueuedCalls.Note(kernel);
         return Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(kernel.Now), ExceptionText.Shorten(details));
     }

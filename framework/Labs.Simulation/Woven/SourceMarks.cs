@@ -3,12 +3,12 @@ using Labs.Framework;
 namespace Labs.Simulation;
 
 /// <summary>Receives the lines at which a submission sends, saves, replies, returns and waits.</summary>
-/// <remarks>The weaver adds calls to this class. They record nothing unless the run keeps its events. A stack trace wouldn't do: it lacks
+/// <remarks>The weaver adds calls to this class. They record nothing unless the run is traced. A stack trace wouldn't do: it lacks
 /// inlined methods, and a handler has already returned when its reply is sent.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SourceMarks
 {
-    /// <summary>The kernel of the calling thread; null if its run keeps no events.</summary>
+    /// <summary>The kernel of the calling thread; null if its run is untraced.</summary>
     [field: ThreadStatic]
     internal static Kernel? Kernel { get; set; }
 

@@ -3,7 +3,13 @@ using System.Runtime.CompilerServices;
 namespace Labs.Simulation;
 
 /// <summary>Counts the steps of a submission, to detect endless loops in the same way on every machine.</summary>
-/// <remarks>The weaver adds calls to this class when it loads a submission. When the budget is used up, the thread is parked.</remarks>
+/// <remarks>
+/// <para>When Labs loads a submission, it rewrites the compiled code, which is called <i>weaving</i>. The classes of this folder receive
+/// the calls that weaving adds. They are public only for that purpose, and the weaver in <c>Labs.Testing</c> refers to their names.</para>
+/// <para>This class gets a call at the start of each method, and at each round of a loop. Each is one <i>step</i>. A timeout would depend
+/// on the machine, but a number of steps doesn't. If an instant of virtual time uses up its steps, <c>KernelThread</c> stops the
+/// code.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StepBudget
 {
@@ -110,12 +116,12 @@ public static class StepBudget
         if (ParkedThread.Unwinding is { } thread)
             thread.Step(canThrow: isInLoop);
         else if (_kernel is { } kernel)
-            kernel.Park(isStackFull: false);
+            kernel.Thread.Park(isStackFull: false);
         // A thread without a kernel has left the simulation, which is reported separately.
         else
             _left = long.MaxValue;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void StackUsedUp() => _kernel?.Park(isStackFull: true);
+    private static void StackUsedUp() => _kernel?.Thread.Park(isStackFull: true);
 }

@@ -100,7 +100,7 @@ public abstract partial class Cluster
             return seen;
         if (!ListsAllServers)
             return $"{seen}: {state}";
-        World.Kernel.Trace.Note(TraceEvent.Of(World.Now, "tester", EventKind.Note, state) with { Variant = EventVariant.Summary });
+        World.Kernel.Trace.Record(TraceEvent.Of(World.Now, "tester", EventKind.Note, state) with { Variant = EventVariant.Summary });
         return seen;
     }
 
@@ -185,7 +185,7 @@ public abstract partial class Cluster
         if (_reached.Length == 0)
             return;
         var note = TraceEvent.Of(World.Now, "tester", EventKind.Note, $"not late: {string.Join(", ", _reached)}");
-        World.Kernel.Trace.Note(note with { Variant = EventVariant.Summary, Wait = new WaitDetail { Nodes = _reached } });
+        World.Kernel.Trace.Record(note with { Variant = EventVariant.Summary, Wait = new WaitDetail { Nodes = _reached } });
     }
 
     private static string WithAnswer<T>(string what, T answer, Func<T, string>? describe) =>

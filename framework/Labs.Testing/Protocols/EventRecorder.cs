@@ -70,7 +70,7 @@ internal sealed class EventRecorder(World world)
     public ProtocolEvent Record<T>(EventLog<T> log, SimulatedNode node, T value, Origin? origin = null)
     {
         var happened = Add(log, node, value, origin);
-        world.RunAsTester(() => log.Check?.Invoke(happened));
+        world.SuiteCode.Run(() => log.Check?.Invoke(happened));
         return happened;
     }
 
@@ -125,7 +125,7 @@ internal sealed class EventRecorder(World world)
         byte[] bytes = MessageCodec.Encode(new Reported<T>(value));
         if (!server.BeginEffect(EffectKind.Callback))
             return;
-        world.Kernel.Trace.Add(TraceKind.Callback, server.Node.Index, MessageCodec.Hash(bytes));
+        world.Kernel.Trace.AddToHash(TraceKind.Callback, server.Node.Index, MessageCodec.Hash(bytes));
         Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.Trail?.Take());
         server.EndEffect(EffectKind.Callback);
     }
@@ -141,13 +141,13 @@ internal sealed class EventRecorder(World world)
             Order = Count,
         };
         log.Add(happened);
-        if (world.Kernel.Trace.IsKept)
+        if (world.Kernel.IsTraced)
             happened.Traced = Note(node, happened.TextBeside(null), Show(value), origin);
         return happened;
     }
 
     private static int Note(SimulatedNode node, string text, string value, Origin? origin) =>
-        node.Live!.Note(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
+        node.Live!.Record(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
 
     // Only a record can be decoded.
     private sealed record Reported<T>(T Value);

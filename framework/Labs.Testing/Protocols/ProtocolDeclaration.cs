@@ -80,12 +80,12 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     public Task BeginAsync(NodeHandle server, ProtocolRequest request, object? value) => server.Node.InvokeAsync(async (object program) =>
     {
         bool isAllowed = false;
-        Cluster.World.RunAsTester(() => isAllowed = request.IsAllowed(server.Id));
+        Cluster.World.SuiteCode.Run(() => isAllowed = request.IsAllowed(server.Id));
         if (!isAllowed)
             return;
         RequestCount++;
         var asked = request.Record(server.Node, value);
-        Cluster.World.Kernel.Trace.BeginPart(asked.Traced);
+        Cluster.World.Kernel.Trace.BeginSegment(asked.Traced);
         _pending.Add(asked);
         await SimulatedNode.NotNull(request.CallAsync(program, value));
         _pending.Remove(asked);

@@ -33,7 +33,7 @@ internal sealed class ProtocolSearch : PlanSearch
         protocol.Properties.Faults = Faults;
         Faults.StopsMax = protocol.StopsOf(protocol.Size);
         // Without requests, heartbeats are all the work, so faults must hit them.
-        Parts.Gate.IsEveryMessageNew = protocol.Requests.Count == 0;
+        Parts.Interceptor.IsEveryMessageNew = protocol.Requests.Count == 0;
         _requests = new ProtocolSteps(Parts, Dice, protocol, IsReady, Operate);
         var context = new MoveContext(Parts, Dice, protocol, rung, _requests, Scale);
         _moves = new DeclaredMoves(context);

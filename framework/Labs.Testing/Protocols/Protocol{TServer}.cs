@@ -20,7 +20,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
         : base(trial)
     {
         _declared = new ProtocolDeclaration(this, trial, path);
-        World.Kernel.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TServer).Assembly);
+        World.SuiteCode.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TServer).Assembly);
     }
 
     /// <summary>The numbers of servers. The ladder and <c>labs run</c> use the first, and the search draws one. The default is 3.</summary>

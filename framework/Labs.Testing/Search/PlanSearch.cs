@@ -23,7 +23,7 @@ public abstract class PlanSearch
 
     private readonly Cluster _cluster;
     private readonly PlanRun _run;
-    private readonly SearchGate _gate;
+    private readonly SearchInterceptor _interceptor;
     private readonly SearchTies _ties;
     private readonly List<(NodeHandle Client, Task Done)> _operations = [];
     private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreached = [];
@@ -37,15 +37,16 @@ public abstract class PlanSearch
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
         World.Kernel.Deviations?.IsPlanned = true;
-        _run = new PlanRun(World, DrawAllAt, ListAt, World.Kernel.Explains ? Look : null);
-        _gate = new SearchGate(World, _run);
+        _run = new PlanRun(World, DrawAllAt, ListAt, World.Kernel.Checks.IsProbed ? Look : null);
+        _interceptor = new SearchInterceptor(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
-        Time = new SearchTime(World, _run, _gate, Steps);
-        Faults = new SearchFaults(World, _gate, Steps, Time);
-        Messages = new SearchMessages(World, _run, _gate, Steps, Faults, Time);
+        Time = new SearchTime(World, _run, _interceptor, Steps);
+        Faults = new SearchFaults(World, _interceptor, Steps, Time);
+        Messages = new SearchMessages(World, _run, _interceptor, Steps, Faults, Time);
         RandomFaults = new RandomFaults(World, Dice, Faults, Messages, Time);
-        var parts = Parts = new SearchParts(cluster, _run, _gate, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
+        Parts = new SearchParts(cluster, _run, _interceptor, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
+        var parts = Parts;
         (Scale, Endings, _ties) = (new SearchScale(parts), new SearchEndings(parts), new SearchTies(parts));
     }
 
@@ -97,8 +98,8 @@ public abstract class PlanSearch
         var kernel = World.Kernel;
         // The nodes' constructors run before the first step, and have no points.
         kernel.RunUntil(kernel.Now);
-        kernel.Gate = _gate;
-        if (kernel.Explains)
+        kernel.Interceptor = _interceptor;
+        if (kernel.Checks.IsProbed)
             World.Search = new() { Situations = _situations };
         try
         {
@@ -110,8 +111,8 @@ public abstract class PlanSearch
         }
 
         _run.End();
-        kernel.Gate = null;
-        if (kernel.Explains)
+        kernel.Interceptor = null;
+        if (kernel.Checks.IsProbed)
             World.Search = World.Search! with { Steps = _run.Notes() };
         return Endings.RunAsync(Repair, FinishAsync);
     }
@@ -157,7 +158,7 @@ public abstract class PlanSearch
     protected void Repair()
     {
         if (!_isRepaired || Faults.InForce.Any())
-            World.TellRepair();
+            World.FaultRecorder.RecordEndOfAllFaults();
         _isRepaired = true;
         Time.Repair();
         Messages.Repair();
@@ -199,8 +200,8 @@ public abstract class PlanSearch
     /// <param name="what">The point's name in plans, as in 'after the 2nd <c>map</c> of worker/0'.</param>
     protected void Reach(SimulatedNode node, string what)
     {
-        if (World.Kernel.Gate is not null && node is { IsRunning: true })
-            _gate.Reach(node, what, isIdle: false);
+        if (World.Kernel.Interceptor is not null && node is { IsRunning: true })
+            _interceptor.Reach(node, what, isIdle: false);
     }
 
     /// <summary>Whether a client can begin an operation: it is up, not paused, and has none under way.</summary>
@@ -214,7 +215,7 @@ public abstract class PlanSearch
     {
         if (!IsReady(client))
             return;
-        _gate.Stir(client.Node);
+        _interceptor.Stir(client.Node);
         _operations.RemoveAll(earlier => earlier.Done.IsCompleted);
         _operations.Add((client, _cluster.RunAsync(async () =>
         {
@@ -250,5 +251,5 @@ public abstract class PlanSearch
     }
 
     private void Look(SearchPoint? point) => _unreached.RemoveAll(
-        situation => _situations[situation.Name] = World.Kernel.Observe(() => situation.Holds(point)));
+        situation => _situations[situation.Name] = World.Kernel.Checks.Observe(() => situation.Holds(point)));
 }

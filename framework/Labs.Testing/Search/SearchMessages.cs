@@ -16,7 +16,7 @@ public sealed class SearchMessages
 
     private readonly World _world;
     private readonly PlanRun _run;
-    private readonly SearchGate _gate;
+    private readonly SearchInterceptor _interceptor;
     private readonly SearchFaults _faults;
     private readonly SearchTime _time;
     private readonly List<SearchMessage> _all = [];
@@ -26,10 +26,10 @@ public sealed class SearchMessages
     private Func<SearchMessage, bool>? _isExchanged;
     private IReadOnlyList<SimulatedNode>? _together;
 
-    internal SearchMessages(World world, PlanRun run, SearchGate gate, StepKinds steps, SearchFaults faults, SearchTime time)
+    internal SearchMessages(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps, SearchFaults faults, SearchTime time)
     {
-        (_world, _run, _gate, _faults, _time) = (world, run, gate, faults, time);
-        gate.Passes = Passes;
+        (_world, _run, _interceptor, _faults, _time) = (world, run, interceptor, faults, time);
+        interceptor.Passes = Passes;
         Lose = steps.As(StepRole.Loss).Define("lose it", DoLose);
         Hold = steps.As(StepRole.Loss).Define("hold it {}", StepWord.Duration, duration => DoHold(Harm.Hold, duration));
         Duplicate = steps.As(StepRole.Duplicate).Define(
@@ -46,7 +46,7 @@ public sealed class SearchMessages
                 "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'")
             {
                 Examples = from node in world.Nodes.Take(1)
-                           from type in world.Network.Handled.Order(StringComparer.Ordinal).Take(1)
+                           from type in world.Network.HandledRequests.Order(StringComparer.Ordinal).Take(1)
                            select $"{new PointName(type, node, node, IsReply: false, Ordinal: 1)}{PlanStep.Reference}1",
             },
             at => DoDeliver(_all.FindLast(message => message.Step == at.Step && message.IsNamed(at.Name))));
@@ -216,7 +216,7 @@ public sealed class SearchMessages
         }
 
         WasCutShort |= message.IsTaken = harm == Harm.Hold;
-        _gate.Stir(message.Caller);
+        _interceptor.Stir(message.Caller);
         _releases[message] = _faults.Begin(harm, message.Caller, duration, () =>
         {
             _releases.Remove(message);

@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>The parts of one search, for the steps that need many of them.</summary>
 /// <param name="Cluster">The cluster.</param>
 /// <param name="Run">The running plan.</param>
-/// <param name="Gate">The source of points.</param>
+/// <param name="Interceptor">The source of points.</param>
 /// <param name="Steps">The kinds of step.</param>
 /// <param name="Time">The steps that let time pass.</param>
 /// <param name="Faults">The fault model and its steps.</param>
@@ -15,7 +15,7 @@ namespace Labs.Testing;
 internal sealed record SearchParts(
     Cluster Cluster,
     PlanRun Run,
-    SearchGate Gate,
+    SearchInterceptor Interceptor,
     StepKinds Steps,
     SearchTime Time,
     SearchFaults Faults,
@@ -28,7 +28,7 @@ internal sealed record SearchParts(
     /// <summary>Repairs the links that an ending keeps cut, slow or lossy.</summary>
     public void RepairLinks()
     {
-        World.Kernel.Gate = null;
+        World.Kernel.Interceptor = null;
         World.Network.Heal();
         Run.HasBadLinks = false;
     }

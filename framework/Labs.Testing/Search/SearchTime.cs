@@ -20,7 +20,7 @@ public sealed class SearchTime
 
     private readonly World _world;
     private readonly PlanRun _run;
-    private readonly SearchGate _gate;
+    private readonly SearchInterceptor _interceptor;
     private readonly StepKinds _steps;
     private readonly Dictionary<SimulatedNode, int> _stalledUntil = [];
     private readonly Action<TimeSpan> _wait;
@@ -28,9 +28,9 @@ public sealed class SearchTime
     private Action<SimulatedNode, int>? _sleep;
     private int _shortWaits;
 
-    internal SearchTime(World world, PlanRun run, SearchGate gate, StepKinds steps)
+    internal SearchTime(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps)
     {
-        (_world, _run, _gate, _steps) = (world, run, gate, steps);
+        (_world, _run, _interceptor, _steps) = (world, run, interceptor, steps);
         _wait = steps.Passive.Define("wait {}", StepWord.Time, time => Pass(time, null));
     }
 
@@ -55,9 +55,9 @@ public sealed class SearchTime
     {
         for (int round = 0, idle = 0; round < RoundsMax && _run.Point is null; round++)
         {
-            int activity = _gate.Activity;
+            int activity = _interceptor.Activity;
             Pass(Hop, null);
-            idle = _gate.Activity == activity ? idle + 1 : 0;
+            idle = _interceptor.Activity == activity ? idle + 1 : 0;
             // A node that polls always has a short wait, so these must stop if they lead to nothing.
             if (idle > 2 || (idle > 0 && !EndShortWaits()))
                 break;
@@ -105,7 +105,7 @@ public sealed class SearchTime
 
     internal void StopClocks()
     {
-        AreClocksStopped = _gate.IsEveryMessageNew = true;
+        AreClocksStopped = _interceptor.IsEveryMessageNew = true;
         _stall = _steps.Passive.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _stalledUntil[node] = _run.Steps + 1);
         _sleep = _steps.Define("{} sleeps for {} minutes", StepWord.OneOf(_world.Nodes), StepWord.Number(1, SleepMinutesMax), DoSleep);
         foreach (var node in _world.Nodes)
@@ -155,7 +155,7 @@ public sealed class SearchTime
         long start = kernel.Now;
         long wanted = _run.Point is null ? Math.Clamp(time.Ticks, 0, WorkCap.LongerThanAnyStep) : 0;
         // The second half of the scenario's time is for the end of the run. So a plan at full size brings twice the time that it uses.
-        long lent = kernel.IsFullSize ? 2 * wanted : 0;
+        long lent = kernel.Options.IsFullSize ? 2 * wanted : 0;
         kernel.ExtraTime += lent;
         long left = Math.Max(0, (kernel.TimeLimit / 2) - start);
         bool hasHappened = false;

@@ -110,7 +110,7 @@ internal sealed class ServiceHistory
         call.Entry = call.Entry with { Return = _world.NextMoment().Ticks, Value = answer!.Text };
         _open.Remove(call);
         // The lab's function may throw, and this task may never be awaited.
-        _world.RunAsTester(() => Learn(call, answer));
+        _world.SuiteCode.Run(() => Learn(call, answer));
         call.Returned = Note(call, EventKind.Return);
     }
 

@@ -45,7 +45,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     {
         _model = new Model<TState>($"labs/{Rule.LabOf(path)}", initial);
         _declared = new Declaration(this, trial.Servers, _model, initial, path) { DefineSteps = DefineSteps };
-        World.Kernel.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TClerk).Assembly);
+        World.SuiteCode.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TClerk).Assembly);
     }
 
     /// <summary>The four clients. Each does one operation at a time.</summary>

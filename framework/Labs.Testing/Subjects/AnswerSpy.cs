@@ -28,7 +28,7 @@ internal sealed class AnswerSpy
     public TResult Run<TContract, TResult>(string place, TContract target, Func<TContract, TResult> code)
     {
         // Views are also read for the picture, and that must not change the run.
-        if (_world.Kernel.IsExplaining)
+        if (_world.Kernel.Checks.IsObserving)
             return code(target);
 
         var use = new Use($"{place} of {_world.Kernel.Current?.Node.Address}");

@@ -10,13 +10,13 @@ internal static class FailureSites
     private const int TextLengthMin = 10;
 
     /// <summary>Lists the places whose text is in none of the messages. A place that only passes a text on doesn't count.</summary>
-    /// <param name="folder">The folder of the sources, in <c>framework</c>.</param>
+    /// <param name="folder">The folder of the sources, in <c>framework</c>. Its subfolders count, too.</param>
     /// <param name="names">The ends of the names of the methods and exceptions that report a failure.</param>
     /// <param name="messages">The messages that the cases have caused.</param>
     public static IEnumerable<string> Unreached(string folder, string[] names, IReadOnlyList<string> messages)
     {
         var sites = (
-            from file in Directory.EnumerateFiles(Path.Combine(Submissions.Root, "framework", folder), "*.cs")
+            from file in Directory.EnumerateFiles(Path.Combine(Submissions.Root, "framework", folder), "*.cs", SearchOption.AllDirectories)
             from node in CSharpSyntaxTree.ParseText(File.ReadAllText(file)).GetRoot().DescendantNodes()
             where names.Any(name => CalleeOf(node).EndsWith(name, StringComparison.Ordinal))
             let text = node.DescendantTokens().Where(IsText).Select(token => token.ValueText).MaxBy(part => part.Length)

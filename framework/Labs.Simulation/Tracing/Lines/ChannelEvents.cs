@@ -38,7 +38,7 @@ internal sealed class ChannelEvents
     private static void Note(Kernel kernel, EventVariant variant, string text, SourceLine line)
     {
         if (!kernel.IsOver)
-            kernel.Current?.Note(EventKind.Note, text, new Origin(line, null), note => note with { Variant = variant });
+            kernel.Current?.Record(EventKind.Note, text, new Origin(line, null), note => note with { Variant = variant });
     }
 
     // No public member tells this. If the base library renames these fields, the note is missing, and StallTests fails.

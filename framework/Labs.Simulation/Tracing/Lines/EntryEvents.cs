@@ -39,7 +39,7 @@ internal sealed class EntryEvents
     {
         string text = $"{_method}({string.Join(", ", _arguments)})";
         var entry = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), kernel.Current!.Node.Address, EventKind.Enter, text);
-        kernel.Trace.Note(entry with { Variant = _variant, Type = _method, Value = text });
+        kernel.Trace.Record(entry with { Variant = _variant, Type = _method, Value = text });
     }
 
     private static string WithoutAssembly(string method) => method[(method.LastIndexOf(':') + 1)..];

@@ -132,7 +132,7 @@ internal sealed class ExitEvents(ByteResults results)
         string owner = call.Variant == EventVariant.FromSuite ? "the tests' " : "";
         string text = $"{owner}{call.Method} returns {value}".TrimEnd();
         long now = node.Kernel.Now;
-        node.Kernel.Trace.Note(TraceEvent.Of(TimeSpan.FromTicks(now), node.Node.Address, EventKind.Exit, text) with
+        node.Kernel.Trace.Record(TraceEvent.Of(TimeSpan.FromTicks(now), node.Node.Address, EventKind.Exit, text) with
         {
             Variant = call.Variant,
             Type = call.Method,

@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>Remembers the marked lines of a submission until the events that they cause are recorded.</summary>
+/// <summary>Remembers which line of a submission is acting, so that a report can name the line behind a message or a save.</summary>
+/// <remarks>Labs rewrites the submission so that it reports its line just before it acts (<see cref="SourceMarks"/>). This class keeps the
+/// line until the action is recorded. It exists only in a traced run, so nothing in this folder may change the run or its hash.</remarks>
 internal sealed class SourceTrail
 {
     // The last line of the current turn that called each method.

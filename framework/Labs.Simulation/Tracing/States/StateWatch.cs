@@ -18,15 +18,15 @@ internal sealed class StateWatch(Trace trace)
     /// <summary>Records the state that a message shows of its sender or receiver.</summary>
     public void RecordFromMessage(SimulatedNode node, object message)
     {
-        if (trace.IsKept && _messageReaders.Count > 0)
+        if (node.Kernel.IsTraced && _messageReaders.Count > 0)
             Note(node, _messageReaders.SelectMany(read => read(node, message) ?? []));
     }
 
     /// <summary>Records the state of a node after its code has run.</summary>
     public void Record(SimulatedNode node)
     {
-        if (node.Live is { ShowsState: true } live)
-            Note(node, live.ShownState());
+        if (node.Live?.Shown is { } shown)
+            Note(node, shown.Read());
         if (node.IsRunning && _stateReaders.Count > 0)
             Note(node, _stateReaders.SelectMany(read => read(node) ?? []));
     }
@@ -35,7 +35,7 @@ internal sealed class StateWatch(Trace trace)
     {
         var changed = Changed(node, state);
         if (changed.Count > 0)
-            trace.NoteState(node.Kernel.Now, node.Address, node.Incarnation, changed);
+            trace.RecordState(node.Kernel.Now, node.Address, node.Incarnation, changed);
     }
 
     /// <summary>Records from which other nodes a node is cut off, after a fault or its end.</summary>
@@ -45,7 +45,7 @@ internal sealed class StateWatch(Trace trace)
         string text = string.Join(' ', others.Select(other => other.Arrow + other.Address));
         if (Changed(node, [new StateValue("cut off from", text, StateRole.Cut)]) is not [_] changed)
             return;
-        trace.Note(TraceEvent.Of(node.World.Now, node.Address, EventKind.State, "") with
+        trace.Record(TraceEvent.Of(node.World.Now, node.Address, EventKind.State, "") with
         {
             Cause = fault,
             State = changed,

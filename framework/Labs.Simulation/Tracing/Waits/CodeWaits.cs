@@ -3,7 +3,7 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Remembers at which lines the nodes' code waits, and for what, in a run that keeps its events.</summary>
+/// <summary>Remembers at which lines the nodes' code waits, and for what, in a traced run.</summary>
 internal sealed class CodeWaits(Kernel kernel)
 {
     // A flood can leave any number of waits at one line, and each continuation looks through all of them.
@@ -26,11 +26,11 @@ internal sealed class CodeWaits(Kernel kernel)
     // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
     private readonly Dictionary<(string Node, SourceLine Line), Stack<Wait>> _ended = [];
     private Wait? _last;
-    private (Task Task, SourceLine Line, int Turn)? _unawaited;
+    private (Task Task, SourceLine Line, int Segment)? _unawaited;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
 
-    private Incarnation? Running => kernel is { Current: { IsAlive: true, IsTester: false } node, IsExplaining: false } ? node : null;
+    private Incarnation? Running => kernel is { Current: { IsAlive: true, IsTester: false } node, Checks.IsObserving: false } ? node : null;
 
     /// <summary>Describes a task that a node's code may await.</summary>
     /// <param name="task">The task.</param>
@@ -54,7 +54,7 @@ internal sealed class CodeWaits(Kernel kernel)
     public void Promise(Task task, SourceLine line)
     {
         if (!task.IsCompleted)
-            _unawaited = (task, line, kernel.Trace.Turn);
+            _unawaited = (task, line, kernel.Trace.Segment);
     }
 
     /// <summary>Records that a node's code has returned a task to the framework. If no line awaits anything, the line that has taken a
@@ -62,7 +62,7 @@ internal sealed class CodeWaits(Kernel kernel)
     /// <remarks>The two tasks differ if the suite has wrapped the node's task.</remarks>
     public void Return(Task? task)
     {
-        if (task is { IsCompleted: false } && _unawaited is var (promised, line, turn) && turn == kernel.Trace.Turn)
+        if (task is { IsCompleted: false } && _unawaited is var (promised, line, segment) && segment == kernel.Trace.Segment)
             Await(promised, line);
     }
 
@@ -86,7 +86,7 @@ internal sealed class CodeWaits(Kernel kernel)
             return;
         var awaited = new Awaited(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
         var begin = Reserve(node, EventKind.Waits, "", line) with { Activity = activity };
-        _timers[timer] = (node, new Wait(null, awaited, kernel.Trace.Turn) { Begin = begin });
+        _timers[timer] = (node, new Wait(null, awaited, kernel.Trace.Segment) { Begin = begin });
     }
 
     /// <summary>Forgets the wait for a timer that is stopped or set again.</summary>
@@ -114,7 +114,7 @@ internal sealed class CodeWaits(Kernel kernel)
             return;
         if (task is not null && IsAsyncMethod(task))
         {
-            if (_last is { Begin.Caller: null } inner && inner.Turn == kernel.Trace.Turn)
+            if (_last is { Begin.Caller: null } inner && inner.Segment == kernel.Trace.Segment)
                 inner.Begin = inner.Begin with { Caller = line };
             return;
         }
@@ -126,7 +126,7 @@ internal sealed class CodeWaits(Kernel kernel)
         if (awaited.Variant == EventVariant.ForDelay)
             _alarms.Remove((node, begin.Activity));
         var alarm = _alarms.GetValueOrDefault((node, begin.Activity));
-        _last = new Wait(task, awaited, kernel.Trace.Turn) { Begin = begin, Holder = awaited.Holder, Alarm = alarm };
+        _last = new Wait(task, awaited, kernel.Trace.Segment) { Begin = begin, Holder = awaited.Holder, Alarm = alarm };
         var place = (node, begin.Activity, line);
         _open.TryAdd(place, []);
         var waits = _open[place];
@@ -147,7 +147,7 @@ internal sealed class CodeWaits(Kernel kernel)
             || waits.FindLastIndex(wait => wait.Task?.IsCompleted != false) is not (>= 0 and var index))
             return;
         // A channel serves its oldest wait first, unless this await didn't have to wait at all.
-        if (waits[index].Task is null && waits[index].Turn != kernel.Trace.Turn)
+        if (waits[index].Task is null && waits[index].Segment != kernel.Trace.Segment)
             index = waits.FindIndex(wait => wait.Task is null);
         var wait = waits[index];
         waits.RemoveAt(index);
@@ -228,7 +228,7 @@ internal sealed class CodeWaits(Kernel kernel)
         public TraceEvent? Holder => Queue?.LastOrDefault(entry => entry.Turn.IsCompleted).Asked;
     }
 
-    private sealed record Wait(Task? Task, Awaited For, int Turn)
+    private sealed record Wait(Task? Task, Awaited For, int Segment)
     {
         public required TraceEvent Begin { get; set; }
 

@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>Remembers what the scenario and the nodes' code are waiting for, in a run that keeps its events.</summary>
+/// <summary>Remembers what the scenario and the nodes' code are waiting for, in a traced run.</summary>
 /// <remarks>Nearly all waits end soon, and would only fill the trace. So a wait becomes an event only if the run fails for lack of
 /// progress. The event is at the moment when the wait began. Likewise, a call of the scenario becomes events only if its result is
 /// wrong.</remarks>
@@ -114,7 +114,7 @@ internal sealed class OpenWaits(Kernel kernel)
 
         var call = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Pending, Text);
         _calls[returned] = (node, kernel.Trace.Reserve(call with { Incarnation = node.Node.Incarnation }));
-        kernel.Trace.BeginPart(_calls[returned].Begin);
+        kernel.Trace.BeginSegment(_calls[returned].Begin);
     }
 
     /// <summary>Records that an operation begins which the suite shows itself, so that the call which follows needs no events.</summary>
@@ -135,7 +135,7 @@ internal sealed class OpenWaits(Kernel kernel)
         begin = begin with { Id = call.Id, Cause = call.Cause, Call = call.Id, Activity = call.Activity };
         _returned[returned] = (begin, end with { Call = call.Id });
         if (hasWaited)
-            kernel.Trace.BeginPart(end);
+            kernel.Trace.BeginSegment(end);
     }
 
     /// <summary>Adds the call whose result the scenario is checking to the trace, if there is one.</summary>

@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>Remembers how the last timer or delay of each line has ended, in a run that keeps its events.</summary>
+/// <summary>Remembers how the last timer or delay of each line has ended, in a traced run.</summary>
 /// <remarks>Timers end all the time. So an end becomes an event only after a timeout, on a node that has nothing left to wake it.</remarks>
 internal sealed class TimerEnds(Kernel kernel)
 {

@@ -10,9 +10,9 @@ internal sealed class TimerTrail(Kernel kernel)
     private TimeSpan _setAt;
     private bool _isRunning;
 
-    /// <summary>Returns a timer's trail; null if no events are kept, or if the base library has made the timer for an await.</summary>
+    /// <summary>Returns a timer's trail; null in an untraced run, or if the base library has made the timer for an await.</summary>
     public static TimerTrail? For(Kernel kernel, TimerCallback callback) =>
-        kernel.Trace.IsKept && callback.Method.Module != typeof(Task).Module ? new TimerTrail(kernel) : null;
+        kernel.IsTraced && callback.Method.Module != typeof(Task).Module ? new TimerTrail(kernel) : null;
 
     /// <summary>Remembers the line that is creating or changing the timer, or disposing of it.</summary>
     public void TakeLine()

@@ -79,7 +79,7 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
     private Strike Aim(Action<SearchPoint> stop)
     {
         if (Dice.Chance(30))
-            return new Strike(1, point => point.What == SearchGate.Effects[(int)EffectKind.Callback], stop);
+            return new Strike(1, point => point.What == SearchInterceptor.Effects[(int)EffectKind.Callback], stop);
         if (Dice.Chance(50))
             return new Strike(Dice.Between(1, Servers.Count), point => point.Message is { IsReply: false }, stop);
         return StrikeSoon(stop);

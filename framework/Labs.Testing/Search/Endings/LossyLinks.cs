@@ -3,7 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Loses a share of the messages from and to one node.</summary>
-internal sealed class LossyLinks(World world, SimulatedNode node, int percent) : IGate
+internal sealed class LossyLinks(World world, SimulatedNode node, int percent) : IInterceptor
 {
     private readonly Dice _dice = new(world.RandomFor("lossy links"));
 
@@ -19,7 +19,7 @@ internal sealed class LossyLinks(World world, SimulatedNode node, int percent) :
     {
     }
 
-    void IGate.Did(SimulatedNode actor, EffectKind? effect)
+    void IInterceptor.AfterEffect(SimulatedNode actor, EffectKind? effect)
     {
     }
 }

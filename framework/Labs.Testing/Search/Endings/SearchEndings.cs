@@ -164,7 +164,7 @@ public sealed class SearchEndings
 
         void RepairAll()
         {
-            kernel.WaitingFor = null;
+            kernel.Progress.WaitingFor = null;
             _search.RepairLinks();
             repair();
         }
@@ -204,10 +204,10 @@ public sealed class SearchEndings
     {
         if (!PermitsBadLinks(Harm.Lose, TimeSpan.Zero))
             return;
-        _search.World.Kernel.Gate = new LossyLinks(_search.World, node, percent);
+        _search.World.Kernel.Interceptor = new LossyLinks(_search.World, node, percent);
         _search.Run.HasBadLinks = true;
         await check(node);
         _search.Run.HasBadLinks = false;
-        _search.World.Kernel.Gate = null;
+        _search.World.Kernel.Interceptor = null;
     }
 }

@@ -20,7 +20,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private readonly Kernel _kernel = world.Kernel;
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _context = new((Incarnation)world.Tester);
-    private readonly HashSet<string> _pointKinds = new(SearchGate.Effects, StringComparer.Ordinal);
+    private readonly HashSet<string> _pointKinds = new(SearchInterceptor.Effects, StringComparer.Ordinal);
     private readonly Dictionary<PointName, int> _counts = [];
     private readonly HashSet<StepForm> _occurred = new(ReferenceEqualityComparer.Instance);
     private List<Given> _planned = [];
@@ -121,7 +121,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         }
         else
         {
-            if (TellsParts && _depth == 1 && Point is null && _kernel.Trace.IsKept)
+            if (TellsParts && _depth == 1 && Point is null && _kernel.IsTraced)
                 world.Tell(call.ToString());
             _depth++;
             call.Perform();
@@ -146,7 +146,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         catch (Exception error)
         {
             // A node's code may be on the stack, and must not see the exception.
-            world.EndBy(error);
+            world.SuiteCode.EndRunBy(error);
         }
 
         _kernel.Leave(code);
@@ -233,9 +233,9 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     {
         if (_hasChangedTexts)
             call = call.WithTexts((text, _) => text.Length > DrawnLettersMax ? text[..DrawnLettersMax] : text);
-        if (_kernel.ChecksSteps && !call.IsReadable)
+        if (_kernel.Options.ChecksSteps && !call.IsReadable)
             world.Search = (world.Search ?? new()) with { HasUnreadableStep = true };
-        Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.Trace.IsKept ? WithPoint(call) : null);
+        Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.IsTraced ? WithPoint(call) : null);
     }
 
     private void Do(StepCall call, int number, string? text)
@@ -277,7 +277,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
         if (text is null)
             return;
-        string told = _kernel.Trace.IsKept ? $"step {number}: {text}" : "";
+        string told = _kernel.IsTraced ? $"step {number}: {text}" : "";
         if (_kernel.Deviations is not { } deviations)
         {
             world.Tell(told);
@@ -286,7 +286,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
         deviations.Note(new Deviation(new PlanStep(number, text).Key, told, world.Now) { Role = role });
         if (Point is null)
-            _kernel.Trace.BeginPart(deviations.Noted);
+            _kernel.Trace.BeginSegment(deviations.LatestEvent);
     }
 
     private Given Read(StepReader reader, PlanStep step)
@@ -313,7 +313,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         return new Given(step.Step with { Text = point is { } known ? $"{known.AsTime}: {call}" : $"{call}" }, point, call);
 
         PointName Known(PointName name) =>
-            name.From is null || world.Network.Handled.Contains(name.What) ? name : name with { What = PointName.AnyType };
+            name.From is null || world.Network.HandledRequests.Contains(name.What) ? name : name with { What = PointName.AnyType };
     }
 
     // A server can register a handler at any time, so the types of messages are known only at the end of the plan. A lab doesn't list the
@@ -323,7 +323,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         var messages = step.Call.Values.OfType<(PointName Name, int Step)>().Select(message => message.Name);
         foreach (var name in step.Point is { } point ? messages.Prepend(point) : messages)
         {
-            string[] types = [.. world.Network.Handled.Order(StringComparer.Ordinal)];
+            string[] types = [.. world.Network.HandledRequests.Order(StringComparer.Ordinal)];
             if (_pointKinds.Contains(name.What) || types.Contains(name.What))
                 continue;
             if (name.From is not null)

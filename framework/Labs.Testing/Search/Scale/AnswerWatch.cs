@@ -39,7 +39,7 @@ internal sealed class AnswerWatch(SearchParts search)
     /// <summary>Whether a client waits for an answer.</summary>
     public bool HasPendingOperation => search.Pending() > 0;
 
-    private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.WaitingFor ?? "an operation to return";
+    private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.Progress.WaitingFor ?? "an operation to return";
 
     /// <summary>Ends the run if too much work was done since the last answer. If links are still bad, it repairs them instead.</summary>
     /// <param name="work">The trial's work so far.</param>
@@ -57,7 +57,7 @@ internal sealed class AnswerWatch(SearchParts search)
         {
             if (work - WorkBeforeWait > BadLinksWorkMax || steps > BadLinksStepsMax)
             {
-                search.World.RunAsTester(RepairLinksEarly);
+                search.World.SuiteCode.Run(RepairLinksEarly);
                 RestartCount(work);
             }
 
@@ -99,10 +99,10 @@ internal sealed class AnswerWatch(SearchParts search)
     private void NoteProgress(long work)
     {
         int pending = search.Pending();
-        bool isWaiting = pending > 0 || _kernel.WaitingFor is not null || search.Cluster.OpenWait is not null;
-        bool isAnswered = pending < _pending || _kernel.Answers != _answers;
+        bool isWaiting = pending > 0 || _kernel.Progress.WaitingFor is not null || search.Cluster.OpenWait is not null;
+        bool isAnswered = pending < _pending || _kernel.Progress.Completions != _answers;
         _pending = pending;
-        _answers = _kernel.Answers;
+        _answers = _kernel.Progress.Completions;
         if (search.Run.HasEnded && isWaiting && !isAnswered)
         {
             _unansweredSince ??= search.World.Now;

@@ -59,8 +59,8 @@ internal sealed class LargeSteps
         }
 
         search.Run.Unrepeated.UnionWith(search.Run.Forms.Skip(first));
-        var passes = search.Gate.Passes;
-        search.Gate.Passes = message => !IsLost(message) && passes(message);
+        var passes = search.Interceptor.Passes;
+        search.Interceptor.Passes = message => !IsLost(message) && passes(message);
     }
 
     /// <summary>The difference between the repetitions of a step.</summary>
@@ -137,7 +137,7 @@ internal sealed class LargeSteps
 
     // At full size, a history that is too long for the lab's checks leaves the trial unchecked.
     private bool MayRepeat(int done) =>
-        _cap.HasRoom && (_search.World.Kernel.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
+        _cap.HasRoom && (_search.World.Kernel.Options.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
 
     private void Restart(StepCall call)
     {
@@ -167,7 +167,7 @@ internal sealed class LargeSteps
         _losses.Left--;
         _firstLoss?.Amount += 1;
         _firstLoss?.End = _search.World.Now;
-        _search.World.RunAsTester(() => _search.Messages.LoseNow(message));
+        _search.World.SuiteCode.Run(() => _search.Messages.LoseNow(message));
         return true;
     }
 

@@ -31,7 +31,7 @@ public sealed class SearchScale
         _cap = new WorkCap(search.World, search.Time, new AnswerWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
         // Even a plain wait may be long now, so the limits of a large trial apply from the start.
-        if (search.World.Kernel.IsFullSize)
+        if (search.World.Kernel.Options.IsFullSize)
             _cap.Begin();
     }
 

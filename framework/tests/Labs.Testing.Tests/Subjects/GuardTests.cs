@@ -118,8 +118,7 @@ public sealed class GuardTests
     }
 
     [TestCase("Woven", "Exception", "Park", "Fail", "NoteCaught")]
-    [TestCase("Nodes", "Judge.Fail", "NoteCaught", "FailInspection")]
-    [TestCase("Kernel", "Judge.Fail", "NoteCaught", "UncontrolledWork.Fail")]
+    [TestCase(".", "Judge.Fail", "NoteCaught", "FailInspection", "UncontrolledWork.Fail")]
     public void Each_guard_in_the_source_has_a_statement(string folder, params string[] names)
     {
         string[] messages = [.. Failures.Value.Values.Select(failure => failure?.Reason ?? "")];

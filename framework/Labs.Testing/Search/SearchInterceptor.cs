@@ -3,7 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Turns messages and effects into the points of a plan.</summary>
-internal sealed class SearchGate(World world, PlanRun run) : IGate
+internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 {
     /// <summary>The names of the effects in plans: those of each <see cref="EffectKind"/>, and a read of the shared folder.</summary>
     public static readonly string[] Effects = ["request", "reply", "save", "callback", "start", "write", "rename", "read"];
@@ -53,7 +53,7 @@ internal sealed class SearchGate(World world, PlanRun run) : IGate
         return false;
     }
 
-    public void Did(SimulatedNode node, EffectKind? effect) =>
+    public void AfterEffect(SimulatedNode node, EffectKind? effect) =>
         Reach(node, effect is { } kind ? Effects[(int)kind] : Effects[^1], effect is EffectKind.Send or EffectKind.Reply && _isLastIdle);
 
     public void Reach(SimulatedNode node, string what, bool isIdle)
