@@ -114,9 +114,9 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     private (TrialResult Graded, TrialResult Traced) Repeat(ChosenTrial trial, Scenario scenario, LoadedSubmission submission)
     {
-        var order = trial.Attempt is null ? new TrialOrder(scenario.Name, 0, trial.Seed) : TrialOrder.For(scenario, trial.Attempt);
-        var withEvents = order with { KeepTrace = true, KeepFields = true, Schedule = order.Schedule ?? Schedule.Everything };
-        var (graded, traced) = TrialReplay.Run(submission.Job, order, withEvents, Context.Cancel);
+        var request = trial.Attempt is null ? new TrialRequest(scenario.Name, 0, trial.Seed) : TrialRequest.For(scenario, trial.Attempt);
+        var asTraced = request with { KeepTrace = true, KeepFields = true, Schedule = request.Schedule ?? Schedule.Everything };
+        var (graded, traced) = TrialReplay.Run(submission.Job, request, asTraced, Context.Cancel);
         trial.Plan?.Check(graded);
         return (graded, traced);
     }

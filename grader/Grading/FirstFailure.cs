@@ -35,15 +35,15 @@ internal sealed class FirstFailure
         }
     }
 
-    /// <summary>Prints the failure, while other trials go on. The function runs a trial again with its events.</summary>
-    public required Action<FailedTrial, Func<TrialOrder, TrialResult>> Show { get; init; }
+    /// <summary>Prints the failure, while other trials go on. The function runs a trial again, traced.</summary>
+    public required Action<FailedTrial, Func<TrialRequest, TrialResult>> Show { get; init; }
 
     /// <summary>Whether a grade shows a failure early. A bug can make even a few trials slow, and a student waits for them.</summary>
     public static bool IsUsefulFor(GradeRequest request, bool isOwnWork) =>
         request.Scenarios.Sum(request.TrialsOf) > (isOwnWork ? 1 : TrialsOfShortGrade);
 
     /// <summary>Returns when a trial should run. Each round has twice as many trials of every scenario, in the suite's order.</summary>
-    public (int Round, int Scenario) PlaceOf(TrialOrder order) => (RoundOf(order), _placesInSuite[order.Scenario]);
+    public (int Round, int Scenario) SortKeyOf(TrialRequest trial) => (RoundOf(trial), _placesInSuite[trial.Scenario]);
 
     /// <summary>Records a finished trial. Only one thread at a time may call this.</summary>
     public void Add(Scenario scenario, TrialResult result)
@@ -61,11 +61,11 @@ internal sealed class FirstFailure
     /// <summary>Returns the failure to the first thread that asks after it was found; otherwise null.</summary>
     public FailedTrial? Take() => Interlocked.Exchange(ref _toShow, null);
 
-    private int RoundOf(TrialOrder order)
+    private int RoundOf(TrialRequest trial)
     {
-        if (!_tallies.ContainsKey(order.Scenario)) return int.MaxValue;
-        if (_failedLastTime.Contains((order.Scenario, order.Seed))) return 0;
-        return 1 + BitOperations.Log2((uint)order.Trial + 1);
+        if (!_tallies.ContainsKey(trial.Scenario)) return int.MaxValue;
+        if (_failedLastTime.Contains((trial.Scenario, trial.Seed))) return 0;
+        return 1 + BitOperations.Log2((uint)trial.Number + 1);
     }
 }
 

@@ -21,7 +21,7 @@ internal abstract record GradeSettings
     /// <summary>The number of trials of each scenario; null for the number in <c>lab.json</c>.</summary>
     public int? Trials { get; init; }
 
-    /// <summary>The limits at which the host ends a trial.</summary>
+    /// <summary>The limits at which the grader kills a trial.</summary>
     public required WorkerLimits Limits { get; init; }
 
     /// <summary>The parts of the sandbox that are required to run the submission.</summary>

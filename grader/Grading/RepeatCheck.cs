@@ -18,7 +18,7 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     public Func<int, bool> IsWanted { get; init; } = _ => true;
 
     /// <summary>Whether to repeat a trial, which applies to the first of each scenario and every 20th.</summary>
-    public static bool IsDue(TrialOrder order) => order.Trial % Share == 0;
+    public static bool IsDue(TrialRequest trial) => trial.Number % Share == 0;
 
     /// <summary>Returns how many of a scenario's trials are repeated.</summary>
     public static int CountOf(int trials) => (trials + Share - 1) / Share;
@@ -28,17 +28,17 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     /// <param name="first">The trials with their results.</param>
     /// <param name="finished">Called for each repeated trial.</param>
     /// <param name="known">Finds the result of a repetition in an earlier, interrupted grading.</param>
-    public void Run(TrialQueue first, Action<int, TrialResult> finished, Func<TrialOrder, TrialResult?> known)
+    public void Run(TrialQueue first, Action<int, TrialResult> finished, Func<TrialRequest, TrialResult?> known)
     {
         int[] due =
         [
-            .. Enumerable.Range(0, first.Orders.Count)
-                .Where(index => IsDue(first.Orders[index]) && first.Results[index] is { } result && Scoring.IsRepeatable(result))
+            .. Enumerable.Range(0, first.Trials.Count)
+                .Where(index => IsDue(first.Trials[index]) && first.Results[index] is { } result && Scoring.IsRepeatable(result))
                 .Where(IsWanted),
         ];
         var again = new TrialQueue(
             first.Job,
-            [.. due.Select(index => first.Orders[index])],
+            [.. due.Select(index => first.Trials[index])],
             (i, result) => finished(due[i], result),
             known,
             i => first.RanIn(due[i]))
@@ -52,7 +52,7 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         {
             if (again.Results[i] is not { } second || HostMeter.HasEnded(second)) continue;
             if (first.Results[due[i]] is { } result && !IsSame(result, second))
-                first.Results[due[i]] = HostEnded.Is(second) ? second : Differing(result, second, again, i);
+                first.Results[due[i]] = KilledAtLimit.Is(second) ? second : Differing(result, second, again, i);
         }
     }
 
@@ -65,8 +65,8 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
 
     private TrialResult Differing(TrialResult first, TrialResult second, TrialQueue again, int index)
     {
-        var order = again.Orders[index];
-        string difference = _explained.Add(order.Scenario) ? Explain(again.Job, order, first, second) : WithoutTraces(first, second);
+        var trial = again.Trials[index];
+        string difference = _explained.Add(trial.Scenario) ? Explain(again.Job, trial, first, second) : WithoutTraces(first, second);
         var failure = new Failure(
             FailureKind.Nondeterministic,
             $"two runs with the same seed, in two processes, differed: {difference}",
@@ -83,9 +83,9 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     };
 
     // The two runs kept no events, so they are repeated with events. The repetitions may be equal by chance, so there are several tries.
-    private string Explain(WorkerJob job, TrialOrder order, TrialResult first, TrialResult second)
+    private string Explain(WorkerJob job, TrialRequest trial, TrialResult first, TrialResult second)
     {
-        var traced = order with { KeepTrace = true };
+        var traced = trial with { KeepTrace = true };
         for (int i = 0; i < TracedTries; i++)
         {
             var a = pool.RunAlone(job, traced, cancel);

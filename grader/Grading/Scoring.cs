@@ -49,7 +49,7 @@ internal static class Scoring
 
     /// <summary>Whether another run of the trial would give the same figures.</summary>
     public static bool IsRepeatable(TrialResult result) =>
-        !HostEnded.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
+        !KilledAtLimit.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
     private static CheckFinding? AdvisedRuleIn((int Trial, TrialResult Result) trial) =>
         Advice.RuleIn(trial.Result) is { } broken ? FindingOf(broken) with { Trial = trial.Trial } : null;
@@ -81,7 +81,7 @@ internal static class Scoring
                 ? new FailurePlace { File = Line(place.File), Line = place.Line, Method = Line(place.Method) }
                 : null,
             Topic = $"{found.Topic}",
-            At = HostEnded.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
+            At = KilledAtLimit.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
             IsUnwritten = found.IsUnwritten(),
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,

@@ -46,23 +46,23 @@ internal sealed class TrialJournal : IDisposable
         }
     }
 
-    /// <summary>Whether the trials have shorter limits than in the grade, so that trials that the host ended are not stored.</summary>
+    /// <summary>Whether the trials have shorter limits than in the grade, so that those killed at a limit are not stored.</summary>
     public bool IsForPreview { get; set; }
 
     /// <summary>A sentence for the user if the file was written by an earlier release; otherwise null.</summary>
     public string? Notice { get; private set; }
 
     /// <summary>Finds the result of a finished trial; null if there is none.</summary>
-    public TrialResult? Find(TrialOrder order, bool isAgain) =>
-        _known.GetValueOrDefault((order.Scenario, order.Trial, isAgain)) is { } result && result.Seed == order.Seed ? result : null;
+    public TrialResult? Find(TrialRequest trial, bool isRepeat) =>
+        _known.GetValueOrDefault((trial.Scenario, trial.Number, isRepeat)) is { } result && result.Seed == trial.Seed ? result : null;
 
     /// <summary>Stores a finished trial.</summary>
     /// <exception cref="GraderException">The file can't be written.</exception>
-    public void Keep(TrialOrder order, bool isAgain, TrialResult result)
+    public void Keep(TrialRequest trial, bool isRepeat, TrialResult result)
     {
-        if (IsForPreview && (HostEnded.Is(result) || HostMeter.HasEnded(result))) return;
+        if (IsForPreview && (KilledAtLimit.Is(result) || HostMeter.HasEnded(result))) return;
         // A submission's output may be long, and is not part of the grade.
-        var entry = new JournalEntry(order.Scenario, order.Trial, isAgain, result with { Console = "" });
+        var entry = new JournalEntry(trial.Scenario, trial.Number, isRepeat, result with { Console = "" });
         string line = JsonSerializer.Serialize(entry, JournalJson.Default.JournalEntry);
         lock (_lock)
             Append(line);

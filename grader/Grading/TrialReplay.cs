@@ -2,25 +2,25 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Runs a trial in two processes: as it was graded, and with its events. The results must be the same.</summary>
+/// <summary>Runs a trial in two processes: as it was graded, and traced. The results must be the same.</summary>
 internal static class TrialReplay
 {
-    /// <summary>Runs both orders at the same time.</summary>
+    /// <summary>Runs both requests at the same time.</summary>
     /// <param name="job">The submission.</param>
     /// <param name="asGraded">The trial as a grade runs it.</param>
-    /// <param name="withEvents">The same trial, with all that a report needs.</param>
+    /// <param name="asTraced">The same trial, with all that a report needs.</param>
     /// <param name="cancel">Cancels both runs.</param>
-    /// <returns>The two results. A trial that the host had to end has no events, so then both are that of the first order.</returns>
+    /// <returns>The two results. A trial that was killed at a limit has no events, so then both are that of the first request.</returns>
     public static (TrialResult Graded, TrialResult Traced) Run(
-        WorkerJob job, TrialOrder asGraded, TrialOrder withEvents, CancellationToken cancel)
+        WorkerJob job, TrialRequest asGraded, TrialRequest asTraced, CancellationToken cancel)
     {
         using var pool = new WorkerPool(size: 2, WorkerLimits.Default);
-        TrialResult[] first = [.. pool.RunInOrder(job, [asGraded, withEvents], cancel)];
+        TrialResult[] first = [.. pool.RunInOrder(job, [asGraded, asTraced], cancel)];
         cancel.ThrowIfCancellationRequested();
 
         // A second try may use twice the memory, so these run one after the other.
         var graded = pool.Retry(first[0], job, asGraded, cancel);
-        var traced = HostEnded.Is(graded) ? graded : pool.RetryWithoutFields(first[1], job, withEvents, cancel);
+        var traced = KilledAtLimit.Is(graded) ? graded : pool.RetryWithoutFields(first[1], job, asTraced, cancel);
         return (graded, traced);
     }
 }

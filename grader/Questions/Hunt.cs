@@ -9,7 +9,7 @@ namespace Labs.Grader.Questions;
 
 /// <summary>A bug that was planted in a copy of a student's code, for the student to find. The copy exists only in memory.</summary>
 /// <param name="Change">The bug.</param>
-/// <param name="Failing">A shrunk run in which it breaks a rule, with its events.</param>
+/// <param name="Failing">A shrunk, traced run in which it breaks a rule.</param>
 /// <param name="Original">The same run of the unchanged code, which passes.</param>
 /// <param name="Files">The paths of the files that may have the bug.</param>
 internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original, IReadOnlyList<string> Files)

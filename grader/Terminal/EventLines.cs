@@ -56,7 +56,7 @@ internal sealed class EventLines(string? servers, int? last)
 
     private HashSet<string>? Choose(string[] nodes)
     {
-        // If the host ended the trial, there are no events.
+        // If the trial was killed at a limit, there are no events.
         if (servers is null || nodes.Length == 0) return null;
         HashSet<string> chosen = ["world", "tester"];
         foreach (string server in servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))

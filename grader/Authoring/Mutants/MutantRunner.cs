@@ -9,7 +9,7 @@ namespace Labs.Grader.Authoring;
 /// <param name="lab">The lab.</param>
 /// <param name="plan">The trials of each mutant.</param>
 /// <param name="jobs">The number of trials that run at the same time.</param>
-/// <param name="limits">The limits at which the host ends a trial.</param>
+/// <param name="limits">The limits at which the grader kills a trial.</param>
 internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLimits limits)
 {
     /// <summary>Runs the suite on all mutants.</summary>
@@ -37,24 +37,24 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         Threads.ForEach(Enumerable.Range(0, mutants.Count * shares), jobs, Work, cancel);
         return results;
 
-        void Work(int number, int place, CancellationToken stop)
+        void Work(int number, int workerIndex, CancellationToken stop)
         {
             var (mutant, share) = Math.DivRem(number, shares);
-            var result = open[mutant].Run(share, (job, order) => pool.RunWithRetry(place, job, order, stop), tried);
+            var result = open[mutant].Run(share, (job, request) => pool.RunWithRetry(workerIndex, job, request, stop), tried);
             if (result is null) return;
-            results[mutant] = result with { ReferenceFailures = ReferenceFailures(result, place, stop) };
+            results[mutant] = result with { ReferenceFailures = ReferenceFailures(result, workerIndex, stop) };
             finished(mutant, results[mutant]);
         }
 
         // Runs the reference on the first failed trial of each scenario that has killed a mutant.
-        Dictionary<string, TrialResult> ReferenceFailures(MutantResult result, int place, CancellationToken stop)
+        Dictionary<string, TrialResult> ReferenceFailures(MutantResult result, int workerIndex, CancellationToken stop)
         {
             Dictionary<string, TrialResult> failures = [];
             if (reference is null) return failures;
             foreach (var test in result.Killers)
             {
-                var order = new TrialOrder(test.Name, 0, test.Failures[0].Seed);
-                var run = referenceRuns.GetOrAdd((test.Name, order.Seed), _ => pool.RunWithRetry(place, reference, order, stop));
+                var request = new TrialRequest(test.Name, 0, test.Failures[0].Seed);
+                var run = referenceRuns.GetOrAdd((test.Name, request.Seed), _ => pool.RunWithRetry(workerIndex, reference, request, stop));
                 if (run.Verdict == Verdict.Failed) failures.Add(test.Name, run);
             }
 

@@ -25,7 +25,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
 
     /// <summary>Runs a share of the scenarios.</summary>
     /// <returns>The mutant's result if this was the last share to end; null otherwise.</returns>
-    public MutantResult? Run(int share, Func<WorkerJob, TrialOrder, TrialResult> run, Action tried)
+    public MutantResult? Run(int share, Func<WorkerJob, TrialRequest, TrialResult> run, Action tried)
     {
         foreach (var (scenario, trial) in Order().Where(next => ShareOf(next.Scenario) == share))
         {
@@ -39,7 +39,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     }
 
     // A few failures often miss their percentage by chance, so a larger sample decides. The mutant must have died without it.
-    private void Recount(int index, Func<WorkerJob, TrialOrder, TrialResult> run)
+    private void Recount(int index, Func<WorkerJob, TrialRequest, TrialResult> run)
     {
         if (_tallies[index].Failed == 0 || !_isLost[index] || !IsTooRare(index)) return;
         int first = _planned[index];
@@ -88,12 +88,12 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         return share.FailuresMin(wasGivenUp ? _results[index].Count : _planned[index]);
     }
 
-    private void Try(int index, int trial, Func<WorkerJob, TrialOrder, TrialResult> run)
+    private void Try(int index, int trial, Func<WorkerJob, TrialRequest, TrialResult> run)
     {
         var scenario = plan.Scenarios[index];
         ulong seed = Seeds.Derive(plan.BaseSeed, scenario.SeedName, trial);
         long start = Stopwatch.GetTimestamp();
-        var result = run(mutant.Submission.Job, new TrialOrder(scenario.Name, trial, seed) { Probing = Probing.Never });
+        var result = run(mutant.Submission.Job, new TrialRequest(scenario.Name, trial, seed) { Probing = Probing.Never });
         _ticks[index] += Stopwatch.GetElapsedTime(start).Ticks;
         _results[index].Add((trial, result));
         if (IsOtherOfStub(index) && result.Verdict == Verdict.Passed) _hasPassedOther = true;

@@ -5,8 +5,8 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Shows the failures of a result for its files. A failure is explained only once, however many files show it.</summary>
 /// <param name="request">The options of the grading.</param>
-/// <param name="replay">Runs a trial again with its events.</param>
-internal sealed class StoredFailures(GradeRequest request, Func<TrialOrder, TrialResult> replay)
+/// <param name="replay">Runs a trial again, traced.</param>
+internal sealed class StoredFailures(GradeRequest request, Func<TrialRequest, TrialResult> replay)
 {
     private readonly Dictionary<(string Scenario, ulong Seed), ShownFailure> _shown = [];
 
@@ -32,7 +32,7 @@ internal sealed class StoredFailures(GradeRequest request, Func<TrialOrder, Tria
         string[] commands = request.Secret is null ? [failure.Replay] : [];
         var place = request.Submission.InFiles() with { CommandsFor = (_, _) => commands };
         var graded = ReportOn(request.Suite.Suite, test, failure);
-        var shown = ShownFailure.Of(scenario, graded, () => replay(TrialOrder.ToShow(test.Name, failure.Seed)), place);
+        var shown = ShownFailure.Of(scenario, graded, () => replay(TrialRequest.ToShow(test.Name, failure.Seed)), place);
         _shown[(test.Name, failure.Seed)] = shown;
         return shown;
     }

@@ -50,8 +50,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     /// <summary>Prints a failure while the grade goes on.</summary>
     /// <param name="failed">The trial.</param>
-    /// <param name="replay">Runs a trial again with its events.</param>
-    public void PrintEarly(FailedTrial failed, Func<TrialOrder, TrialResult> replay)
+    /// <param name="replay">Runs a trial again, traced.</param>
+    public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
         _early = Show(Report(test) with { Count = "" }, replay);
@@ -79,8 +79,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     /// <summary>Prints the result.</summary>
     /// <param name="result">The result.</param>
-    /// <param name="replay">Runs a trial again with its events.</param>
-    public void Print(LabResult result, Func<TrialOrder, TrialResult> replay)
+    /// <param name="replay">Runs a trial again, traced.</param>
+    public void Print(LabResult result, Func<TrialRequest, TrialResult> replay)
     {
         result = Shown(result);
         var summary = new GradeSummary(result, _isMine) { NamesParts = request.IsOnlyDue };
@@ -169,7 +169,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         return new FailureOverview(lost) { First = lost[shown] };
     }
 
-    private void PrintFailures(LabResult result, Func<TrialOrder, TrialResult>? replay)
+    private void PrintFailures(LabResult result, Func<TrialRequest, TrialResult>? replay)
     {
         // Scenarios without lost points come first, so that the report ends with the failure to fix next.
         foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
@@ -185,7 +185,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         else if (overview.Others() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Fit));
     }
 
-    private List<ReportLine> LinesOfFirst(TestResult test, Func<TrialOrder, TrialResult>? replay)
+    private List<ReportLine> LinesOfFirst(TestResult test, Func<TrialRequest, TrialResult>? replay)
     {
         if (_early is null || _early.Report.Scenario != test.Name)
         {
@@ -207,7 +207,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         if (IsTerminal && _rowsSinceReason + RowsAtEnd > console.Profile.Height) Print(_reminder);
     }
 
-    private void PrintOtherBugs(FailureOverview overview, LabResult result, Func<TrialOrder, TrialResult>? replay)
+    private void PrintOtherBugs(FailureOverview overview, LabResult result, Func<TrialRequest, TrialResult>? replay)
     {
         foreach (var (index, alike) in overview.OtherBugs().Index())
         {
@@ -224,10 +224,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         if (others > 0) Print($"  the same in {Quantity.Count(others, "other scenario")}");
     }
 
-    private ShownFailure Show(FailureReport graded, Func<TrialOrder, TrialResult>? replay)
+    private ShownFailure Show(FailureReport graded, Func<TrialRequest, TrialResult>? replay)
     {
-        var order = TrialOrder.ToShow(graded.Scenario, graded.Seed);
-        return ShownFailure.Of(ScenarioOf(graded.Scenario), graded, replay is null ? null : () => replay(order), _place);
+        var trial = TrialRequest.ToShow(graded.Scenario, graded.Seed);
+        return ShownFailure.Of(ScenarioOf(graded.Scenario), graded, replay is null ? null : () => replay(trial), _place);
     }
 
     private static TestResult TestOf(FailureReport report, LabResult result) => result.Tests.First(test => test.Name == report.Scenario);

@@ -32,8 +32,8 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
 
     /// <summary>Prints the trial.</summary>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="graded">The trial as it is graded, without events.</param>
-    /// <param name="traced">The same trial with events.</param>
+    /// <param name="graded">The trial as it is graded, untraced.</param>
+    /// <param name="traced">The same trial, traced.</param>
     /// <param name="shown">The explanation of that run.</param>
     /// <param name="field">The field whose changes replace the events; null for none.</param>
     /// <exception cref="InputException">The run has no such field.</exception>
@@ -56,7 +56,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
         Print([.. advice.SelectMany(block => block.Lines)]);
         if (cut is not null) Print(cut);
-        if (HostEnded.Is(graded)) return;
+        if (KilledAtLimit.Is(graded)) return;
         Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
         PrintOtherCourse(scenario, graded, traced);
     }
@@ -163,7 +163,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         }
 
         if (ShownFailure.IsSameRun(scenario, graded, traced)) return;
-        if (HostEnded.Is(traced))
+        if (KilledAtLimit.Is(traced))
         {
             Print($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
             return;
@@ -181,7 +181,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         var report = FailureReport.WithoutEvents(scenario, result);
         var reason = new ReportLayout(report with { Violation = report.Violation.WithTexts(place.PathFor) }).Reason();
         if (result.Run.Failure is not { } failure) return [new("", $"Inconclusive {whole}:", LineStyle.Title), .. reason];
-        string when = HostEnded.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
+        string when = KilledAtLimit.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
         return [new("", $"Failed{when}:", LineStyle.Title), .. reason];
     }
 

@@ -74,8 +74,8 @@ internal sealed class WorkEstimate(GradeRequest request)
             _tally = _tally.Add(result);
             if (result.Verdict != Verdict.Failed || !request.MayEndEarly(scenario)) return;
             if (!LostScenario.HasFailedEnough(_failures)) _failures.Add(result);
-            bool hasOnlyCostlyFailures = _tally.Failed == Trials && LostScenario.IsCostlyFailure(result);
-            IsEnding = hasOnlyCostlyFailures || request.HasLost(scenario, _tally);
+            bool hasOnlyLongFailures = _tally.Failed == Trials && LostScenario.IsLongFailure(result);
+            IsEnding = hasOnlyLongFailures || request.HasLost(scenario, _tally);
         }
     }
 }

@@ -52,7 +52,7 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
             var (next, nextRuns, goesOn) = (new SortedList<int, Branch>(), 0L, Faults < faultsMax);
             var plans = level.SelectMany(branch => branch.Plans()).Index();
             var found = workers.Run(
-                plans, plan => TrialOrder.For(plan.Item.Start.Scenario, plan.Item.Start.With(plan.Item.Faults, goesOn)), Note);
+                plans, plan => TrialRequest.For(plan.Item.Start.Scenario, plan.Item.Start.With(plan.Item.Faults, goesOn)), Note);
             if (found is var ((_, (start, faults)), failed))
                 return new FoundFailure(start.Scenario, start.With(faults, listsChoices: false), failed);
             if (Passed < Runs) break;
@@ -80,8 +80,8 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
         foreach (var scenario in scenarios)
         {
             var empty = ExhaustiveStart.Plan(scenario, seed, [], listsChoices: false);
-            var listing = TrialOrder.For(scenario, ExhaustiveStart.Plan(scenario, seed, [], listsChoices: true));
-            var found = workers.Run([listing], order => order, (_, result) =>
+            var listing = TrialRequest.For(scenario, ExhaustiveStart.Plan(scenario, seed, [], listsChoices: true));
+            var found = workers.Run([listing], request => request, (_, result) =>
             {
                 _starts.AddRange((result.Run.Search?.Choices ?? []).Select(step => new ExhaustiveStart(scenario, step, seed)));
                 return IsFine(scenario, empty, result);

@@ -29,7 +29,7 @@ internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong base
     /// <returns>The first failure; null if there was none.</returns>
     public FoundFailure? Run(SearchWorkers workers, Action progressed)
     {
-        var found = workers.Run(Trials(), trial => new TrialOrder(trial.Scenario.Name, 0, trial.Seed), (trial, result) =>
+        var found = workers.Run(Trials(), trial => new TrialRequest(trial.Scenario.Name, 0, trial.Seed), (trial, result) =>
         {
             bool isUnwritten = result.IsUnwritten();
             if (isUnwritten) _unwritten.TryAdd(trial.Scenario, Failure(trial.Scenario, result));

@@ -16,10 +16,10 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
 
     /// <summary>Runs the items of a sequence, which may be endless.</summary>
     /// <param name="items">The items.</param>
-    /// <param name="order">Returns the trial of an item.</param>
+    /// <param name="requestOf">Returns the trial of an item.</param>
     /// <param name="isFine">Notes a result, and returns whether the search goes on. Only one thread at a time calls it.</param>
     /// <returns>The first item of the sequence that is not fine, with its result; null if there was none.</returns>
-    public (T Item, TrialResult Result)? Run<T>(IEnumerable<T> items, Func<T, TrialOrder> order, Func<T, TrialResult, bool> isFine)
+    public (T Item, TrialResult Result)? Run<T>(IEnumerable<T> items, Func<T, TrialRequest> requestOf, Func<T, TrialResult, bool> isFine)
     {
         var turn = new Lock();
         using var next = items.GetEnumerator();
@@ -36,11 +36,11 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
 
         return first is var (_, item, result) ? (item, result) : null;
 
-        void Work(int place, CancellationToken stop)
+        void Work(int workerIndex, CancellationToken stop)
         {
             while (Take() is var (number, one))
             {
-                var ran = _pool.RunWithRetry(place, job, order(one), stop);
+                var ran = _pool.RunWithRetry(workerIndex, job, requestOf(one), stop);
                 lock (turn)
                 {
                     if (!isFine(one, ran) && !(first?.Number < number)) first = (number, one, ran);

@@ -23,7 +23,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     /// <summary>The duration of the search.</summary>
     public TimeSpan Elapsed => _watch.Elapsed;
 
-    /// <summary>The trial before it was shrunk, with its events; null unless it stalled.</summary>
+    /// <summary>The trial before it was shrunk, traced; null unless it stalled.</summary>
     public TrialResult? Stalled { get; private set; }
 
     /// <summary>Whether two runs with the same seed and the same schedule have differed.</summary>
@@ -56,14 +56,14 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         Check(first, failing.Schedule.Keys is null ? $"the trial with seed {Seeds.Format(failing.Seed)}" : "the plan");
         CutShort = DescribeEnd(shrinker, search.IsCancellationRequested, cancel.IsCancellationRequested);
         // This run is the purpose of the whole search, so it isn't canceled when the time is up.
-        var order = TrialOrder.For(scenario, shrinker.Best.Attempt, keepTrace: true) with { KeepFields = true };
+        var request = TrialRequest.For(scenario, shrinker.Best.Attempt, keepTrace: true) with { KeepFields = true };
         // Only another process can show that the submission is not deterministic.
         pool.Dispose();
-        _traced = pool.RunToShow(place: 0, job, order, CancellationToken.None);
+        _traced = pool.RunToShow(workerIndex: 0, job, request, CancellationToken.None);
         IsNondeterministic = Divergence.IsOfSubmission(
-            shrinker.Best, _traced, attempt => pool.RunAlone(job, TrialOrder.For(scenario, attempt), cancel));
+            shrinker.Best, _traced, attempt => pool.RunAlone(job, TrialRequest.For(scenario, attempt), cancel));
         if (shrinker.Original!.Failure.Kind == FailureKind.Liveness)
-            Stalled = pool.RunInOrder(job, [TrialOrder.For(scenario, failing, keepTrace: true)], limit.Token).FirstOrDefault();
+            Stalled = pool.RunInOrder(job, [TrialRequest.For(scenario, failing, keepTrace: true)], limit.Token).FirstOrDefault();
         _passing = FindPassing(pool, shrinker.Best.Attempt, limit.Token);
         _watch.Stop();
         return shrinker;
@@ -73,8 +73,9 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
             // A drawn trial has failed at its limited size, so its smaller plans need no second run at full size.
             bool isDrawn = failing.Schedule.Keys is null;
             // In optimized code, the exceptions of different lines can have the same stack trace.
-            var orders = attempts.Select(one => TrialOrder.For(scenario, one) with { MayCutPlanShort = isDrawn, NeedsExactLines = true });
-            foreach (var result in pool.RunInOrder(job, orders, search.Token))
+            var requests = attempts
+                .Select(one => TrialRequest.For(scenario, one) with { MayCutPlanShort = isDrawn, NeedsExactLines = true });
+            foreach (var result in pool.RunInOrder(job, requests, search.Token))
             {
                 // The first attempt is the trial itself. The time limit starts after it, however long the worker takes to start.
                 if (!isBegun)
@@ -102,8 +103,8 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         foreach (var omitted in PassingRun.Candidates(_traced!.Run).Take(PassingTriesMax))
         {
             var attempt = smallest with { Schedule = schedule with { Keys = [.. schedule.Keys!.Where(key => key != omitted.Key)] } };
-            var order = TrialOrder.For(scenario, attempt, keepTrace: true);
-            if (pool.RunInOrder(job, [order], cancel).FirstOrDefault() is not { } result) return null;
+            var request = TrialRequest.For(scenario, attempt, keepTrace: true);
+            if (pool.RunInOrder(job, [request], cancel).FirstOrDefault() is not { } result) return null;
             if (result.Verdict == Verdict.Passed) return new PassingRun(omitted.Text, result);
         }
 
@@ -119,7 +120,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 
     private static void Check(TrialResult first, string name)
     {
-        if (HostEnded.Is(first))
+        if (KilledAtLimit.Is(first))
             throw new InputException($"{name} was ended by the grader ({FailureReport.Word(first.Run.Failure!.Kind)}), so there is no list of its faults to shrink");
         if (first.Verdict == Verdict.Passed) throw new InputException($"{name} passes; choose one that a report lists as failed");
         if (first.Run.Failure is null) throw new InputException($"{name} is inconclusive: {first.Run.Inconclusive}");

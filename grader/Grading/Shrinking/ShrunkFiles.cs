@@ -36,7 +36,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
     /// <summary>Saves a run.</summary>
     /// <param name="finding">The run.</param>
     /// <param name="path">The file.</param>
-    /// <param name="traced">The same run with its events, which describe its faults; null if there is none.</param>
+    /// <param name="traced">The same run, traced, because its events describe its faults; null if there is none.</param>
     public void Save(Finding finding, UserPath path, TrialResult? traced = null)
     {
         finding = finding with { Result = traced ?? finding.Result };

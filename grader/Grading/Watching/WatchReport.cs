@@ -100,7 +100,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <param name="submission">The submission.</param>
     /// <param name="scenario">The scenario.</param>
     /// <param name="result">The trial.</param>
-    /// <param name="replay">Runs the trial again with its events.</param>
+    /// <param name="replay">Runs the trial again, traced.</param>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result, Func<TrialResult> replay)
     {
         var graded = FailureReport.WithoutEvents(scenario, result);

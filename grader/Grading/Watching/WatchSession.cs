@@ -117,8 +117,8 @@ internal sealed class WatchSession : IDisposable
 
     private void Show(LoadedSubmission submission, Scenario scenario, TrialResult failed, CancellationToken cancel)
     {
-        var order = TrialOrder.ToShow(scenario.Name, failed.Seed);
-        _report.ShowFailure(submission, scenario, failed, () => _pool.RunToShow(place: 0, submission.Job, order, cancel));
+        var request = TrialRequest.ToShow(scenario.Name, failed.Seed);
+        _report.ShowFailure(submission, scenario, failed, () => _pool.RunToShow(workerIndex: 0, submission.Job, request, cancel));
     }
 
     private (Scenario Scenario, TrialResult Result)? RunQuickly(

@@ -43,7 +43,7 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
     {
         _unchecked = new UncheckedTrials();
         var sinceCheck = Stopwatch.StartNew();
-        var results = pool.RunInOrder(job, trials.Select(trial => new TrialOrder(trial.Scenario.Name, 0, trial.Seed)), cancel);
+        var results = pool.RunInOrder(job, trials.Select(trial => new TrialRequest(trial.Scenario.Name, 0, trial.Seed)), cancel);
         foreach (var ((scenario, _), result) in trials.Zip(results))
         {
             _unchecked.Add(scenario, result);

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Chooses between the optimized and the unoptimized copy of a submission in a worker. A trial that keeps its events always gets
+/// <summary>Chooses between the optimized and the unoptimized copy of a submission in a worker. A traced run always gets
 /// <see cref="ExactLines"/>.</summary>
 internal sealed class ExactExecutor(WorkerJob job)
 {
@@ -11,20 +11,20 @@ internal sealed class ExactExecutor(WorkerJob job)
     private TrialExecutor? _unoptimized;
 
     /// <summary>Runs a trial.</summary>
-    public TrialReport Answer(TrialOrder order)
+    public TrialReport Answer(TrialRequest request)
     {
-        _optimized.Load(order);
-        if (order.Images is { } images) _job = _job with { Images = images, Models = order.Models };
-        if (order.MyTests is { } tests) _job = _job with { MyTests = tests };
-        if (order is not { Images: null, MyTests: null }) _unoptimized = null;
-        if (order.IsUnoptimized) return Unoptimized().Answer(order);
+        _optimized.Load(request);
+        if (request.Images is { } images) _job = _job with { Images = images, Models = request.Models };
+        if (request.MyTests is { } tests) _job = _job with { MyTests = tests };
+        if (request is not { Images: null, MyTests: null }) _unoptimized = null;
+        if (request.IsUnoptimized) return Unoptimized().Answer(request);
 
-        var report = _optimized.Answer(order);
+        var report = _optimized.Answer(request);
         if (_job.Images[0].Unoptimized is null || report.Result is not { } first) return report;
-        bool isWanted = order.KeepTrace || (order.NeedsExactLines && first.Run.Failure?.Kind == FailureKind.Exception);
+        bool isWanted = request.KeepTrace || (request.NeedsExactLines && first.Run.Failure?.Kind == FailureKind.Exception);
         if (!isWanted || !ExactLines.AreNeeded(first)) return report;
-        // Keeping the events is the costly part, and only those of exceptions have stack traces.
-        var again = Unoptimized().Answer(order with { KeepTrace = ExactLines.HasThrown(first) }).Result;
+        // Tracing is the costly part, and only the events of exceptions have stack traces.
+        var again = Unoptimized().Answer(request with { KeepTrace = ExactLines.HasThrown(first) }).Result;
         return again is null ? report : new TrialReport(ExactLines.Merge(first, again));
     }
 

@@ -18,7 +18,7 @@ internal static class Threads
         using var next = items.GetEnumerator();
         Run(items.TryGetNonEnumeratedCount(out int count) ? Math.Min(jobs, count) : jobs, Work, cancel);
 
-        void Work(int place, CancellationToken stop)
+        void Work(int threadIndex, CancellationToken stop)
         {
             while (!stop.IsCancellationRequested)
             {
@@ -29,7 +29,7 @@ internal static class Threads
                     item = next.Current;
                 }
 
-                work(item, place, stop);
+                work(item, threadIndex, stop);
             }
         }
     }
@@ -44,17 +44,20 @@ internal static class Threads
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         ExceptionDispatchInfo? first = null;
-        Thread[] threads = [.. Enumerable.Range(0, count).Select(place => new Thread(() => Guarded(place)) { IsBackground = true, Name = "trials" })];
+        Thread[] threads =
+        [
+            .. Enumerable.Range(0, count).Select(index => new Thread(() => Guarded(index)) { IsBackground = true, Name = "trials" }),
+        ];
         foreach (var thread in threads) thread.Start();
         foreach (var thread in threads) thread.Join();
         cancel.ThrowIfCancellationRequested();
         first?.Throw();
 
-        void Guarded(int place)
+        void Guarded(int threadIndex)
         {
             try
             {
-                work(place, stop.Token);
+                work(threadIndex, stop.Token);
             }
             catch (Exception error)
             {

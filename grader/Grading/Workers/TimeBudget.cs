@@ -53,14 +53,14 @@ internal sealed class TimeBudget(TimeSpan total)
     }
 
     /// <summary>Subtracts the cost of a run, unless only a report or further workers may have caused it.</summary>
-    public void Charge(TrialOrder order, TrialResult result, TimeSpan cost, bool isSecondTry)
+    public void Charge(TrialRequest request, TrialResult result, TimeSpan cost, bool isRetry)
     {
-        // A trial is repeated with its events only to be shown.
-        if (order.KeepTrace) return;
-        if (TrialQueue.IsCostly(result) && !isSecondTry)
+        // A traced run is only for a report.
+        if (request.KeepTrace) return;
+        if (TrialQueue.IsCostly(result) && !isRetry)
         {
             // When one trial of a scenario hangs, all other workers may already be stuck in it, too.
-            int costly = _costlyByScenario.AddOrUpdate(order.Scenario, 1, (_, before) => before + 1);
+            int costly = _costlyByScenario.AddOrUpdate(request.Scenario, 1, (_, before) => before + 1);
             if (costly > 1) return;
         }
 
@@ -71,7 +71,7 @@ internal sealed class TimeBudget(TimeSpan total)
     public void Charge(TimeSpan time, bool isLarge) => Interlocked.Add(ref isLarge ? ref _spentByLargeTrials : ref _spent, time.Ticks);
 
     /// <summary>Creates the result of a trial that can't run anymore.</summary>
-    public TrialResult Refuse(TrialOrder order) => TrialResult.WithoutRun(order.Seed, new Failure(
+    public TrialResult Refuse(TrialRequest request) => TrialResult.WithoutRun(request.Seed, new Failure(
         FailureKind.Hang,
         $"not run: earlier trials used up the {total.TotalSeconds:0} s for all trials together; "
             + "to run only one scenario, add --scenario NAME",

@@ -16,17 +16,17 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
     /// <summary>Creates an executor that shares this one's suite.</summary>
     public TrialExecutor WithCodeOf(WorkerJob other) => new(other, _suite);
 
-    /// <summary>Changes to the submission and the tests that an order brings, if it brings any.</summary>
-    public void Load(TrialOrder order)
+    /// <summary>Changes to the submission and the tests that a request brings, if it brings any.</summary>
+    public void Load(TrialRequest request)
     {
-        if (order.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(order.Models));
-        if (order.MyTests is { } tests) (_myTests, _mine) = (tests, null);
+        if (request.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(request.Models));
+        if (request.MyTests is { } tests) (_myTests, _mine) = (tests, null);
     }
 
     /// <summary>Runs a trial.</summary>
-    public TrialReport Answer(TrialOrder order)
+    public TrialReport Answer(TrialRequest request)
     {
-        var meter = order.TimeIfLarge is { } time ? new HostMeter(time) : null;
+        var meter = request.TimeIfLarge is { } time ? new HostMeter(time) : null;
         Subject subject;
         try
         {
@@ -39,25 +39,25 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
 
         try
         {
-            var scenario = _suite.Value.Scenarios.SingleOrDefault(scenario => scenario.Name == order.Scenario)
-                ?? (_mine ??= _myTests!.Load(_suite.Value)).Scenarios.Single(scenario => scenario.Name == order.Scenario);
+            var scenario = _suite.Value.Scenarios.SingleOrDefault(scenario => scenario.Name == request.Scenario)
+                ?? (_mine ??= _myTests!.Load(_suite.Value)).Scenarios.Single(scenario => scenario.Name == request.Scenario);
             var options = new TrialOptions
             {
-                KeepTrace = order.KeepTrace,
-                KeepFields = order.KeepFields,
-                HasShortTrace = order.HasShortTrace,
-                Probing = order.Probing,
-                Schedule = order.Schedule,
-                MayCutPlanShort = order.MayCutPlanShort,
-                Servers = order.Servers,
-                EventLimit = order.EventLimit,
+                KeepTrace = request.KeepTrace,
+                KeepFields = request.KeepFields,
+                HasShortTrace = request.HasShortTrace,
+                Probing = request.Probing,
+                Schedule = request.Schedule,
+                MayCutPlanShort = request.MayCutPlanShort,
+                Servers = request.Servers,
+                EventLimit = request.EventLimit,
                 IsNearHostLimit = meter is null ? null : meter.IsNearLimit,
             };
-            return new TrialReport(Result: TrialRunner.Run(scenario, subject, order.Seed, options));
+            return new TrialReport(Result: TrialRunner.Run(scenario, subject, request.Seed, options));
         }
         catch (SubjectException error)
         {
-            return new TrialReport(Result: Incomplete(order.Seed, error));
+            return new TrialReport(Result: Incomplete(request.Seed, error));
         }
         catch (Exception error)
         {
@@ -73,7 +73,7 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
     }
 }
 
-/// <summary>A worker's answer to an order, in which exactly one value is set.</summary>
+/// <summary>A worker's answer to a trial request, in which exactly one value is set.</summary>
 /// <param name="Result">The trial's result.</param>
 /// <param name="Rejected">The reason why the submission can't run at all.</param>
 /// <param name="Broken">The error in the framework or the suite.</param>

@@ -8,7 +8,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The worker process: reads orders from a pipe and answers each with a report.</summary>
+/// <summary>The worker process: reads trial requests from a pipe and answers each with a report.</summary>
 internal static class Worker
 {
     /// <summary>Runs trials until the grader closes the pipe.</summary>
@@ -18,14 +18,14 @@ internal static class Worker
         var reportedJitTime = JitInfo.GetCompilationTime();
         if (side.Incoming.Read<WorkerJob>() is not { } job) return ChildExit.Done;
 
-        var inbox = new OrderInbox<TrialOrder>(side.Incoming);
+        var inbox = new OrderInbox<TrialRequest>(side.Incoming);
         var executor = new ExactExecutor(job);
         var missing = job.RequiredSandbox & ~side.Sandbox;
         while (true)
         {
-            var order = inbox.Take();
+            var request = inbox.Take();
             var report = missing == SandboxFeatures.None
-                ? executor.Answer(order)
+                ? executor.Answer(request)
                 : new TrialReport(Broken: $"isolation is required, and this system lacks these parts of the sandbox: {SandboxFeatureNames.Of(missing)}");
             var jitTime = JitInfo.GetCompilationTime() - reportedJitTime;
             reportedJitTime += jitTime;
@@ -41,7 +41,7 @@ internal static class Worker
 /// <summary>JSON types of the messages between the grader and a worker.</summary>
 [JsonSourceGenerationOptions(Converters = [typeof(TraceEventJson)])]
 [JsonSerializable(typeof(WorkerJob))]
-[JsonSerializable(typeof(TrialOrder))]
+[JsonSerializable(typeof(TrialRequest))]
 [JsonSerializable(typeof(TrialReport))]
 internal sealed partial class WorkerJson : JsonSerializerContext;
 

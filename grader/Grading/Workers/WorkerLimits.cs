@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The limits at which the host ends a trial.</summary>
+/// <summary>The limits at which the grader kills a trial.</summary>
 /// <param name="Time">The processor time, which is also the limit for waiting without using any.</param>
 /// <param name="Memory">The heap's size, in bytes.</param>
 internal sealed record WorkerLimits(TimeSpan Time, long Memory)
@@ -19,6 +19,6 @@ internal sealed record WorkerLimits(TimeSpan Time, long Memory)
     /// <summary>The time limit for all trials of a submission together.</summary>
     public TimeSpan TotalTime { get; init; } = TimeBudget.Unlimited;
 
-    /// <summary>Twice these limits, for the second run of a trial that the host ended.</summary>
+    /// <summary>Twice these limits, for the retry of a trial that was killed at a limit.</summary>
     public WorkerLimits Twice => new(Time * 2, Memory * 2);
 }

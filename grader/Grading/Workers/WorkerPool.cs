@@ -10,7 +10,7 @@ namespace Labs.Grader.Grading;
 /// <remarks>A worker that dies, hangs, runs out of memory or keeps a thread of its trial is replaced, so no other trial is affected. If
 /// the worker can't start or the runtime crashes, the trial begins again at no cost.</remarks>
 /// <param name="size">The number of workers.</param>
-/// <param name="limits">The limits at which the host ends a trial.</param>
+/// <param name="limits">The limits at which the grader kills a trial.</param>
 /// <param name="isLong">Whether so much work will follow that slower starts pay off; see <see cref="ExpectedWork"/>.</param>
 internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = false) : IDisposable
 {
@@ -44,9 +44,9 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = fa
         do
         {
             using var firstAtWork = new CountdownEvent(FirstWorkers);
-            Threads.Run(size, (place, stop) => Work(queue, place, firstAtWork, afterTrial, stop), cancel);
+            Threads.Run(size, (workerIndex, stop) => Work(queue, workerIndex, firstAtWork, afterTrial, stop), cancel);
             // Runs after all others, because the trial may have been slow only because the machine was busy.
-            queue.RetryEnded((order, first) => Retry(first, queue.Job, order, cancel));
+            queue.RetryEnded((request, first) => Retry(first, queue.Job, request, cancel));
             // The current workers must not run the remaining trials, so new ones replace them.
             if (queue.IsWaiting) Dispose();
         }
@@ -55,15 +55,15 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = fa
 
     /// <summary>Runs trials in parallel and returns their results in order.</summary>
     /// <remarks>If it is canceled, the sequence ends early.</remarks>
-    public IEnumerable<TrialResult> RunInOrder(WorkerJob job, IEnumerable<TrialOrder> orders, CancellationToken cancel)
+    public IEnumerable<TrialResult> RunInOrder(WorkerJob job, IEnumerable<TrialRequest> requests, CancellationToken cancel)
     {
-        foreach (var window in orders.Chunk(size))
+        foreach (var window in requests.Chunk(size))
         {
             if (cancel.IsCancellationRequested) yield break;
             var results = new TrialResult[window.Length];
             try
             {
-                Threads.Run(window.Length, (place, stop) => results[place] = Run(place, job, window[place], stop), cancel);
+                Threads.Run(window.Length, (index, stop) => results[index] = Run(index, job, window[index], stop), cancel);
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
             {
@@ -75,34 +75,34 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = fa
     }
 
     /// <summary>Runs a trial in one of the workers, and once more in a new process if the host ended it.</summary>
-    public TrialResult RunWithRetry(int place, WorkerJob job, TrialOrder order, CancellationToken cancel) =>
-        Retry(Run(place, job, order, cancel), job, order, cancel);
+    public TrialResult RunWithRetry(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
+        Retry(Run(workerIndex, job, request, cancel), job, request, cancel);
 
     /// <summary>Runs a trial in a new process, and once more in another one if the host ended it.</summary>
-    public TrialResult RunAlone(WorkerJob job, TrialOrder order, CancellationToken cancel) =>
-        Retry(RunAlone(job, order, limits, cancel), job, order, cancel);
+    public TrialResult RunAlone(WorkerJob job, TrialRequest request, CancellationToken cancel) =>
+        Retry(RunAlone(job, request, limits, cancel), job, request, cancel);
 
     /// <summary>Returns the final result of a trial. If the host ended its first run, it runs again with twice the limits.</summary>
-    public TrialResult Retry(TrialResult first, WorkerJob job, TrialOrder order, CancellationToken cancel)
+    public TrialResult Retry(TrialResult first, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
         // If there is no time for a second run, the first result says more than an error about the time.
-        var last = HostEnded.Is(first) && !_budget.IsSpent ? RunAlone(job, order, limits.Twice, cancel) : first;
-        if (!HostEnded.IsBySystem(last)) return last;
+        var last = KilledAtLimit.Is(first) && !_budget.IsSpent ? RunAlone(job, request, limits.Twice, cancel) : first;
+        if (!KilledAtLimit.IsBySystem(last)) return last;
         // A small machine doesn't have the memory for the second run, but the first one already used more than it may.
         return first.Run.Failure?.Kind == FailureKind.Memory
             ? first
-            : throw new GraderException($"{HostEnded.Killed}, probably because the machine ran out of memory; use fewer --jobs");
+            : throw new GraderException($"{KilledAtLimit.BySystemReason}, probably because the machine ran out of memory; use fewer --jobs");
     }
 
     /// <summary>Runs a trial with its events in one of the workers. It decides no verdict, so it never gets higher limits.</summary>
-    public TrialResult RunToShow(int place, WorkerJob job, TrialOrder order, CancellationToken cancel) =>
-        RetryWithoutFields(Run(place, job, order, cancel), job, order, cancel);
+    public TrialResult RunToShow(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
+        RetryWithoutFields(Run(workerIndex, job, request, cancel), job, request, cancel);
 
     /// <summary>Returns the final result of a run that is shown. After a limit, it runs again with fewer events and no fields.</summary>
-    public TrialResult RetryWithoutFields(TrialResult first, WorkerJob job, TrialOrder order, CancellationToken cancel)
+    public TrialResult RetryWithoutFields(TrialResult first, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
-        bool mayFit = order.KeepFields && first.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang;
-        return mayFit ? RunAlone(job, order with { KeepFields = false, HasShortTrace = true }, limits, cancel) : first;
+        bool mayFit = request.KeepFields && first.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang;
+        return mayFit ? RunAlone(job, request with { KeepFields = false, HasShortTrace = true }, limits, cancel) : first;
     }
 
     /// <summary>Gives the next trials the whole time limit for all trials again.</summary>
@@ -117,53 +117,53 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = fa
     }
 
     private void Work(
-        TrialQueue queue, int place, CountdownEvent firstAtWork, Action<int, CancellationToken>? afterTrial, CancellationToken cancel)
+        TrialQueue queue, int workerIndex, CountdownEvent firstAtWork, Action<int, CancellationToken>? afterTrial, CancellationToken cancel)
     {
-        bool isFirst = place < FirstWorkers;
-        if (!isFirst && _workers[place] is null && queue.Orders.Count <= FewTrials) firstAtWork.Wait(HeadStart, cancel);
-        while (queue.Next(_workers[place]) is { } index)
+        bool isFirst = workerIndex < FirstWorkers;
+        if (!isFirst && _workers[workerIndex] is null && queue.Trials.Count <= FewTrials) firstAtWork.Wait(HeadStart, cancel);
+        while (queue.Next(_workers[workerIndex]) is { } index)
         {
-            queue.Finish(index, Run(place, queue.Job, queue.Orders[index], cancel), _workers[place]);
+            queue.Finish(index, Run(workerIndex, queue.Job, queue.Trials[index], cancel), _workers[workerIndex]);
             // If the time ran out between two rounds, every scenario would fail, and not only the last ones.
             if (_budget.MayRunOut) queue.RestoreOrder();
-            afterTrial?.Invoke(place, cancel);
+            afterTrial?.Invoke(workerIndex, cancel);
         }
 
         if (isFirst) firstAtWork.Signal();
     }
 
-    private TrialResult Run(int place, WorkerJob job, TrialOrder order, CancellationToken cancel) =>
-        DespiteCrashes(order, () => RunOnce(place, job, order, cancel));
+    private TrialResult Run(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
+        DespiteCrashes(request, () => RunOnce(workerIndex, job, request, cancel));
 
-    private TrialResult RunOnce(int place, WorkerJob job, TrialOrder order, CancellationToken cancel)
+    private TrialResult RunOnce(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
-        if (_budget.IsSpent) return _budget.Refuse(order);
-        var worker = _workers[place] ??= new WorkerProcess(job, limits.Memory, _former, isLong);
+        if (_budget.IsSpent) return _budget.Refuse(request);
+        var worker = _workers[workerIndex] ??= new WorkerProcess(job, limits.Memory, _former, isLong);
         try
         {
-            return Run(worker, job, order, limits.Time, cancel);
+            return Run(worker, job, request, limits.Time, cancel);
         }
         finally
         {
             if (worker.IsSpent)
             {
                 worker.Dispose();
-                _workers[place] = null;
+                _workers[workerIndex] = null;
             }
         }
     }
 
-    private TrialResult RunAlone(WorkerJob job, TrialOrder order, WorkerLimits within, CancellationToken cancel)
+    private TrialResult RunAlone(WorkerJob job, TrialRequest request, WorkerLimits within, CancellationToken cancel)
     {
-        if (_budget.IsSpent) return _budget.Refuse(order);
-        return DespiteCrashes(order, () =>
+        if (_budget.IsSpent) return _budget.Refuse(request);
+        return DespiteCrashes(request, () =>
         {
             using var worker = new WorkerProcess(job, within.Memory, _former);
-            return Run(worker, job, order, within.Time, cancel);
+            return Run(worker, job, request, within.Time, cancel);
         });
     }
 
-    private static TrialResult DespiteCrashes(TrialOrder order, Func<TrialResult> run)
+    private static TrialResult DespiteCrashes(TrialRequest request, Func<TrialResult> run)
     {
         for (int crashes = 1; ; crashes++)
         {
@@ -174,15 +174,15 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = fa
             catch (WorkerFaultException fault)
             {
                 if (crashes == CrashesMax)
-                    throw new GraderException($"there is no grade after {CrashesMax} tries of one trial of {order.Scenario}: {fault.Message}");
+                    throw new GraderException($"there is no grade after {CrashesMax} tries of one trial of {request.Scenario}: {fault.Message}");
             }
         }
     }
 
-    private TrialResult Run(WorkerProcess worker, WorkerJob job, TrialOrder order, TimeSpan time, CancellationToken cancel)
+    private TrialResult Run(WorkerProcess worker, WorkerJob job, TrialRequest request, TimeSpan time, CancellationToken cancel)
     {
-        var report = worker.Run(job, order with { TimeIfLarge = _budget.IsSpentForLargeTrials ? TimeSpan.Zero : time / 2 }, time, cancel);
-        if (report.Result is { } result) _budget.Charge(order, result, worker.Cost, isSecondTry: time > limits.Time);
+        var report = worker.Run(job, request with { TimeIfLarge = _budget.IsSpentForLargeTrials ? TimeSpan.Zero : time / 2 }, time, cancel);
+        if (report.Result is { } result) _budget.Charge(request, result, worker.Cost, isRetry: time > limits.Time);
         if (report.Sandbox is { } sandbox) Interlocked.And(ref _sandbox, (int)sandbox);
         if (report.Rejected is { } rejected) throw new InputException(rejected);
         return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");

@@ -7,7 +7,7 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>A worker process that runs one trial at a time.</summary>
-/// <remarks>It only gets orders and returns reports, so it can't change the score.</remarks>
+/// <remarks>It only gets trial requests and returns reports, so it can't change the score.</remarks>
 internal sealed class WorkerProcess : IDisposable
 {
     /// <summary>The hidden command that starts a worker.</summary>
@@ -71,12 +71,12 @@ internal sealed class WorkerProcess : IDisposable
 
     /// <summary>Runs a trial.</summary>
     /// <param name="job">The submission, which the worker loads first if it is a new one.</param>
-    /// <param name="order">The trial.</param>
+    /// <param name="request">The trial.</param>
     /// <param name="limit">The limit of its processor time, and of the time that it may wait without using any.</param>
     /// <param name="cancel">Cancels the wait; the worker can't be used afterwards.</param>
-    /// <returns>The worker's report; if the host had to end the trial, a report with that failure.</returns>
+    /// <returns>The worker's report; if the trial was killed at a limit, a report with that failure.</returns>
     /// <exception cref="WorkerFaultException">The machine has ended the process; the worker can't be used afterwards.</exception>
-    public TrialReport Run(WorkerJob job, TrialOrder order, TimeSpan limit, CancellationToken cancel)
+    public TrialReport Run(WorkerJob job, TrialRequest request, TimeSpan limit, CancellationToken cancel)
     {
         // The worker stays spent unless it answers.
         IsSpent = true;
@@ -89,15 +89,15 @@ internal sealed class WorkerProcess : IDisposable
 
         var before = _process.ProcessorTime;
         var watch = Stopwatch.StartNew();
-        order = order with
+        request = request with
         {
             Images = _loaded == job.Images ? null : job.Images,
             Models = job.Models,
             MyTests = ReferenceEquals(_myTests, job.MyTests) ? null : job.MyTests,
         };
-        _process.Send(order);
+        _process.Send(request);
         (_loaded, _myTests) = (job.Images, job.MyTests ?? _myTests);
-        if (order.Images is not null || order.MyTests is not null) _submissions++;
+        if (request.Images is not null || request.MyTests is not null) _submissions++;
         string? hung = Await(out var report, before, limit, cancel);
         if (report is not null)
         {
@@ -108,7 +108,7 @@ internal sealed class WorkerProcess : IDisposable
 
         Cost = hung is null ? watch.Elapsed : limit;
         var failure = hung is null ? Died() : new Failure(FailureKind.Hang, hung, TimeSpan.Zero);
-        return new TrialReport(TrialResult.WithoutRun(order.Seed, failure));
+        return new TrialReport(TrialResult.WithoutRun(request.Seed, failure));
     }
 
     /// <summary>Kills the process with all its children, or keeps it for the next command.</summary>
@@ -156,7 +156,7 @@ internal sealed class WorkerProcess : IDisposable
         var death = _process.Death();
         return death switch
         {
-            { IsKilled: true } => new(FailureKind.Worker, HostEnded.Killed, TimeSpan.Zero),
+            { IsKilled: true } => new(FailureKind.Worker, KilledAtLimit.BySystemReason, TimeSpan.Zero),
             { IsOfSubmission: false } => throw new WorkerFaultException(death),
             { Status: ChildExit.Memory } => MemoryFailure.Of(_memory),
             _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", TimeSpan.Zero, death.Output),

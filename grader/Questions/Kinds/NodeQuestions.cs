@@ -6,7 +6,7 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Asks what a server replies, or with what state it restarts, after all that has happened to it.</summary>
 /// <param name="runner">The runner of the student's code.</param>
-/// <param name="runs">Runs of that code, with their events.</param>
+/// <param name="runs">Traced runs of that code.</param>
 /// <param name="random">Chooses the questions.</param>
 internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {

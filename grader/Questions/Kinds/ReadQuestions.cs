@@ -5,7 +5,7 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Asks which values a read may return. The linearizability checker decides each option.</summary>
 /// <param name="runner">The runner of the student's code.</param>
-/// <param name="runs">Runs of that code, with their events.</param>
+/// <param name="runs">Traced runs of that code.</param>
 /// <param name="random">Chooses the questions.</param>
 internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {

@@ -16,7 +16,7 @@ internal sealed class NodeHistory
     private readonly bool _hidesSaves;
 
     /// <summary>Collects a history.</summary>
-    /// <param name="run">The run, with its events.</param>
+    /// <param name="run">The traced run.</param>
     /// <param name="code">The student's code.</param>
     /// <param name="last">The node's last event in the history.</param>
     /// <param name="showsSaves">Whether saves are shown.</param>

@@ -72,7 +72,7 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
     /// <summary>Repeats a run, perhaps with other code.</summary>
     public Run Repeat(WorkerJob job, Run run, bool keepTrace = false) => Try(job, run.Scenario, run.Attempt, keepTrace);
 
-    /// <summary>Shrinks a failing run, and returns the result with its events.</summary>
+    /// <summary>Shrinks a failing run, and returns the traced result.</summary>
     public Run Shrink(WorkerJob job, Run failing)
     {
         long end = Events + ShrinkEventsMax;
@@ -89,16 +89,17 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
     /// <summary>Runs an attempt.</summary>
     public Run Try(WorkerJob job, Scenario scenario, Attempt attempt, bool keepTrace)
     {
-        var order = TrialOrder.For(scenario, attempt, keepTrace) with
+        var request = TrialRequest.For(scenario, attempt, keepTrace) with
         {
             Probing = Probing.Never,
             EventLimit = job == code.Job ? null : Math.Max(FloodEventsMin, _longest * FloodFactor),
         };
         var result = _ended < EndedMax
-            ? _pool.RunInOrder(job, [order], cancel).FirstOrDefault() ?? throw new OperationCanceledException(cancel)
+            ? _pool.RunInOrder(job, [request], cancel).FirstOrDefault() ?? throw new OperationCanceledException(cancel)
             : TrialResult.WithoutRun(attempt.Seed, new Failure(FailureKind.Hang, "earlier trials did not end", TimeSpan.Zero));
-        if (HostEnded.IsBySystem(result)) throw new GraderException($"{HostEnded.Killed}, probably because the machine ran out of memory");
-        if (HostEnded.Is(result)) _ended++;
+        if (KilledAtLimit.IsBySystem(result))
+            throw new GraderException($"{KilledAtLimit.BySystemReason}, probably because the machine ran out of memory");
+        if (KilledAtLimit.Is(result)) _ended++;
         if (job == code.Job && result.Verdict == Verdict.Passed) _longest = Math.Max(_longest, result.Run.Events);
         Events += result.Run.Events;
         Progressed?.Invoke(++_trials);

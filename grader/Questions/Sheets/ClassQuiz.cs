@@ -40,7 +40,7 @@ internal sealed class ClassQuiz
         Compiler[] compilers = [.. Enumerable.Range(0, jobs).Select(_ => new Compiler(CompilerLimits.Default))];
         try
         {
-            Threads.ForEach(Students, jobs, (student, place, stop) => finished(TryMake(compilers[place], folder, student, stop)), cancel);
+            Threads.ForEach(Students, jobs, (student, thread, stop) => finished(TryMake(compilers[thread], folder, student, stop)), cancel);
         }
         finally
         {

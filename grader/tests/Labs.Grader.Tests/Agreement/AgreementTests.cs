@@ -23,7 +23,7 @@ public sealed class AgreementTests(BuiltLab lab)
     private string Part => lab.Suite.Scenarios.Max(scenario => scenario.Part)!;
 
     /// <summary>Compares events, calls, virtual time and the trace of each trial.</summary>
-    /// <remarks>Only the trials in this process keep their events, which must not change anything.</remarks>
+    /// <remarks>Only the trials in this process are traced, which must not change anything.</remarks>
     [Test]
     public async Task Trials_are_the_same_in_this_process_and_in_the_grader()
     {

@@ -87,7 +87,7 @@ public sealed class VariantTests
                 3. after the 9th rename of worker/1: crash worker/1 forever
             """);
 
-        var report = new TrialExecutor(solution.Submission.Job).Answer(TrialOrder.For(lab.Suite.Find(plan.Scenario)!, plan.Attempt));
+        var report = new TrialExecutor(solution.Submission.Job).Answer(TrialRequest.For(lab.Suite.Find(plan.Scenario)!, plan.Attempt));
 
         Assert.That((report.Result!.Run.Failure, report.Result.Run.Inconclusive), Is.EqualTo(((Failure?)null, (string?)null)));
     }
@@ -112,7 +112,7 @@ public sealed class VariantTests
         var solution = new MutantCompiler(Catalog.Open(lab), Catalog, hasRules: true)
             .All([variant], "solution", CancellationToken.None).Single();
 
-        var result = new TrialExecutor(solution.Submission.Job).Answer(new TrialOrder(scenario, 0, seed)).Result!;
+        var result = new TrialExecutor(solution.Submission.Job).Answer(new TrialRequest(scenario, 0, seed)).Result!;
 
         Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Reason);
     }
@@ -143,7 +143,7 @@ public sealed class VariantTests
     {
         var plan = new MutantPlan([.. scenarios], Seeds.OfLab(lab.Name), trials, StopsAtDeath: false, Best: null);
         var executor = new TrialExecutor(solution.Submission.Job);
-        return new MutantTrials(plan, solution, shares: 1).Run(share: 0, (_, order) => ResultOf(executor.Answer(order)), () => { })!;
+        return new MutantTrials(plan, solution, shares: 1).Run(share: 0, (_, request) => ResultOf(executor.Answer(request)), () => { })!;
 
         static TrialResult ResultOf(TrialReport report) => report.Result ?? throw new AssertionException($"{report}");
     }

@@ -17,7 +17,7 @@ public sealed class EarlierGradingTests
     private const string Secret = "a secret of the class, with a mark";
     private const string Verified = "Verified: the second grading has the same result as the file.\n";
 
-    private static readonly TrialOrder UncheckedTrial = new("Search_in_gets_and_puts", 4, 16832705814372953588);
+    private static readonly TrialRequest UncheckedTrial = new("Search_in_gets_and_puts", 4, 16832705814372953588);
 
     [Test]
     public void A_result_of_a_release_with_the_same_trials_is_verified()
@@ -176,7 +176,7 @@ public sealed class EarlierGradingTests
         var (path, identity) = CopyJournal(release, folder);
         using var journal = new TrialJournal(path, identity, resume: true);
 
-        var kept = journal.Find(new TrialOrder(Changed, 0, 0xd618ea8fe048a121), isAgain: false);
+        var kept = journal.Find(new TrialRequest(Changed, 0, 0xd618ea8fe048a121), isRepeat: false);
 
         Assert.That(kept?.Run.TraceHash, Is.EqualTo(11996772324891004070));
         Assert.That(journal.Notice, Does.StartWith($"Release {release} began this journal. Its trials are the same"));
@@ -189,7 +189,7 @@ public sealed class EarlierGradingTests
         var (path, identity) = CopyJournal("1.4.0", folder, "early-journal.txt");
         using var journal = new TrialJournal(path, identity, resume: true);
 
-        var kept = journal.Find(new TrialOrder("Search_in_gets_and_puts", 0, 0x66bba201af5c8be5), isAgain: false);
+        var kept = journal.Find(new TrialRequest("Search_in_gets_and_puts", 0, 0x66bba201af5c8be5), isRepeat: false);
 
         Assert.That(journal.Notice, Does.StartWith("Release 1.4.0 began this journal. Its trials are the same"));
         Assert.That(kept, Is.Null);
@@ -202,7 +202,7 @@ public sealed class EarlierGradingTests
         var (path, identity) = CopyJournal("1.6.0", folder, "pairs-journal.txt");
         using var journal = new TrialJournal(path, identity, resume: true);
 
-        var kept = journal.Find(new TrialOrder("The_protocol_works_with_partitions", 0, 10721162006571168776), isAgain: false);
+        var kept = journal.Find(new TrialRequest("The_protocol_works_with_partitions", 0, 10721162006571168776), isRepeat: false);
 
         Assert.That(kept?.Run.Search?.Pairs["short cut"], Is.EqualTo(["short cut"]));
     }
@@ -214,7 +214,7 @@ public sealed class EarlierGradingTests
         var (path, _) = CopyJournal("1.6.0", folder, "unchecked-journal.txt");
         using var journal = new TrialJournal(path, File.ReadLines(path).First(), resume: true);
 
-        var kept = journal.Find(UncheckedTrial, isAgain: false);
+        var kept = journal.Find(UncheckedTrial, isRepeat: false);
 
         Assert.That(kept?.UncheckedCause, Is.EqualTo(UncheckedCause.Limit));
         Assert.That(kept?.Run.Search?.Dimensions, Is.EqualTo(["Lengths"]));
@@ -227,7 +227,7 @@ public sealed class EarlierGradingTests
         var (path, identity) = CopyJournal("1.6.0", folder, "unchecked-journal.txt");
         using var journal = new TrialJournal(path, identity, resume: true);
 
-        Assert.That(journal.Find(UncheckedTrial, isAgain: false), Is.Null);
+        Assert.That(journal.Find(UncheckedTrial, isRepeat: false), Is.Null);
     }
 
     [TestCase("1.0.0", "suite ")]

@@ -56,7 +56,7 @@ public sealed class StoredAttemptsTests
         File.Copy(Releases.PathOf("1.13.0", "thrown-journal.txt"), path);
         using var journal = new TrialJournal(path, File.ReadLines(path).First(), resume: true);
 
-        var kept = journal.Find(new TrialOrder("It_says_back_what_it_hears", 0, 8152570184975823865), isAgain: false);
+        var kept = journal.Find(new TrialRequest("It_says_back_what_it_hears", 0, 8152570184975823865), isRepeat: false);
 
         Assert.That(kept?.Run.Failure?.Violation?.Thrown, Is.EqualTo("node 1 has no answer"));
         Assert.That(kept?.Run.Failure?.Reason, Does.StartWith("echo/0 threw InvalidOperationException").And.EndWith("has no answer"));

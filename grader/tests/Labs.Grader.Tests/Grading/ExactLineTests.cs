@@ -82,9 +82,9 @@ public sealed class ExactLineTests
         string[] references = [typeof(INode).Assembly.Location, typeof(World).Assembly.Location, .. suite.Files.Contracts];
         var job = new WorkerJob(suite.Files, Subject.AddUnoptimized(Subject.Weave([compiled.Image], references), references, []));
         using var pool = new WorkerPool(size: 1, WorkerLimits.Default);
-        var order = new TrialOrder(scenario, 0, Seed: 1) { IsUnoptimized = true, Probing = Probing.Never };
+        var request = new TrialRequest(scenario, 0, Seed: 1) { IsUnoptimized = true, Probing = Probing.Never };
 
-        var thrown = pool.RunInOrder(job, Enumerable.Repeat(order, 1000), CancellationToken.None)
+        var thrown = pool.RunInOrder(job, Enumerable.Repeat(request, 1000), CancellationToken.None)
             .TakeWhile(trial => trial.Console.Length > 0).Where(trial => trial.Run.Failure?.Kind == FailureKind.Exception).ToList();
 
         TestContext.Out.WriteLine($"{thrown.Count} planted exceptions");

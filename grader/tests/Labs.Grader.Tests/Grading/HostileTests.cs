@@ -13,7 +13,7 @@ public sealed class HostileTests
 
     [Test]
     [Category("Thorough")]
-    public void A_trial_that_never_ends_is_ended_by_the_host()
+    public void A_trial_that_never_ends_is_killed_at_its_limit()
     {
         // This is a single call of the base library, which counts no steps and breaks no rule. Only the limit of processor time ends it.
         using var submission = EchoSubmission.Saying(
@@ -28,7 +28,7 @@ public sealed class HostileTests
 
     [Test]
     [Category("Thorough")]
-    public void A_trial_that_blocks_forever_is_ended_by_the_host()
+    public void A_trial_that_blocks_forever_is_killed_at_its_limit()
     {
         using var submission = EchoSubmission.Saying("Thread.Sleep(Timeout.Infinite); return text;");
 
@@ -283,8 +283,8 @@ public sealed class HostileTests
         var suite = catalog.Open("echo");
         var files = new SubmissionLocator(catalog, suite.Suite.Lab).Read(submission.PathOf("")).Files;
         var job = LoadedSubmission.Compile(suite, "theirs", files, below: []).Job;
-        var orders = Enumerable.Range(0, trials).Select(trial => new TrialOrder(suite.Suite.Scenarios[0].Name, trial, (ulong)trial));
-        var queue = new TrialQueue(job, [.. orders], (_, _) => { });
+        var requests = Enumerable.Range(0, trials).Select(trial => new TrialRequest(suite.Suite.Scenarios[0].Name, trial, (ulong)trial));
+        var queue = new TrialQueue(job, [.. requests], (_, _) => { });
         using var pool = new WorkerPool(size: 1, limits);
         pool.Run(queue, CancellationToken.None);
         new RepeatCheck(pool, CancellationToken.None).Run(queue, (_, _) => { }, _ => null);

@@ -10,7 +10,7 @@ public sealed class LeftoverTests
 {
     private const string Search = "Search_in_gets_and_puts";
 
-    private static readonly TrialOrder Order = new("One", Trial: 0, Seed: 1);
+    private static readonly TrialRequest Request = new("One", Number: 0, Seed: 1);
     private static readonly TrialResult Hung = TrialResult.WithoutRun(1, new Failure(FailureKind.Hang, "it hangs", TimeSpan.Zero));
 
     [Test]
@@ -42,7 +42,7 @@ public sealed class LeftoverTests
     [TestCase("List<byte[]> kept = []; while (true) kept.Add(new byte[100_000_000]);")]
     [TestCase("System.Text.RegularExpressions.Regex.IsMatch(new string('a', 100) + '!', \"^(a+)+$\");", Category = "Long")]
     [Category("Thorough")]
-    public void A_trial_that_the_host_ends_costs_only_its_own_scenario(string stuck)
+    public void A_trial_that_is_killed_at_a_limit_costs_only_its_own_scenario(string stuck)
     {
         // Only the first scenario asks server 0.
         using var submission = EchoSubmission.Saying($"if (node.Id == 0) {{ {stuck} }} return text;");
@@ -57,18 +57,18 @@ public sealed class LeftoverTests
     {
         var budget = new TimeBudget(TimeSpan.FromSeconds(1));
 
-        budget.Charge(Order with { KeepTrace = true }, Hung, TimeSpan.FromSeconds(30), isSecondTry: false);
+        budget.Charge(Request with { KeepTrace = true }, Hung, TimeSpan.FromSeconds(30), isRetry: false);
 
         Assert.That(budget.IsSpent, Is.False);
     }
 
     [TestCase(false, ExpectedResult = false)]
     [TestCase(true, ExpectedResult = true)]
-    public bool Only_one_first_try_of_a_scenario_that_hangs_is_charged(bool isSecondTry)
+    public bool Only_one_first_try_of_a_scenario_that_hangs_is_charged(bool isRetry)
     {
         var budget = new TimeBudget(TimeSpan.FromSeconds(31));
 
-        for (int worker = 0; worker < 16; worker++) budget.Charge(Order, Hung, TimeSpan.FromSeconds(30), isSecondTry);
+        for (int worker = 0; worker < 16; worker++) budget.Charge(Request, Hung, TimeSpan.FromSeconds(30), isRetry);
 
         return budget.IsSpent;
     }

@@ -61,7 +61,7 @@ public sealed class TrialOrderTests
     {
         string[] scenarios = ["late", "late", "late", "unlucky", "unlucky", "right", "right"];
 
-        var runs = RunsOf(scenarios, tolerated: 1, (order, _) => order.Trial <= 3 ? Failed(FailureKind.Liveness) : Passed);
+        var runs = RunsOf(scenarios, tolerated: 1, (trial, _) => trial.Number <= 3 ? Failed(FailureKind.Liveness) : Passed);
 
         Assert.That(runs, Is.EqualTo([0, 3, 5, 6, 1, 4, 2]));
     }
@@ -71,7 +71,7 @@ public sealed class TrialOrderTests
     {
         string[] scenarios = ["hangs", "hangs", "hangs", "hangs", "slow", "slow", "right"];
 
-        var runs = RunsOf(scenarios, tolerated: 0, (order, isSecond) => (order.Scenario, isSecond) switch
+        var runs = RunsOf(scenarios, tolerated: 0, (trial, isRetry) => (trial.Scenario, isRetry) switch
         {
             ("right", _) or ("slow", true) => Passed,
             _ => Failed(FailureKind.Hang),
@@ -84,7 +84,7 @@ public sealed class TrialOrderTests
     [TestCase(true, ExpectedResult = new[] { 0, 1, 2, 3 })]
     public int[] Workers_share_a_scenario_once_it_has_passed_a_trial_or_if_no_other_is_left(bool hasPassed)
     {
-        var queue = new TrialQueue(new WorkerJob(Echo.Files, []), OrdersOf(["first", "first", "first", "second"]), (_, _) => { });
+        var queue = new TrialQueue(new WorkerJob(Echo.Files, []), RequestsOf(["first", "first", "first", "second"]), (_, _) => { });
         List<int> taken = [];
 
         while (queue.Next(worker: null) is { } index)
@@ -96,31 +96,32 @@ public sealed class TrialOrderTests
         return [.. taken];
     }
 
-    private static TrialOrder[] OrdersOf(string[] scenarios) => [.. scenarios.Select((name, trial) => new TrialOrder(name, trial, 0))];
+    private static TrialRequest[] RequestsOf(string[] scenarios) =>
+        [.. scenarios.Select((name, number) => new TrialRequest(name, number, 0))];
 
     private static TrialResult Failed(FailureKind kind) => TrialResult.WithoutRun(0, new Failure(kind, "no end", TimeSpan.Zero));
 
-    // Empties a queue as one worker does, and returns the trial of each first and second run.
-    private static List<int> RunsOf(string[] scenarios, int tolerated, Func<TrialOrder, bool, TrialResult> resultOf)
+    // Empties a queue as one worker does, and returns the trial of each first run and retry.
+    private static List<int> RunsOf(string[] scenarios, int tolerated, Func<TrialRequest, bool, TrialResult> resultOf)
     {
-        var orders = OrdersOf(scenarios);
-        var queue = new TrialQueue(new WorkerJob(Echo.Files, []), orders, (_, _) => { })
+        var requests = RequestsOf(scenarios);
+        var queue = new TrialQueue(new WorkerJob(Echo.Files, []), requests, (_, _) => { })
         {
             CanGetPoints = (_, finished) => finished.Failed <= tolerated,
         };
         List<int> runs = [];
         do
         {
-            while (queue.Next(worker: null) is { } index) queue.Finish(index, Run(orders[index], isSecond: false), worker: null);
-            queue.RetryEnded((order, _) => Run(order, isSecond: true));
+            while (queue.Next(worker: null) is { } index) queue.Finish(index, Run(requests[index], isRetry: false), worker: null);
+            queue.RetryEnded((trial, _) => Run(trial, isRetry: true));
         }
         while (queue.ResumeHeldBack());
         return runs;
 
-        TrialResult Run(TrialOrder order, bool isSecond)
+        TrialResult Run(TrialRequest trial, bool isRetry)
         {
-            runs.Add(order.Trial);
-            return resultOf(order, isSecond);
+            runs.Add(trial.Number);
+            return resultOf(trial, isRetry);
         }
     }
 

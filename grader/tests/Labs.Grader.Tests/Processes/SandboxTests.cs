@@ -99,7 +99,7 @@ public sealed class SandboxTests
         using var worker = new ChildProcess<TrialReport>(new ChildKind(WorkerProcess.Verb, WorkerJson.Default), WorkerLimits.DefaultMemory);
         // A worker that lacks a required part answers without loading anything.
         worker.Send(new WorkerJob(files, []) { RequiredSandbox = ~SandboxFeatures.None });
-        worker.Send(new TrialOrder("any", 0, 1));
+        worker.Send(new TrialRequest("any", 0, 1));
         Assert.That(worker.TryTake(out var report, TimeSpan.FromMinutes(3), CancellationToken.None), Is.True, worker.Output);
 
         var threads = Directory.GetDirectories($"/proc/{worker.Id}/task").Select(Describe).ToList();
@@ -127,7 +127,7 @@ public sealed class SandboxTests
         using var pool = new WorkerPool(size: 1, WorkerLimits.Default);
 
         var refusal = Assert.Throws<GraderException>(
-            () => pool.RunAlone(job, new TrialOrder(suite.Suite.Scenarios[0].Name, 0, 1), CancellationToken.None));
+            () => pool.RunAlone(job, new TrialRequest(suite.Suite.Scenarios[0].Name, 0, 1), CancellationToken.None));
 
         Assert.That(refusal.Message, Does.Contain("isolation is required, and this system lacks these parts of the sandbox: "));
     }

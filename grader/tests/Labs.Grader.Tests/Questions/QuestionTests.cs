@@ -124,9 +124,9 @@ public sealed class QuestionTests : IDisposable
     public void A_trial_ends_at_the_limit_of_events_in_its_order()
     {
         using var pool = new WorkerPool(size: 1, WorkerLimits.Default);
-        var order = TrialOrder.For(_runs[0].Scenario, _runs[0].Attempt) with { EventLimit = 10 };
+        var request = TrialRequest.For(_runs[0].Scenario, _runs[0].Attempt) with { EventLimit = 10 };
 
-        var run = pool.RunAlone(_runner.Code.Job, order, default).Run;
+        var run = pool.RunAlone(_runner.Code.Job, request, default).Run;
 
         Assert.That((run.Failure?.Kind, run.Events), Is.EqualTo((FailureKind.BusyLoop, 10)));
     }

@@ -104,7 +104,7 @@ public sealed class AttackTests
         if (!_workers.TryGetValue((attack.Lab, time), out var worker))
             _workers.Add((attack.Lab, time), worker = new WorkerPool(size: 1, new WorkerLimits(time, Memory)));
         return worker.RunWithRetry(
-            place: 0, new WorkerJob(suite.Files, [compiled.Image]), new TrialOrder(scenario, 0, Seed), CancellationToken.None);
+            workerIndex: 0, new WorkerJob(suite.Files, [compiled.Image]), new TrialRequest(scenario, 0, Seed), CancellationToken.None);
     }
 
     private static string Lines(IReadOnlyList<SourceProblem> found) => string.Join('\n', found);
@@ -115,7 +115,7 @@ public sealed class AttackTests
 
     private static TestCaseData CaseOf(Attack attack) => new TestCaseData(attack).SetArgDisplayNames($"{attack}");
 
-    // Running into a limit takes seconds. HostileTests reach each limit of the host, and a loop's message says which limit it has met.
+    // Running into a limit takes seconds. HostileTests reach each limit of a worker, and a loop's message says which limit it has met.
     private static bool IsInGate(Attack attack) => attack.Rule switch
     {
         "hang" or "memory" or "worker" => false,

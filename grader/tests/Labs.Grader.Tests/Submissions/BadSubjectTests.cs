@@ -50,9 +50,9 @@ public sealed partial class BadSubjectTests
         lock (_worker)
         {
             result = _worker.RunWithRetry(
-                place: 0,
+                workerIndex: 0,
                 new WorkerJob(Suite, [new SubmissionAssembly(compiled.Assembly, compiled.Symbols)]),
-                new TrialOrder(expected["scenario"].Value, 0, Seed: 0x1234),
+                new TrialRequest(expected["scenario"].Value, 0, Seed: 0x1234),
                 CancellationToken.None);
         }
 

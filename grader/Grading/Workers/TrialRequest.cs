@@ -3,15 +3,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>An order to run one trial.</summary>
+/// <summary>A message that asks a worker to run one trial.</summary>
 /// <param name="Scenario">The scenario's name.</param>
-/// <param name="Trial">The trial's number in its scenario, from 0.</param>
+/// <param name="Number">The trial's number in its scenario, from 0.</param>
 /// <param name="Seed">The trial's seed.</param>
-/// <param name="KeepTrace">Whether to keep the trial's events.</param>
+/// <param name="KeepTrace">Whether the run is traced, which means that it records its events.</param>
 /// <param name="Images">The submission to load first; null for the current one. A process never runs the submissions of two
 /// students.</param>
-internal sealed record TrialOrder(
-    string Scenario, int Trial, ulong Seed, bool KeepTrace = false, IReadOnlyList<SubmissionAssembly>? Images = null)
+internal sealed record TrialRequest(
+    string Scenario, int Number, ulong Seed, bool KeepTrace = false, IReadOnlyList<SubmissionAssembly>? Images = null)
 {
     /// <summary>The lower labs that the suite's models replace for <see cref="Images"/>.</summary>
     public IReadOnlyList<string> Models { get; init; } = [];
@@ -22,7 +22,7 @@ internal sealed record TrialOrder(
     /// <summary>Whether to run the copy of the submission that has exact stack traces.</summary>
     public bool IsUnoptimized { get; init; }
 
-    /// <summary>Whether an exception gets its exact stack trace, even without events.</summary>
+    /// <summary>Whether an exception gets its exact stack trace, even in an untraced run.</summary>
     public bool NeedsExactLines { get; init; }
 
     /// <summary>Whether to record the student's fields with the events, for a run that is shown.</summary>
@@ -46,14 +46,14 @@ internal sealed record TrialOrder(
     /// <summary>The number of events at which the trial fails; null for the limit of a grade.</summary>
     public long? EventLimit { get; init; }
 
-    /// <summary>The processor time after which a large trial ends early; null until the order is sent to a worker.</summary>
+    /// <summary>The processor time after which a large trial ends early; null until the request is sent to a worker.</summary>
     public TimeSpan? TimeIfLarge { get; init; }
 
-    /// <summary>Creates the order for a trial with all that a report and a picture need.</summary>
-    public static TrialOrder ToShow(string scenario, ulong seed) =>
+    /// <summary>Creates the request for a trial with all that a report and a picture need.</summary>
+    public static TrialRequest ToShow(string scenario, ulong seed) =>
         new(scenario, 0, seed, KeepTrace: true) { KeepFields = true, Schedule = Schedule.Everything };
 
-    /// <summary>Creates the order for an attempt to shrink a trial.</summary>
-    public static TrialOrder For(Scenario scenario, Attempt attempt, bool keepTrace = false) =>
+    /// <summary>Creates the request for an attempt to shrink a trial.</summary>
+    public static TrialRequest For(Scenario scenario, Attempt attempt, bool keepTrace = false) =>
         new(scenario.Name, 0, attempt.Seed, keepTrace) { Schedule = attempt.Schedule, Servers = attempt.Servers };
 }
