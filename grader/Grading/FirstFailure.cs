@@ -9,6 +9,10 @@ internal sealed class FirstFailure
 {
     private const int TrialsOfShortGrade = 150;
 
+    // The first round has the trials that failed last time, and the last one the scenarios whose failures are not shown early.
+    private const int FirstRound = 0;
+    private const int LastRound = int.MaxValue;
+
     private readonly GradeRequest _request;
     private readonly Dictionary<string, TrialTally> _tallies = [];
     private readonly HashSet<(string Scenario, ulong Seed)> _failedLastTime = [];
@@ -63,9 +67,9 @@ internal sealed class FirstFailure
 
     private int RoundOf(TrialRequest trial)
     {
-        if (!_tallies.ContainsKey(trial.Scenario)) return int.MaxValue;
-        if (_failedLastTime.Contains((trial.Scenario, trial.Seed))) return 0;
-        return 1 + BitOperations.Log2((uint)trial.Number + 1);
+        if (!_tallies.ContainsKey(trial.Scenario)) return LastRound;
+        if (_failedLastTime.Contains((trial.Scenario, trial.Seed))) return FirstRound;
+        return FirstRound + 1 + BitOperations.Log2((uint)trial.Number + 1);
     }
 }
 

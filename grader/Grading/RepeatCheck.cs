@@ -3,56 +3,66 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Repeats some trials in other processes, to detect results that depend on a process's hash seeds, memory or clock.</summary>
+/// <summary>Checks that a submission is deterministic, by running a sample of its trials a second time.</summary>
+/// <remarks>
+/// <para>The same seed must give the same run, or nobody could replay a failure or verify a grade. The grader refuses the known sources of
+/// nondeterminism, and this check is for what it misses. If the second run of a trial, its <i>repeat</i>, differs, the trial fails.</para>
+/// <para>A change must preserve this: a repeat never runs in the worker process of the first run, because some values, such as the hash
+/// codes of strings, differ only between processes. And the sample depends only on the trials' numbers, so it is the same in every
+/// grade.</para>
+/// </remarks>
 /// <param name="pool">The workers.</param>
 /// <param name="cancel">Cancels the check.</param>
 internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
 {
-    private const int Share = 20;
+    private const int TrialsPerRepeat = 20;
     private const int TracedTries = 3;
 
     // One explanation for each scenario is enough, because it takes up to six processes.
-    private readonly HashSet<string> _explained = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _explainedScenarios = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a trial that is due should run again, by its index.</summary>
+    /// <summary>A filter that can leave a trial of the sample out, by its index in the queue.</summary>
     public Func<int, bool> IsWanted { get; init; } = _ => true;
 
-    /// <summary>Whether to repeat a trial, which applies to the first of each scenario and every 20th.</summary>
-    public static bool IsDue(TrialRequest trial) => trial.Number % Share == 0;
+    /// <summary>Whether a trial belongs to the sample, which is the first trial of each scenario and every 20th after it.</summary>
+    public static bool IsDue(TrialRequest trial) => trial.Number % TrialsPerRepeat == 0;
 
-    /// <summary>Returns how many of a scenario's trials are repeated.</summary>
-    public static int CountOf(int trials) => (trials + Share - 1) / Share;
+    /// <summary>Returns how many of a scenario's trials belong to the sample.</summary>
+    public static int CountOf(int trials) => (trials + TrialsPerRepeat - 1) / TrialsPerRepeat;
 
-    /// <summary>Repeats the trials, and marks those with a different result as nondeterministic.</summary>
-    /// <remarks>If the host has to end a repetition, that becomes the trial's failure.</remarks>
-    /// <param name="first">The trials with their results.</param>
-    /// <param name="finished">Called for each repeated trial.</param>
-    /// <param name="known">Finds the result of a repetition in an earlier, interrupted grading.</param>
-    public void Run(TrialQueue first, Action<int, TrialResult> finished, Func<TrialRequest, TrialResult?> known)
+    /// <summary>Repeats the sample, and replaces the result of each trial that differs with a failure.</summary>
+    /// <remarks>If a repeat is killed at a limit of time or memory, that becomes the trial's failure.</remarks>
+    /// <param name="graded">The trials, with the results of their first runs.</param>
+    /// <param name="onFinished">Called with a trial's index and the result of its repeat, from any thread, one call at a time.</param>
+    /// <param name="findSaved">Returns the result that an interrupted grade has saved for a repeat, or null.</param>
+    public void Run(TrialQueue graded, Action<int, TrialResult> onFinished, Func<TrialRequest, TrialResult?> findSaved)
     {
+        // The repeat with the index i belongs to the graded trial with the index due[i].
         int[] due =
         [
-            .. Enumerable.Range(0, first.Trials.Count)
-                .Where(index => IsDue(first.Trials[index]) && first.Results[index] is { } result && Scoring.IsRepeatable(result))
+            .. Enumerable.Range(0, graded.Trials.Count)
+                .Where(index => IsDue(graded.Trials[index]) && graded.Results[index] is { } result && Scoring.IsRepeatable(result))
                 .Where(IsWanted),
         ];
-        var again = new TrialQueue(
-            first.Job,
-            [.. due.Select(index => first.Trials[index])],
-            (i, result) => finished(due[i], result),
-            known,
-            i => first.RanIn(due[i]))
+        var repeats = new TrialQueue(
+            graded.Job,
+            trials: [.. due.Select(index => graded.Trials[index])],
+            onFinished: (i, result) => onFinished(due[i], result),
+            findSaved,
+            excludedWorkerOf: i => graded.WorkerOf(due[i]))
         {
-            CanGetPoints = (scenario, _) => first.HasPointsAtStake(scenario),
+            // The repeats that can still cost points run first.
+            CanGetPoints = (scenario, _) => graded.HasPointsAtStake(scenario),
         };
-        // Otherwise, scenarios that have passed would fail if the trials of others had used up the time.
+        // The first runs may have used up the time for all trials. Without new time, even scenarios that have passed would fail here.
         pool.RenewBudget();
-        pool.Run(again, cancel);
+        pool.Run(repeats, cancel);
         for (int i = 0; i < due.Length; i++)
         {
-            if (again.Results[i] is not { } second || HostMeter.HasEnded(second)) continue;
-            if (first.Results[due[i]] is { } result && !IsSame(result, second))
-                first.Results[due[i]] = KilledAtLimit.Is(second) ? second : Differing(result, second, again, i);
+            // A run that has stopped itself to stay within its limits can't be compared, because the machine has decided where it stopped.
+            if (repeats.Results[i] is not { } second || HostMeter.HasEnded(second)) continue;
+            if (graded.Results[due[i]] is { } first && !IsSame(first, second))
+                graded.Results[due[i]] = KilledAtLimit.Is(second) ? second : Differing(repeats.Job, repeats.Trials[i], first, second);
         }
     }
 
@@ -63,10 +73,10 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         && a.Run.Failure?.Kind == b.Run.Failure?.Kind
         && a.Run.VirtualTime == b.Run.VirtualTime;
 
-    private TrialResult Differing(TrialResult first, TrialResult second, TrialQueue again, int index)
+    private TrialResult Differing(WorkerJob job, TrialRequest trial, TrialResult first, TrialResult second)
     {
-        var trial = again.Trials[index];
-        string difference = _explained.Add(trial.Scenario) ? Explain(again.Job, trial, first, second) : WithoutTraces(first, second);
+        bool isFirstOfScenario = _explainedScenarios.Add(trial.Scenario);
+        string difference = isFirstOfScenario ? Explain(job, trial, first, second) : WithoutTraces(first, second);
         var failure = new Failure(
             FailureKind.Nondeterministic,
             $"two runs with the same seed, in two processes, differed: {difference}",
@@ -82,7 +92,8 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         _ => $"failed: {result.Run.Failure?.Reason}",
     };
 
-    // The two runs kept no events, so they are repeated with events. The repetitions may be equal by chance, so there are several tries.
+    // A grade's runs keep only a hash of their events. To find the first event that differs, two more runs are traced: they record all
+    // events. These two may be equal by chance, so there are several tries.
     private string Explain(WorkerJob job, TrialRequest trial, TrialResult first, TrialResult second)
     {
         var traced = trial with { KeepTrace = true };

@@ -18,9 +18,9 @@ internal static class TrialReplay
         TrialResult[] first = [.. pool.RunInOrder(job, [asGraded, asTraced], cancel)];
         cancel.ThrowIfCancellationRequested();
 
-        // A second try may use twice the memory, so these run one after the other.
-        var graded = pool.Retry(first[0], job, asGraded, cancel);
-        var traced = KilledAtLimit.Is(graded) ? graded : pool.RetryWithoutFields(first[1], job, asTraced, cancel);
+        // A retry may use twice the memory, so these run one after the other.
+        var graded = pool.RetryIfKilled(first[0], job, asGraded, cancel);
+        var traced = KilledAtLimit.Is(graded) ? graded : pool.RecordLessIfKilled(first[1], job, asTraced, cancel);
         return (graded, traced);
     }
 }

@@ -59,7 +59,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         var request = TrialRequest.For(scenario, shrinker.Best.Attempt, keepTrace: true) with { KeepFields = true };
         // Only another process can show that the submission is not deterministic.
         pool.Dispose();
-        _traced = pool.RunToShow(workerIndex: 0, job, request, CancellationToken.None);
+        _traced = pool.RunForReport(workerIndex: 0, job, request, CancellationToken.None);
         IsNondeterministic = Divergence.IsOfSubmission(
             shrinker.Best, _traced, attempt => pool.RunAlone(job, TrialRequest.For(scenario, attempt), cancel));
         if (shrinker.Original!.Failure.Kind == FailureKind.Liveness)

@@ -118,7 +118,7 @@ internal sealed class WatchSession : IDisposable
     private void Show(LoadedSubmission submission, Scenario scenario, TrialResult failed, CancellationToken cancel)
     {
         var request = TrialRequest.ToShow(scenario.Name, failed.Seed);
-        _report.ShowFailure(submission, scenario, failed, () => _pool.RunToShow(workerIndex: 0, submission.Job, request, cancel));
+        _report.ShowFailure(submission, scenario, failed, () => _pool.RunForReport(workerIndex: 0, submission.Job, request, cancel));
     }
 
     private (Scenario Scenario, TrialResult Result)? RunQuickly(

@@ -1,69 +1,72 @@
-using System.Collections.Concurrent;
-using Labs.Grader.Processes;
 using Labs.Reporting;
 using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The worker processes of a command.</summary>
-/// <remarks>A worker that dies, hangs, runs out of memory or keeps a thread of its trial is replaced, so no other trial is affected. If
-/// the worker can't start or the runtime crashes, the trial begins again at no cost.</remarks>
-/// <param name="size">The number of workers.</param>
-/// <param name="limits">The limits at which the grader kills a trial.</param>
-/// <param name="isLong">Whether so much work will follow that slower starts pay off; see <see cref="ExpectedWork"/>.</param>
-internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = false) : IDisposable
+/// <summary>Runs trials in parallel, in sandboxed child processes called <i>workers</i>.</summary>
+/// <remarks>
+/// <para>A worker runs one trial after another, and is <i>killed</i> if a trial exceeds its limit of processor time or memory. A busy
+/// machine can cause that even for correct code. So a killed trial gets one <i>retry</i>, in a new process with twice the limits, and the
+/// retry's result counts. This class has the threads and the retries. <see cref="WorkerSupervisor"/> starts and replaces the processes, and
+/// keeps the <i>time budget</i>, which limits all trials together.</para>
+/// <para>A change must preserve this: a fault of the machine must not cost points. If a retry can't rule it out, as when the system kills
+/// the process, the pool throws a <see cref="GraderException"/>, and there is no grade.</para>
+/// <para>Threads: each worker has a <i>worker index</i>, from 0 to the pool's size minus 1. There is no lock, so only one thread at a time
+/// may use an index. <see cref="Run"/> and <see cref="RunInOrder"/> start their own threads, and use all indexes. All methods block.</para>
+/// <para>A <see cref="WorkerJob"/> is a compiled submission with its tests. Workers are reused from job to job, so never give one pool the
+/// submissions of two students.</para>
+/// </remarks>
+/// <param name="size">The largest number of workers that run at the same time.</param>
+/// <param name="limits">The limits of one trial, and the time budget.</param>
+/// <param name="hasManyTrials">Whether to use workers that start more slowly but run faster; see <see cref="ExpectedWork"/>.</param>
+internal sealed class WorkerPool(int size, WorkerLimits limits, bool hasManyTrials = false) : IDisposable
 {
-    private const int Unknown = -1;
+    // Starting a worker costs more than running this many trials.
+    private const int ShortQueueMax = 20;
 
-    // The number of failed starts and crashes of the runtime in one trial after which the command gives up.
-    private const int CrashesMax = 3;
+    // The workers that start at once, even for a short queue. A grade needs two anyway, to repeat some trials in a different process.
+    private const int EagerWorkers = 2;
+    private static readonly TimeSpan HeadStartOfEagerWorkers = TimeSpan.FromSeconds(5);
 
-    // Starting a worker costs more than this many trials. So the two workers that the repeat check needs anyway run them alone, unless
-    // they need longer than their head start.
-    private const int FewTrials = 20;
-    private const int FirstWorkers = 2;
-    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(5);
+    private readonly WorkerSupervisor _supervisor = new(size, limits, hasManyTrials);
 
-    private readonly WorkerProcess?[] _workers = new WorkerProcess?[size];
-    private readonly ConcurrentBag<ChildProcess<TrialReport>> _former = [];
-    private TimeBudget _budget = new(limits.TotalTime);
-    private int _sandbox = Unknown;
+    /// <inheritdoc cref="WorkerSupervisor.Sandbox"/>
+    public SandboxFeatures Sandbox => _supervisor.Sandbox;
 
-    /// <summary>The sandbox features that all workers had so far.</summary>
-    /// <remarks>Before the first worker, these are the features that the system offers.</remarks>
-    public SandboxFeatures Sandbox => _sandbox == Unknown ? ProcessSandbox.Probe() : (SandboxFeatures)_sandbox;
-
-    /// <summary>Runs all trials of a queue.</summary>
-    /// <remarks>If the host ends a trial, it runs once more, alone and with twice the limits.</remarks>
-    /// <param name="queue">The trials. It keeps the results, even if the run is canceled.</param>
+    /// <summary>Runs all trials of a queue, with their retries.</summary>
+    /// <param name="queue">The trials. The queue keeps their results, even if the run is canceled.</param>
     /// <param name="cancel">Cancels the run.</param>
-    /// <param name="afterTrial">Called after each trial with the place of its worker, which is free for another order.</param>
+    /// <param name="afterTrial">Called after each first run of a trial, with the index of its worker. It runs on that worker's thread, so
+    /// it may use that index for another run, but several calls may overlap.</param>
     public void Run(TrialQueue queue, CancellationToken cancel, Action<int, CancellationToken>? afterTrial = null)
     {
         do
         {
-            using var firstAtWork = new CountdownEvent(FirstWorkers);
-            Threads.Run(size, (workerIndex, stop) => Work(queue, workerIndex, firstAtWork, afterTrial, stop), cancel);
-            // Runs after all others, because the trial may have been slow only because the machine was busy.
-            queue.RetryEnded((request, first) => Retry(first, queue.Job, request, cancel));
-            // The current workers must not run the remaining trials, so new ones replace them.
-            if (queue.IsWaiting) Dispose();
+            RunWaitingTrials(queue, afterTrial, cancel);
+            // The threads have ended, so the pool's other trials don't slow the retries down.
+            queue.RetryKilledTrials((request, first) => RetryIfKilled(first, queue.Job, request, cancel));
+
+            // A trial still waits only if the queue has excluded the current workers from it. New processes are not excluded.
+            if (queue.HasWaitingTrials) _supervisor.ReleaseWorkers();
+            else queue.ResumeDeferredTrials();
         }
-        while (queue.IsWaiting || queue.ResumeHeldBack());
+        while (queue.HasTrialsLeft);
+        queue.DropResultsPastEnd();
     }
 
-    /// <summary>Runs trials in parallel and returns their results in order.</summary>
-    /// <remarks>If it is canceled, the sequence ends early.</remarks>
+    /// <summary>Runs trials in parallel without retries, and returns their results in the order of the requests.</summary>
+    /// <remarks>The trials run while the caller enumerates, one for each worker at a time. Canceling ends the sequence without an
+    /// exception, so that the caller can use the results so far.</remarks>
     public IEnumerable<TrialResult> RunInOrder(WorkerJob job, IEnumerable<TrialRequest> requests, CancellationToken cancel)
     {
-        foreach (var window in requests.Chunk(size))
+        foreach (var batch in requests.Chunk(size))
         {
             if (cancel.IsCancellationRequested) yield break;
-            var results = new TrialResult[window.Length];
+            var results = new TrialResult[batch.Length];
             try
             {
-                Threads.Run(window.Length, (index, stop) => results[index] = Run(index, job, window[index], stop), cancel);
+                Threads.Run(batch.Length, (index, stop) => results[index] = _supervisor.RunIn(index, job, batch[index], stop), cancel);
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
             {
@@ -74,121 +77,87 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = fa
         }
     }
 
-    /// <summary>Runs a trial in one of the workers, and once more in a new process if the host ended it.</summary>
-    public TrialResult RunWithRetry(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
-        Retry(Run(workerIndex, job, request, cancel), job, request, cancel);
-
-    /// <summary>Runs a trial in a new process, and once more in another one if the host ended it.</summary>
-    public TrialResult RunAlone(WorkerJob job, TrialRequest request, CancellationToken cancel) =>
-        Retry(RunAlone(job, request, limits, cancel), job, request, cancel);
-
-    /// <summary>Returns the final result of a trial. If the host ended its first run, it runs again with twice the limits.</summary>
-    public TrialResult Retry(TrialResult first, WorkerJob job, TrialRequest request, CancellationToken cancel)
+    /// <summary>Runs a trial in one of the workers, and retries it if it is killed.</summary>
+    public TrialResult RunWithRetry(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
-        // If there is no time for a second run, the first result says more than an error about the time.
-        var last = KilledAtLimit.Is(first) && !_budget.IsSpent ? RunAlone(job, request, limits.Twice, cancel) : first;
+        var first = _supervisor.RunIn(workerIndex, job, request, cancel);
+        return RetryIfKilled(first, job, request, cancel);
+    }
+
+    /// <summary>Runs a trial in a process of its own, and retries it if it is killed.</summary>
+    public TrialResult RunAlone(WorkerJob job, TrialRequest request, CancellationToken cancel)
+    {
+        var first = _supervisor.RunInNewProcess(job, request, limits, cancel);
+        return RetryIfKilled(first, job, request, cancel);
+    }
+
+    /// <summary>Returns the final result of a trial: that of its first run or, if that run was killed, that of a retry.</summary>
+    /// <exception cref="GraderException">The operating system has killed the process, which says nothing about the submission.</exception>
+    public TrialResult RetryIfKilled(TrialResult first, WorkerJob job, TrialRequest request, CancellationToken cancel)
+    {
+        // With a spent budget, a retry would only return "not run", which tells the student less than the first result.
+        bool needsRetry = KilledAtLimit.Is(first) && !_supervisor.Budget.IsSpent;
+        var last = needsRetry ? _supervisor.RunInNewProcess(job, request, limits.Twice, cancel) : first;
         if (!KilledAtLimit.IsBySystem(last)) return last;
-        // A small machine doesn't have the memory for the second run, but the first one already used more than it may.
-        return first.Run.Failure?.Kind == FailureKind.Memory
-            ? first
-            : throw new GraderException($"{KilledAtLimit.BySystemReason}, probably because the machine ran out of memory; use fewer --jobs");
+
+        // A small machine may lack the memory for the retry. Then the first result stands, because that run did exceed its own limit.
+        if (first.Run.Failure?.Kind == FailureKind.Memory) return first;
+        throw new GraderException($"{KilledAtLimit.BySystemReason}, probably because the machine ran out of memory; use fewer --jobs");
     }
 
-    /// <summary>Runs a trial with its events in one of the workers. It decides no verdict, so it never gets higher limits.</summary>
-    public TrialResult RunToShow(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
-        RetryWithoutFields(Run(workerIndex, job, request, cancel), job, request, cancel);
-
-    /// <summary>Returns the final result of a run that is shown. After a limit, it runs again with fewer events and no fields.</summary>
-    public TrialResult RetryWithoutFields(TrialResult first, WorkerJob job, TrialRequest request, CancellationToken cancel)
+    /// <summary>Runs a trial that records its events for a report. It decides no points, so it never gets higher limits.</summary>
+    public TrialResult RunForReport(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
-        bool mayFit = request.KeepFields && first.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang;
-        return mayFit ? RunAlone(job, request with { KeepFields = false, HasShortTrace = true }, limits, cancel) : first;
+        var first = _supervisor.RunIn(workerIndex, job, request, cancel);
+        return RecordLessIfKilled(first, job, request, cancel);
     }
 
-    /// <summary>Gives the next trials the whole time limit for all trials again.</summary>
-    public void RenewBudget() => _budget = new TimeBudget(limits.TotalTime);
-
-    /// <summary>Ends all workers, or keeps them for the next command.</summary>
-    /// <remarks>Other ones start when needed.</remarks>
-    public void Dispose()
+    /// <summary>Returns the final result of a run for a report. If the first run exceeded a limit, a second one records less.</summary>
+    public TrialResult RecordLessIfKilled(TrialResult first, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
-        foreach (var worker in _workers.OfType<WorkerProcess>()) worker.Dispose();
-        Array.Clear(_workers);
+        bool hasExceededLimit = first.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang;
+        if (!hasExceededLimit || !request.KeepFields) return first;
+
+        // The second run keeps fewer events, and doesn't record the values of the fields of the submission's objects.
+        var cheaper = request with { KeepFields = false, HasShortTrace = true };
+        return _supervisor.RunInNewProcess(job, cheaper, limits, cancel);
     }
 
-    private void Work(
-        TrialQueue queue, int workerIndex, CountdownEvent firstAtWork, Action<int, CancellationToken>? afterTrial, CancellationToken cancel)
+    /// <inheritdoc cref="WorkerSupervisor.RenewBudget"/>
+    public void RenewBudget() => _supervisor.RenewBudget();
+
+    /// <summary>Releases all workers. The pool remains usable, and starts new ones when it needs them.</summary>
+    public void Dispose() => _supervisor.ReleaseWorkers();
+
+    private void RunWaitingTrials(TrialQueue queue, Action<int, CancellationToken>? afterTrial, CancellationToken cancel)
     {
-        bool isFirst = workerIndex < FirstWorkers;
-        if (!isFirst && _workers[workerIndex] is null && queue.Trials.Count <= FewTrials) firstAtWork.Wait(HeadStart, cancel);
-        while (queue.Next(_workers[workerIndex]) is { } index)
+        using var eagerWorkersDone = new CountdownEvent(EagerWorkers);
+        Threads.Run(size, RunThread, cancel);
+
+        // 'stop' is canceled by the caller, and also by an exception on another thread.
+        void RunThread(int workerIndex, CancellationToken stop)
         {
-            queue.Finish(index, Run(workerIndex, queue.Job, queue.Trials[index], cancel), _workers[workerIndex]);
-            // If the time ran out between two rounds, every scenario would fail, and not only the last ones.
-            if (_budget.MayRunOut) queue.RestoreOrder();
+            // For a short queue, a further process is worth its start only if the eager workers turn out to be slow.
+            bool isEager = workerIndex < EagerWorkers;
+            bool needsStart = _supervisor.WorkerAt(workerIndex) is null;
+            if (!isEager && needsStart && queue.Trials.Count <= ShortQueueMax) eagerWorkersDone.Wait(HeadStartOfEagerWorkers, stop);
+
+            FeedWorker(workerIndex, queue, afterTrial, stop);
+            if (isEager) eagerWorkersDone.Signal();
+        }
+    }
+
+    private void FeedWorker(int workerIndex, TrialQueue queue, Action<int, CancellationToken>? afterTrial, CancellationToken cancel)
+    {
+        while (queue.Take(_supervisor.WorkerAt(workerIndex)) is { } trialIndex)
+        {
+            var result = _supervisor.RunIn(workerIndex, queue.Job, queue.Trials[trialIndex], cancel);
+            // The run may have started or ended the process, so look the worker up again.
+            queue.Finish(trialIndex, result, _supervisor.WorkerAt(workerIndex));
+
+            // A reordered queue lets the scenarios take turns. If the budget ran out then, all would fail, and not only the last ones.
+            if (_supervisor.Budget.MayRunOut) queue.RestoreOrder();
             afterTrial?.Invoke(workerIndex, cancel);
         }
-
-        if (isFirst) firstAtWork.Signal();
-    }
-
-    private TrialResult Run(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
-        DespiteCrashes(request, () => RunOnce(workerIndex, job, request, cancel));
-
-    private TrialResult RunOnce(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
-    {
-        if (_budget.IsSpent) return _budget.Refuse(request);
-        var worker = _workers[workerIndex] ??= new WorkerProcess(job, limits.Memory, _former, isLong);
-        try
-        {
-            return Run(worker, job, request, limits.Time, cancel);
-        }
-        finally
-        {
-            if (worker.IsSpent)
-            {
-                worker.Dispose();
-                _workers[workerIndex] = null;
-            }
-        }
-    }
-
-    private TrialResult RunAlone(WorkerJob job, TrialRequest request, WorkerLimits within, CancellationToken cancel)
-    {
-        if (_budget.IsSpent) return _budget.Refuse(request);
-        return DespiteCrashes(request, () =>
-        {
-            using var worker = new WorkerProcess(job, within.Memory, _former);
-            return Run(worker, job, request, within.Time, cancel);
-        });
-    }
-
-    private static TrialResult DespiteCrashes(TrialRequest request, Func<TrialResult> run)
-    {
-        for (int crashes = 1; ; crashes++)
-        {
-            try
-            {
-                return run();
-            }
-            catch (WorkerFaultException fault)
-            {
-                if (crashes == CrashesMax)
-                    throw new GraderException($"there is no grade after {CrashesMax} tries of one trial of {request.Scenario}: {fault.Message}");
-            }
-        }
-    }
-
-    private TrialResult Run(WorkerProcess worker, WorkerJob job, TrialRequest request, TimeSpan time, CancellationToken cancel)
-    {
-        var report = worker.Run(job, request with { TimeIfLarge = _budget.IsSpentForLargeTrials ? TimeSpan.Zero : time / 2 }, time, cancel);
-        if (report.Result is { } result) _budget.Charge(request, result, worker.Cost, isRetry: time > limits.Time);
-        if (report.Sandbox is { } sandbox) Interlocked.And(ref _sandbox, (int)sandbox);
-        if (report.Rejected is { } rejected) throw new InputException(rejected);
-        return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
     }
 }
-
-/// <summary>The death of a worker that says nothing about the submission, such as a crash of the .NET runtime.</summary>
-/// <param name="death">How the worker ended.</param>
-internal sealed class WorkerFaultException(ChildDeath death) : Exception(death.Explain("the worker"));

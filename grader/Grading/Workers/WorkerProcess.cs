@@ -22,7 +22,7 @@ internal sealed class WorkerProcess : IDisposable
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
 
     // Tiered compilation recompiles and inlines hot methods, which changes stack traces. Code that depends on a stack trace would then
-    // behave differently in a process that has run longer.
+    // behave differently in a process that has run longer. So it is turned off, although that costs some time.
     private static readonly ChildKind Short = new(Verb, WorkerJson.Default)
     {
         // Most objects die with their trial. A saved state would often count as a large object, which only a full collection frees.
@@ -47,23 +47,24 @@ internal sealed class WorkerProcess : IDisposable
     /// <param name="memory">The heap's size limit, in bytes.</param>
     /// <param name="former">The kept processes that the same pool has had. A repeated trial needs another process, so the worker takes
     /// none of them, and adds its own when it ends.</param>
-    /// <param name="isLong">Whether many trials will follow. Then the worker starts more slowly, but runs each trial faster.</param>
-    public WorkerProcess(WorkerJob job, long memory, ConcurrentBag<ChildProcess<TrialReport>> former, bool isLong = false)
+    /// <param name="hasManyTrials">Whether many trials will follow. Then the worker starts more slowly, but runs each trial faster.</param>
+    public WorkerProcess(WorkerJob job, long memory, ConcurrentBag<ChildProcess<TrialReport>> former, bool hasManyTrials = false)
     {
         (_memory, _former) = (memory, former);
-        _key = (job.Suite.Assembly, File.ReadAllText(job.Suite.Lab), job.RequiredSandbox, memory, isLong);
+        _key = (job.Suite.Assembly, File.ReadAllText(job.Suite.Lab), job.RequiredSandbox, memory, hasManyTrials);
         if (KeptProcesses.Take(_key, former) is { } kept)
         {
             _process = kept;
             return;
         }
 
-        _process = new ChildProcess<TrialReport>((isLong ? Long : Short) with { Access = SandboxAccess.Reading(job.Suite.All()) }, memory);
+        var kind = hasManyTrials ? Long : Short;
+        _process = new ChildProcess<TrialReport>(kind with { Access = SandboxAccess.Reading(job.Suite.All()) }, memory);
         (_unsent, _loaded, _myTests) = (job, job.Images, job.MyTests);
     }
 
     /// <summary>Whether the worker must be replaced before the next trial.</summary>
-    public bool IsSpent { get; private set; }
+    public bool MustBeReplaced { get; private set; }
 
     /// <summary>The cost of the last trial: its processor time without the worker's startup, the wall-clock time if its process died, or
     /// the whole limit if it hung.</summary>
@@ -78,8 +79,8 @@ internal sealed class WorkerProcess : IDisposable
     /// <exception cref="WorkerFaultException">The machine has ended the process; the worker can't be used afterwards.</exception>
     public TrialReport Run(WorkerJob job, TrialRequest request, TimeSpan limit, CancellationToken cancel)
     {
-        // The worker stays spent unless it answers.
-        IsSpent = true;
+        // Unless the worker answers, it can't be used again.
+        MustBeReplaced = true;
         if (_unsent is { } first)
         {
             _process.AwaitStart(cancel);
@@ -101,7 +102,7 @@ internal sealed class WorkerProcess : IDisposable
         string? hung = Await(out var report, before, limit, cancel);
         if (report is not null)
         {
-            IsSpent = report.HasLeftovers || _submissions >= SubmissionsMax;
+            MustBeReplaced = report.HasLeftovers || _submissions >= SubmissionsMax;
             Cost = _startup.Deduct(_process.ProcessorTime - before, report);
             return report;
         }
@@ -114,7 +115,7 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>Kills the process with all its children, or keeps it for the next command.</summary>
     public void Dispose()
     {
-        if (IsSpent || !KeptProcesses.IsOn)
+        if (MustBeReplaced || !KeptProcesses.IsOn)
         {
             _process.Dispose();
             return;

@@ -87,7 +87,7 @@ public sealed class TrialOrderTests
         var queue = new TrialQueue(new WorkerJob(Echo.Files, []), RequestsOf(["first", "first", "first", "second"]), (_, _) => { });
         List<int> taken = [];
 
-        while (queue.Next(worker: null) is { } index)
+        while (queue.Take(worker: null) is { } index)
         {
             taken.Add(index);
             if (hasPassed && index == 0) queue.Finish(index, Passed, worker: null);
@@ -112,10 +112,11 @@ public sealed class TrialOrderTests
         List<int> runs = [];
         do
         {
-            while (queue.Next(worker: null) is { } index) queue.Finish(index, Run(requests[index], isRetry: false), worker: null);
-            queue.RetryEnded((trial, _) => Run(trial, isRetry: true));
+            while (queue.Take(worker: null) is { } index) queue.Finish(index, Run(requests[index], isRetry: false), worker: null);
+            queue.RetryKilledTrials((trial, _) => Run(trial, isRetry: true));
+            queue.ResumeDeferredTrials();
         }
-        while (queue.ResumeHeldBack());
+        while (queue.HasTrialsLeft);
         return runs;
 
         TrialResult Run(TrialRequest trial, bool isRetry)

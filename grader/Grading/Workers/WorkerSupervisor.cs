@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using Labs.Grader.Processes;
+using Labs.Reporting;
+using Labs.Testing;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>The owner of the child processes that run trials, which are called <i>workers</i>.</summary>
+/// <remarks>
+/// <para>A worker starts with its first trial, and is reused for later ones. If it dies, is killed at a limit of time or memory, or has a
+/// thread left over from its trial, the next trial gets a new process. Runs are charged to a <i>time budget</i> that all trials share. Once
+/// it is spent, trials fail without running. <see cref="WorkerPool"/> decides which trials run, and which are retried.</para>
+/// <para>A change must preserve this: apart from the budget, nothing that a trial does to its process may affect a later trial. And a
+/// <i>crash</i>, which is a failed start or a crash of the .NET runtime, is not the submission's fault, so it must cost nothing.</para>
+/// <para>Threads: there is no lock. Several threads may run trials if each has its own worker index, because all that they share is
+/// updated atomically. Call <see cref="RenewBudget"/> and <see cref="ReleaseWorkers"/> only while no trial runs.</para>
+/// </remarks>
+/// <param name="size">The number of worker indexes.</param>
+/// <param name="limits">The usual limits of one trial, and the time budget.</param>
+/// <param name="hasManyTrials">Whether the reused workers should start more slowly but run faster.</param>
+internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasManyTrials)
+{
+    // The number of crashes in one trial at which the supervisor gives up, and throws.
+    private const int CrashesMax = 3;
+
+    // This has all bits set, so the first bitwise AND leaves exactly the features of the first worker.
+    private const int NoWorkerHasAnswered = -1;
+
+    // An entry is null until a trial needs it, and again after its process was released.
+    private readonly WorkerProcess?[] _workers = new WorkerProcess?[size];
+
+    // In the grader's own tests, released processes stay alive for later commands (KeptProcesses). This pool must not get its own
+    // processes back, because a caller that asks for a new process relies on getting a different one.
+    private readonly ConcurrentBag<ChildProcess<TrialReport>> _released = [];
+
+    // The SandboxFeatures of all workers, as an int for Interlocked.
+    private int _commonSandbox = NoWorkerHasAnswered;
+
+    /// <summary>The time that is left for all trials together.</summary>
+    public TimeBudget Budget { get; private set; } = new(limits.TotalTime);
+
+    /// <summary>The sandbox features that all workers have had so far; before the first answer, those that the system offers.</summary>
+    public SandboxFeatures Sandbox => _commonSandbox == NoWorkerHasAnswered ? ProcessSandbox.Probe() : (SandboxFeatures)_commonSandbox;
+
+    /// <summary>Runs a trial in the reused worker with an index, within the usual limits.</summary>
+    /// <param name="workerIndex">The worker's index.</param>
+    /// <param name="job">The compiled submission and its tests.</param>
+    /// <param name="request">The trial.</param>
+    /// <param name="cancel">Cancels the run.</param>
+    /// <returns>The result, which is a failure if the worker was killed at a limit, or if the budget is spent.</returns>
+    public TrialResult RunIn(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
+        RestartAfterCrashes(request, () => RunOnceIn(workerIndex, job, request, cancel));
+
+    /// <summary>Runs a trial like <see cref="RunIn"/>, but in a process of its own and within the given limits.</summary>
+    public TrialResult RunInNewProcess(WorkerJob job, TrialRequest request, WorkerLimits ownLimits, CancellationToken cancel)
+    {
+        if (Budget.IsSpent) return Budget.Refuse(request);
+        return RestartAfterCrashes(request, () =>
+        {
+            using var worker = new WorkerProcess(job, ownLimits.Memory, _released);
+            return RunAndCharge(worker, job, request, ownLimits.Time, cancel);
+        });
+    }
+
+    /// <summary>Returns the worker with an index; null if the next trial will start a new process.</summary>
+    public WorkerProcess? WorkerAt(int workerIndex) => _workers[workerIndex];
+
+    /// <summary>Gives the next trials the whole time budget again.</summary>
+    public void RenewBudget() => Budget = new TimeBudget(limits.TotalTime);
+
+    /// <summary>Releases all workers, so that the next trials get other processes.</summary>
+    public void ReleaseWorkers()
+    {
+        foreach (var worker in _workers.OfType<WorkerProcess>()) worker.Dispose();
+        Array.Clear(_workers);
+    }
+
+    private TrialResult RunOnceIn(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
+    {
+        if (Budget.IsSpent) return Budget.Refuse(request);
+        var worker = _workers[workerIndex] ?? new WorkerProcess(job, limits.Memory, _released, hasManyTrials);
+        _workers[workerIndex] = worker;
+        try
+        {
+            return RunAndCharge(worker, job, request, limits.Time, cancel);
+        }
+        finally
+        {
+            if (worker.MustBeReplaced)
+            {
+                worker.Dispose();
+                _workers[workerIndex] = null;
+            }
+        }
+    }
+
+    private TrialResult RunAndCharge(
+        WorkerProcess worker, WorkerJob job, TrialRequest request, TimeSpan timeLimit, CancellationToken cancel)
+    {
+        // A large trial, which tries the submission on much data, stops itself after this time and counts as inconclusive. The other half
+        // of the limit is for checking what has happened so far, which would be lost if the worker were killed.
+        var timeIfLarge = Budget.IsSpentForLargeTrials ? TimeSpan.Zero : timeLimit / 2;
+        var report = worker.Run(job, request with { TimeIfLarge = timeIfLarge }, timeLimit, cancel);
+
+        // Only the retry of a killed trial gets more than the usual time.
+        bool isRetry = timeLimit > limits.Time;
+        if (report.Result is { } result) Budget.Charge(request, result, worker.Cost, isRetry);
+        if (report.Sandbox is { } sandbox) Interlocked.And(ref _commonSandbox, (int)sandbox);
+
+        // There is no result if the submission can't be loaded, or if the fault is not the submission's, as with an error in the tests.
+        if (report.Rejected is { } reason) throw new InputException(reason);
+        return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
+    }
+
+    private static TrialResult RestartAfterCrashes(TrialRequest request, Func<TrialResult> run)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            try
+            {
+                return run();
+            }
+            catch (WorkerFaultException crash)
+            {
+                if (tries == CrashesMax)
+                    throw new GraderException($"there is no grade after {CrashesMax} tries of one trial of {request.Scenario}: {crash.Message}");
+            }
+        }
+    }
+}
+
+/// <summary>The death of a worker that says nothing about the submission, such as a crash of the .NET runtime.</summary>
+/// <param name="death">How the worker ended.</param>
+internal sealed class WorkerFaultException(ChildDeath death) : Exception(death.Explain("the worker"));
