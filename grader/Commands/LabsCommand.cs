@@ -5,7 +5,17 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>A command of <c>labs</c>, with the inputs that most commands share. An object runs at most once.</summary>
+/// <summary>The base class of the commands of <c>labs</c>, with the inputs that most of them share.</summary>
+/// <remarks>
+/// <para>A command declares its options, checks them, and calls the other folders of the grader to do the work. <see cref="GradeCommand"/>
+/// is the one to read first. An object runs at most once. To report wrong input, throw an <see cref="InputException"/>:
+/// <see cref="CommandLine"/> turns exceptions into messages and exit statuses.</para>
+/// <para>To add a command, derive from this class, and list it in <see cref="Audience.All"/>. To add an option, list it in its command's
+/// <see cref="Symbols"/>. If a results folder should remember a new option of <c>batch</c>, also list it in <c>BatchCommand.Resume.cs</c>.
+/// Then approve the new reference page, as CONTRIBUTING.md describes.</para>
+/// <para>A change must preserve this: a released command or option is never removed or renamed, because instructors' scripts rely on
+/// it.</para>
+/// </remarks>
 /// <param name="context">The command's context.</param>
 /// <param name="name">The command's name.</param>
 /// <param name="description">The sentence for the help.</param>

@@ -3,6 +3,14 @@ using System.Text;
 namespace Labs.Grader.Files;
 
 /// <summary>A table from a text file or a workbook, such as a roster or a gradebook.</summary>
+/// <remarks>
+/// <para>This folder reads the files that people really have. The content decides how a file is read, and not its name:
+/// <see cref="Workbook"/> reads Excel files, <see cref="TextTable"/> finds the separator of a text file, and <see cref="TextDecoder"/>
+/// finds its encoding.</para>
+/// <para>A change must preserve this: the same bytes give the same table on every machine, whatever its language settings. So an encoding
+/// is guessed with integer arithmetic, from a small model of each language. The usual detectors need more text than, for example, the few
+/// file names in an archive.</para>
+/// </remarks>
 /// <param name="Rows">All rows, including titles, the header and blank rows.</param>
 /// <param name="Form">How the file was read, for people: its encoding and separator, or its sheet.</param>
 internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)

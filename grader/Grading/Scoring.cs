@@ -6,6 +6,14 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Combines the trials of a scenario into its points, verdict and totals.</summary>
+/// <remarks>
+/// <para>A scenario gets all its points or none. <see cref="VerdictRule"/> decides that from the counts of its trials, and only it knows
+/// which failures are tolerated. This class adds what a result file stores: the first failures with the commands that replay them, any
+/// <i>advice</i> (findings that cost no points), and totals such as the number of messages.</para>
+/// <para>A change must preserve this: the same trials give the same result on every machine, because <c>grade --verify</c> compares
+/// results. So figures that depend on the machine are left out (<see cref="IsRepeatable"/>), and paths are made relative to the
+/// repository.</para>
+/// </remarks>
 internal static class Scoring
 {
     /// <summary>Calculates the result of a scenario.</summary>
@@ -16,8 +24,8 @@ internal static class Scoring
     {
         var tally = TrialTally.Of(trials.Select(trial => trial.Result));
         var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
-        TrialResult[] counted = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
-        var state = trials.Select(trial => Advice.StateIn(trial.Result)).OfType<Violation>().FirstOrDefault();
+        TrialResult[] repeatable = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
+        var wrongState = trials.Select(trial => Advice.StateIn(trial.Result)).OfType<Violation>().FirstOrDefault();
         return new TestResult
         {
             Name = scenario.Name,
@@ -29,6 +37,7 @@ internal static class Scoring
             Passed = (int)tally.Passed,
             Failed = (int)tally.Failed,
             Inconclusive = (int)tally.NotChecked,
+            // The failed trials come first, and then the inconclusive ones. Of those, the ones that a limit has stopped come last.
             Failures =
             [
                 .. trials.Where(trial => trial.Result.Verdict != Verdict.Passed)
@@ -37,17 +46,19 @@ internal static class Scoring
                     .Take(TestResult.FailuresMax)
                     .Select(trial => Describe(scenario.Name, trial.Trial, trial.Result, replay)),
             ],
-            Advice = state is null ? null : PlainText.Line($"{state}"),
-            AdvisedState = state is null ? null : FindingOf(state),
+            Advice = wrongState is null ? null : PlainText.Line($"{wrongState}"),
+            AdvisedState = wrongState is null ? null : FindingOf(wrongState),
             AdvisedRule = trials.Select(AdvisedRuleIn).OfType<CheckFinding>().FirstOrDefault(),
-            VirtualTime = TimeSpan.FromTicks(counted.Sum(result => result.Run.VirtualTime.Ticks)),
-            Rpcs = counted.Sum(result => result.Run.Calls),
-            Events = counted.Sum(result => result.Run.Events),
+            VirtualTime = TimeSpan.FromTicks(repeatable.Sum(result => result.Run.VirtualTime.Ticks)),
+            Rpcs = repeatable.Sum(result => result.Run.Calls),
+            Events = repeatable.Sum(result => result.Run.Events),
             HasRepairedLinksEarly = trials.Any(trial => trial.Result.Run.Search?.HasRepairedLinksEarly == true),
         };
     }
 
     /// <summary>Whether another run of the trial would give the same figures.</summary>
+    /// <remarks>It would not if a limit of processor time or memory has ended the trial, or if the submission is
+    /// nondeterministic.</remarks>
     public static bool IsRepeatable(TrialResult result) =>
         !KilledAtLimit.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
@@ -89,5 +100,6 @@ internal static class Scoring
         };
     }
 
+    // A submission controls these texts, so they may contain line breaks and control characters.
     private static string Line(string text) => SourcePaths.InRepository(PlainText.Line(text));
 }

@@ -8,8 +8,15 @@ using ThreadState = System.Diagnostics.ThreadState;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>A child process of the grader, which gets messages and answers them with reports through separate pipes.</summary>
-/// <remarks>Its console output is collected.</remarks>
+/// <summary>A child process of the grader, which receives messages on one pipe and answers with reports on another.</summary>
+/// <remarks>
+/// <para>The grader handles untrusted code in such processes, so that it can limit and kill them. A child is the grader's own program,
+/// started with a hidden command (<see cref="ChildKind"/>). <see cref="ChildSide"/> is its end of the pipes. Before it reads a message, it
+/// enters a sandbox by itself, without privileges (<see cref="ProcessSandbox"/>).</para>
+/// <para>A change must preserve this: nothing that a submission prints, or simply writes to a pipe, is taken for a report. So console
+/// output is collected apart from the reports, and each message carries a random key (<see cref="FrameStream"/>). After a damaged report,
+/// nothing more is read from that process.</para>
+/// </remarks>
 internal sealed class ChildProcess<TReport> : IDisposable
     where TReport : class
 {

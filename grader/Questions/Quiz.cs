@@ -3,8 +3,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Chooses the questions for one student, so that they fit on two pages.</summary>
-/// <remarks>The limits are counts, so the same code and seed give the same questions on any machine.</remarks>
+/// <summary>Chooses the questions of a quiz about one student's own code, so that they fit on two pages.</summary>
+/// <remarks>
+/// <para>The questions come from simulated runs, so the simulator also knows their answers. Some are about a run of the code as it is, and
+/// others about a copy with a planted bug. A <see cref="Hunt"/> lets the student find such a bug. The copies are as untrusted as the
+/// submission, so they are compiled and run in the sandbox, too.</para>
+/// <para>In <c>Questions</c>, <c>Code</c> has the sources and their changes, and <c>Runs</c> has the runs and their events. <c>Kinds</c>
+/// makes the questions, and <c>Sheets</c> writes the files for a whole class.</para>
+/// <para>A change must preserve this: the same code and seed give the same questions on any machine. So the limits here are counts, and
+/// never measured times.</para>
+/// </remarks>
 internal sealed class Quiz
 {
     // The printed lines of a page, and those that the heading takes. See sheet.liquid.

@@ -2,7 +2,14 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>The console, the folder and the environment of one command. Several commands can share a process.</summary>
+/// <summary>The console, the working directory and the environment of one command.</summary>
+/// <remarks>
+/// <para>The grader's tests run many commands in parallel in one process, each with its own context. The rest of this folder is the output
+/// code that all reports share. It fits lines to a terminal's window, and leaves them whole for files and pipes.</para>
+/// <para>A change must preserve this: a command gets all these things from its context, and never from <c>Console</c> or
+/// <c>Environment</c>; <c>TidyTests</c> checks that. A path from the command line goes through <see cref="PathOf"/>, so that messages can
+/// show it as the user typed it.</para>
+/// </remarks>
 /// <param name="Input">The standard input.</param>
 /// <param name="Output">The standard output, to which any thread may write.</param>
 /// <param name="Error">The standard error, to which any thread may write.</param>

@@ -4,7 +4,22 @@ using Labs.Grader.Updating;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Puts a handout together.</summary>
+/// <summary>Collects the files of a <i>handout</i>, which is the repository that students get.</summary>
+/// <remarks>
+/// <para>A change must preserve this: no solution and no hidden scenario gets to students. So a handout is made from a list of files to
+/// include; with a list of files to exclude, any new private file would be handed out. <see cref="CourseFiles"/> selects the labs' files,
+/// and also looks for leaks: <see cref="SolutionLeak"/> for solutions, <see cref="HiddenLeak"/> for the names of hidden scenarios,
+/// <see cref="HiddenCopies"/> for their content, and <see cref="StrayFiles"/> for files that don't belong. <c>HandoutSlipTests</c> has
+/// their cases.</para>
+/// <para>Hints, and the parts that a course has dropped, are cut only when the handout is written (<see cref="LabPages"/>,
+/// <see cref="StudentsLabFile"/>; see <c>CutPagesTests</c>). So the course's own pages don't change, and still merge with a newer
+/// Labs.</para>
+/// <para>To hand out a new file, put it into <c>Handouts/students</c>. If every repository that uses the packages needs it, put it into
+/// <c>Packages/course</c> instead. If the installed tool needs a file from the clone, list that file in <see cref="Kit"/>.</para>
+/// <para>The other folders of <c>Authoring</c> serve other commands for a lab's author. <c>Scaffolding</c> makes a new lab, and
+/// <c>Packages</c> writes the NuGet packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct
+/// ones, and <c>Rules</c> that its checks match the lab's stated rules.</para>
+/// </remarks>
 /// <param name="catalog">The course.</param>
 /// <param name="course">The files of its labs.</param>
 /// <param name="feed">The feed from which the handout gets the packages.</param>

@@ -5,8 +5,19 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Grades the submissions of a class, several at a time.</summary>
-/// <remarks>A submission that fails doesn't affect the others.</remarks>
+/// <summary>Grades the submissions of a class of students for <c>labs batch</c>, several at a time.</summary>
+/// <remarks>
+/// <para>One thread grades a submission from start to end (<see cref="SubmissionGrading"/>). If the grader fails on one submission, that
+/// one gets no result, and the others are not affected.</para>
+/// <para>A change must preserve this: a batch keeps all its state in files, so it can be killed and resumed. A student's <c>result.json</c>
+/// is written last, by renaming a temporary file. Until then, a journal keeps the finished trials, so a kill loses only those that were
+/// running. <c>grader/tests/kills</c> checks this.</para>
+/// <para>Each subfolder of <c>Classes</c> uses only those before it in this list. <c>Values</c> has names, times and points
+/// (<see cref="Moment"/>). <c>Rosters</c> reads the students and the learning platforms' files (<see cref="Roster"/>). <c>Import</c> finds
+/// who submitted which work (<see cref="ClassImport"/>). <c>Policy</c> turns results into scores (<see cref="CourseRules"/>).
+/// <c>Results</c> writes them (<see cref="ResultsFolder"/>). <c>Course</c>, <c>Copies</c> and <c>Batch</c> do the work of the commands with
+/// those names.</para>
+/// </remarks>
 internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
 {
     /// <summary>The students for whom the grader itself failed, with the error; they have no result.</summary>

@@ -4,8 +4,15 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Labs.Grader.Classes;
 
 /// <summary>Hashes of selected parts of a submission, which find copies even if names, layout and comments were changed.</summary>
-/// <remarks>Winnowing: Schleimer, Wilkerson and Aiken, <i>Local Algorithms for Document Fingerprinting</i>, SIGMOD 2003. Two submissions
-/// that share a piece of <see cref="Piece"/> + <see cref="Window"/> - 1 tokens share a fingerprint.</remarks>
+/// <remarks>
+/// <para><c>labs copies</c> uses them to look for plagiarism. Roslyn's lexer turns the sources into tokens, of which only the kinds are
+/// kept. Each sequence of <see cref="Piece"/> tokens is a <i>piece</i>, and is hashed. The smallest hash in each <see cref="Window"/> of
+/// pieces is a <i>fingerprint</i>. Shorter pieces would find more parts of a disguised copy, but also more chance matches. Pieces from the
+/// starter code are left out, because all submissions have them. We don't use JPlag, because it needs Java and knows only C# 6.</para>
+/// <para>A change must preserve this: two submissions that share <see cref="Piece"/> + <see cref="Window"/> - 1 tokens of their own code
+/// share a fingerprint. The method is winnowing: Schleimer, Wilkerson and Aiken, <i>Local Algorithms for Document Fingerprinting</i>,
+/// SIGMOD 2003.</para>
+/// </remarks>
 internal sealed class Fingerprints
 {
     /// <summary>The number of tokens in a fingerprint.</summary>

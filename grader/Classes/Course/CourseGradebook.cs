@@ -3,7 +3,14 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Adds up the scores of several labs.</summary>
+/// <summary>Adds up each student's scores in several labs, for <c>labs course</c>.</summary>
+/// <remarks>
+/// <para>It grades nothing. Each lab's batch has already calculated what a student would get with each number of <i>shared late days</i>,
+/// which are free days that can be spent on any lab. This class matches the students across the labs' gradebooks, spends those days, and
+/// adds up the weighted scores.</para>
+/// <para>A change must preserve this: a total is either right or left empty. If a lab has no final score for a student, that student gets
+/// no total.</para>
+/// </remarks>
 internal sealed class CourseGradebook
 {
     private readonly IReadOnlyList<CourseLab> _labs;

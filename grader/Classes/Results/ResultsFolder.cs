@@ -2,8 +2,15 @@ using System.Text;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The folder with the results of a class.</summary>
-/// <remarks>Each file is written atomically, even if the grader is killed.</remarks>
+/// <summary>The folder into which <c>labs batch</c> writes the results of a class.</summary>
+/// <remarks>
+/// <para>It has the settings of the batch, a folder for each submission (<see cref="SubmissionFolder"/>), and the files for the instructor:
+/// the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/>, and web pages, which <c>Pages</c> makes from
+/// <c>.liquid</c> templates. <see cref="ResultsLayout"/> has the names of the files.</para>
+/// <para>A change must preserve this: each file is written atomically, because a batch may be killed at any moment and then resumes from
+/// this folder. Several machines may each grade a <i>share</i> of the class into the same folder, and a later release must still be able to
+/// read it.</para>
+/// </remarks>
 internal sealed class ResultsFolder(UserPath path)
 {
     private IReadOnlyList<BatchSettings>? _batches;

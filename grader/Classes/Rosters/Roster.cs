@@ -1,6 +1,14 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>The students of a course.</summary>
+/// <remarks>
+/// <para><see cref="RosterFile"/> reads them from a table, such as a registrar's list or the grade file of a learning platform.
+/// <see cref="RosterColumns"/> finds out what each column means, <c>People</c> finds a student by id or name, and <c>Sheets</c> has each
+/// platform's grade file. To add a platform there, derive from <see cref="GradeSheet"/>, and add the class to its <c>Of</c> and
+/// <c>FileNames</c>.</para>
+/// <para>A change must preserve this: the instructor can check how a file was understood. So a roster also says how it was read
+/// (<see cref="Facts"/>), which rows were skipped (<see cref="LeftOut"/>), and what is doubtful (<see cref="Notes"/>).</para>
+/// </remarks>
 internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 {
     /// <summary>The roster of a course without one: each submission counts separately.</summary>

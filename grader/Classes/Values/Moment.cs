@@ -5,6 +5,13 @@ using NodaTime.TimeZones;
 namespace Labs.Grader.Classes;
 
 /// <summary>A time as an instructor or an export wrote it, such as <c>2026-10-15 23:59 +02:00</c>.</summary>
+/// <remarks>
+/// <para>This folder has the small values that people write in many ways: times, names and points. A time keeps what was written. It
+/// becomes an instant only when <see cref="In"/> gets the course's time zone, because many exports name none.</para>
+/// <para>A change must preserve this: a text that could mean two dates is refused, because a wrong guess could change a late penalty. Only
+/// other evidence may settle the order of day and month (<see cref="OrderOf"/>). The rules of time zones come from NodaTime and not from
+/// the system, so they are the same on every machine.</para>
+/// </remarks>
 /// <param name="Clock">The date and the time of day.</param>
 /// <param name="Zone">The time zone; null if none was written, so that the course's applies.</param>
 internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)

@@ -4,9 +4,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Lists a result's bugs in the order in which to fix them. The terminal, all report files, the annotations, the timelines and the
-/// pictures follow this list.</summary>
-/// <remarks>It uses only what a result file stores, so a resumed batch and merged shares get the same order as a grade.</remarks>
+/// <summary>The order in which a student should fix the bugs of a result.</summary>
+/// <remarks>
+/// <para>One bug usually fails many scenarios, so failures with the same cause (<see cref="FailureCause"/>) are grouped into one
+/// <i>bug</i>. The terminal, all report files, the annotations in CI, the timelines and the pictures follow this one list. For the first
+/// bugs, <see cref="StoredFailures"/> runs a failed trial again and explains it, and <see cref="FailureEvidence"/> stores that explanation
+/// in the result.</para>
+/// <para>A change must preserve this: the order depends only on what a result file stores. So a resumed batch, or a grade that was merged
+/// from several machines, gets the same order as a single grade.</para>
+/// </remarks>
 internal static class BugOrder
 {
     /// <summary>Lists the bugs of a result, without its optional parts that are not written yet.</summary>

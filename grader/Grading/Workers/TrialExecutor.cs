@@ -5,27 +5,36 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Runs trials of one suite in a worker.</summary>
+/// <summary>The part of a worker process that answers the grader's requests to run trials.</summary>
+/// <remarks>
+/// <para>It loads the lab's <i>suite</i>, which is its set of scenarios, and the submission (a <see cref="Subject"/>). Both are loaded on
+/// first use and kept for later trials, because loading is slow. A request may bring another build of the submission, or scenarios that the
+/// student has written. <see cref="TrialRunner"/> runs the trial itself, as it does for <c>dotnet test</c>.</para>
+/// <para>A change must preserve this: the report of an error says whose fault it is. A submission that can't be loaded is <i>rejected</i>.
+/// One that lacks something fails only the trials that need it. Any other exception from the runner is an error of Labs or of the suite,
+/// and must not cost points.</para>
+/// </remarks>
 internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
 {
     private readonly Lazy<Suite> _suite = suite ?? new(() => BuiltSuite.Load(job.Suite));
     private Lazy<Subject> _subject = new(() => Subject.Load(job.Images).WithModels(job.Models));
     private MyTests? _myTests = job.MyTests;
-    private Suite? _mine;
+    private Suite? _mySuite;
 
-    /// <summary>Creates an executor that shares this one's suite.</summary>
+    /// <summary>Creates an executor for another build of the submission, which shares this one's loaded suite.</summary>
     public TrialExecutor WithCodeOf(WorkerJob other) => new(other, _suite);
 
     /// <summary>Changes to the submission and the tests that a request brings, if it brings any.</summary>
     public void Load(TrialRequest request)
     {
         if (request.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(request.Models));
-        if (request.MyTests is { } tests) (_myTests, _mine) = (tests, null);
+        if (request.MyTests is { } tests) (_myTests, _mySuite) = (tests, null);
     }
 
     /// <summary>Runs a trial.</summary>
     public TrialReport Answer(TrialRequest request)
     {
+        // The meter lets a trial with much data stop itself before the grader would kill its process.
         var meter = request.TimeIfLarge is { } time ? new HostMeter(time) : null;
         Subject subject;
         try
@@ -39,8 +48,7 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
 
         try
         {
-            var scenario = _suite.Value.Scenarios.SingleOrDefault(scenario => scenario.Name == request.Scenario)
-                ?? (_mine ??= _myTests!.Load(_suite.Value)).Scenarios.Single(scenario => scenario.Name == request.Scenario);
+            var scenario = FindScenario(request.Scenario);
             var options = new TrialOptions
             {
                 KeepTrace = request.KeepTrace,
@@ -63,6 +71,15 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
         {
             return new TrialReport(Broken: error.ToString());
         }
+    }
+
+    private Scenario FindScenario(string name)
+    {
+        if (_suite.Value.Scenarios.SingleOrDefault(scenario => scenario.Name == name) is { } ofLab) return ofLab;
+
+        // The grader asks for a scenario that the lab lacks only if it has sent the student's own tests.
+        _mySuite ??= _myTests!.Load(_suite.Value);
+        return _mySuite.Scenarios.Single(scenario => scenario.Name == name);
     }
 
     // If a submission lacks something, only the scenarios that need it fail.

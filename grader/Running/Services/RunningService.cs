@@ -9,7 +9,17 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The processes of a running service, with the faults that an operator can inject.</summary>
-/// <remarks>Servers are numbered from 0, then come the spares, and then the coordinators. All members are thread-safe.</remarks>
+/// <remarks>
+/// <para><c>labs run</c> runs a submission outside the simulator. Each server is a real process with a real disk and real connections, and
+/// all clients share one more process. This class starts those processes, and injects faults such as crashes, pauses and network cuts.
+/// Servers are numbered from 0. Then come the <i>spares</i>, which can become members later, and then the <i>coordinators</i>, which some
+/// labs need beside their servers.</para>
+/// <para>In <c>Running</c>, <c>Nodes</c> has the code inside those processes, and <c>Services</c> controls them. There are three ways to
+/// run: <c>Loads</c> generates operations and faults, <c>Prompts</c> lets a user type them, and <c>Jobs</c> runs a batch job to its end.
+/// <c>Histories</c> reads and checks recorded operations, also for <c>labs history</c>.</para>
+/// <para>A change must preserve this: all members are thread-safe, because reports from the processes arrive on their own threads. The lock
+/// of <see cref="ServiceMonitor"/> guards the shared state.</para>
+/// </remarks>
 internal sealed class RunningService : IRealServers, IDisposable
 {
     private const int KeyLength = 32;

@@ -1,6 +1,21 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>Has submissions compiled in a separate process, which can't read any of them itself.</summary>
+/// <summary>The grader's way to compile a submission and to check it for forbidden code, in a separate process.</summary>
+/// <remarks>
+/// <para>In <c>Submissions</c>, <see cref="LabCatalog"/> finds the lab, <see cref="SubmissionLocator"/> finds the student's files, and
+/// <see cref="CompileOrder"/> reads them. This class sends their content to a process that runs <see cref="SubmissionCheck"/>. That process
+/// has limits, because hostile sources can crash a compiler: sixty thousand nested parentheses overflow Roslyn's stack. It can't read any
+/// submission by itself, and never loads a student's code.</para>
+/// <para>A submission is checked twice (<see cref="Verifier"/>). Its sources get the same analyzers and the same list of banned APIs as in
+/// the student's own build, so the errors are the same. Then its assembly may use only what <c>AllowedTypes.txt</c> lists, because a list
+/// of bans covers only the APIs that its author thought of.</para>
+/// <para>For a student, the process stays alive between commands (<see cref="CompilerServer"/>). The SDK's precompiled Roslyn would save
+/// less time, and a grade would then depend on the SDK's version.</para>
+/// <para>A change must preserve this: the same sources compile to the same program, or old results could no longer be verified. So if the
+/// student's own build differs from the grader's, change the student's build.</para>
+/// <para>To explain a compile error, add its help to <see cref="CompileHints"/>, and a case to <c>CompileErrorTests</c>. If it causes other
+/// errors, let <see cref="CompileErrors"/> hide those.</para>
+/// </remarks>
 /// <param name="limits">The limits for one submission.</param>
 /// <param name="cache">The answers of earlier commands; null to compile each time.</param>
 /// <param name="server">The socket of the <see cref="CompilerServer"/> to use; null for a process that ends with this object.</param>

@@ -2,7 +2,22 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The version of a submission that counts, and the points that shared late days would give.</summary>
+/// <summary>The version of a submission that counts, and the points that it would get with late days.</summary>
+/// <remarks>
+/// <para>A <i>version</i> is an upload, a folder or a commit (<see cref="WorkVersion"/>). <see cref="VersionFinder"/> lists them, and sets
+/// aside those that the instructor has excluded. <see cref="StoredWork"/> adds the uploads that a newer download has replaced. <i>Shared
+/// late days</i> are free days that a student can spend on any lab, and each day may let a later version count.</para>
+/// <para>For each number of late days, <see cref="VersionChoice"/> returns the version that counts, and any <i>rivals</i>: versions that
+/// should perhaps count instead. Work that is newer than an answer of the instructor can be a rival, too (<see cref="SeenWork"/>). This
+/// class turns a rival or an unclear time into a question for the instructor. For example, a time that is listed beside a student's name
+/// may fit several versions (<see cref="TimeOwners"/>, <see cref="TimeMeanings"/>).</para>
+/// <para>A change must preserve this: a version is graded only if it can change the score (<see cref="VersionSearch"/>), because a grade
+/// may take minutes. Only methods whose names begin with <c>Grade</c> may start one. The dry run, the grading and the gradebook all use
+/// this code, and differ only in how they supply the results.</para>
+/// <para>Within one day, a commit replaces those that it builds on, but an upload doesn't; all time before the deadline is one day.
+/// Otherwise <c>--attempts best</c> would have to grade each student's whole history. An unmerged branch never counts by itself, because it
+/// may be somebody else's work.</para>
+/// </remarks>
 internal sealed class CountedWork
 {
     private const int LateDaysMax = 60;
