@@ -67,7 +67,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     {
         List<Scenario> mine = [.. assembly is null ? [] : ScenariosIn(assembly, suite.Lab)];
         var known = suite with { Scenarios = [.. suite.Scenarios, .. mine] };
-        mine.AddRange(plans.Select(plan => ScenarioOf(plan, known)));
+        mine.AddRange(plans.Select(plan => PlanScenario.Create(plan, known, hiddenEntry: null)));
         // Commands find a scenario by its name in any case, and its picture is a file.
         var names = suite.Scenarios.SelectMany(scenario => scenario.Names).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return mine.Find(scenario => !names.Add(scenario.Name)) is { } twice
@@ -86,9 +86,10 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     {
         try
         {
+            var definitions = ScenarioDefinition.FindAll(assembly, generated: []).Values;
             return
             [
-                .. Suite.Methods(assembly, []).Values.OrderBy(one => one.Method!.MetadataToken).Select(one => Scenario.From(
+                .. definitions.OrderBy(one => one.Method!.MetadataToken).Select(one => Scenario.From(
                     one.Method,
                     one.Attribute,
                     new LabScenario(one.Method!.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
@@ -99,35 +100,5 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         {
             throw new LabException($"labs/{lab.Name}/{Folder}: {error.Message}");
         }
-    }
-
-    /// <summary>Parses a plan.</summary>
-    internal static PlanFile Parse(MyPlan file)
-    {
-        try
-        {
-            return PlanFile.Read(file.Text);
-        }
-        catch (FormatException error)
-        {
-            throw new LabException($"{file.Path}, {error.Message}");
-        }
-    }
-
-    /// <summary>Creates the scenario of a student's plan, or of a hidden plan with its entry in <c>lab.json</c>.</summary>
-    internal static Scenario ScenarioOf(MyPlan file, Suite suite, LabScenario? listed = null)
-    {
-        var plan = listed is null ? Parse(file) : Parse(file).ForAnySolution();
-        if (plan.Lab != suite.Lab.Name)
-            throw new LabException($"{file.Path} is a plan of {plan.Lab}; move it to labs/{plan.Lab}/{(listed is null ? Folder : Lab.HiddenFolder)}.");
-        if (suite.Find(plan.Scenario) is not { IsSearch: true } search)
-        {
-            string searches = string.Join(", ", suite.Scenarios.Where(one => one.IsSearch).Select(one => one.Name));
-            throw new LabException($"{file.Path}: {plan.Lab} has no search {plan.Scenario}; its searches are: {searches}.");
-        }
-
-        return plan.Attempt.Servers <= search.Servers
-            ? search.Following(file, plan.Attempt, plan.Lines, listed)
-            : throw new LabException($"{file.Path}: {search.Name} has at most {search.Servers} servers; change the line 'servers'.");
     }
 }

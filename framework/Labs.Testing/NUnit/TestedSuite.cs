@@ -30,7 +30,7 @@ internal sealed class TestedSuite
     {
         if (Place.Root is not { } root)
             return [];
-        string lab = Suite.LabOf(_lab).Name;
+        string lab = Lab.Load(LabFile.PathOf(_lab)).Name;
         return MyTests.ReadPlans(Path.Combine(root, "labs", lab, MyTests.Folder), lab);
     }
 

@@ -20,7 +20,7 @@ internal static class HandoutOrder
     {
         try
         {
-            return [.. Suite.LabOf(suite).Scenarios.Select(scenario => scenario.Name)];
+            return [.. Lab.Load(LabFile.PathOf(suite)).Scenarios.Select(scenario => scenario.Name)];
         }
         catch (LabException)
         {

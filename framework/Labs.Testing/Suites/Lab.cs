@@ -51,7 +51,7 @@ public sealed record Lab(
     public bool IsOptIn { get; init; }
 
     /// <summary>The error of a retired name whose scenario is not listed. It counts only if no part was dropped.</summary>
-    internal string? StrayName { get; init; }
+    internal string? RetiredNameError { get; init; }
 
     /// <summary>Reads a <c>lab.json</c>.</summary>
     /// <exception cref="LabException">The file doesn't exist or is wrong. The message names the file and the member, and says what to

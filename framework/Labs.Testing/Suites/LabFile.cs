@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -18,9 +19,17 @@ internal sealed partial class LabFile
     private readonly string _path;
     private readonly JsonSource _source;
     private readonly HashSet<string> _scenarioNames = [];
-    private string? _strayName;
+    private string? _retiredNameError;
 
     private LabFile(string path, JsonSource source) => (_path, _source) = (path, source);
+
+    /// <summary>Returns the path of a suite's <c>lab.json</c>: the nearest one in the folder of its assembly or above. If there is none,
+    /// it returns the path in that folder, for the error message.</summary>
+    public static string PathOf(Assembly suite)
+    {
+        string folder = Path.GetDirectoryName(suite.Location) ?? "";
+        return Repository.FindAbove(folder, Testing.Lab.FileName) ?? Path.Combine(folder, Testing.Lab.FileName);
+    }
 
     /// <summary>Reads the file's text. Without a byte order mark it is UTF-8 or, if that is invalid, Windows-1252.</summary>
     /// <exception cref="LabException">The file is too large, or can't be read.</exception>
@@ -98,7 +107,7 @@ internal sealed partial class LabFile
             ReportsHidden = release is not null,
             HandsOutHidden = release == "all",
             IsOptIn = Flag(root, "optIn") ?? false,
-            StrayName = _strayName,
+            RetiredNameError = _retiredNameError,
         };
     }
 
@@ -179,7 +188,7 @@ internal sealed partial class LabFile
                 if (!places.TryGetValue(TextOf(old.Value, $"{at}.{old.Name}"), out int place))
                 {
                     const string Fix = "write the scenario's name, or remove the line";
-                    _strayName ??= Wrong(old.Value, $"{at}.{old.Name}", "names no scenario", Fix).Message;
+                    _retiredNameError ??= Wrong(old.Value, $"{at}.{old.Name}", "names no scenario", Fix).Message;
                     continue;
                 }
 

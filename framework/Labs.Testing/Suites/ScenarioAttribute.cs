@@ -69,4 +69,7 @@ public sealed partial class ScenarioAttribute : NUnitAttribute
 
     /// <summary>Runs a trial of a scenario that a declared service brings, which has no method.</summary>
     internal Func<Trial, Task>? Declared { get; init; }
+
+    /// <summary>Whether the scenario's source file is in a lab's <see cref="Lab.HiddenFolder"/>, which students don't get.</summary>
+    internal bool IsInHiddenFolderOf(Lab lab) => SourcePath.Contains($"/{lab.Name}/{Lab.HiddenFolder}/", StringComparison.Ordinal);
 }

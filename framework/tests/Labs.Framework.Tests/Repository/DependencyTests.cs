@@ -79,7 +79,7 @@ internal sealed class DependencyTests
         Assert.That(DependencyRules.GraderViolations(new RepositoryFile(path, text)), Has.Exactly(1).Items);
     }
 
-    [TestCase("framework/Labs.Testing", ". Traces Rules Subjects Suites Trials Clusters Search Declarations Services Protocols Diagnosis Reports Shrinking Viewer Showing MyTests Deployments NUnit")]
+    [TestCase("framework/Labs.Testing", ". Traces Rules Subjects Suites Trials Clusters Search Declarations Services Protocols Diagnosis Reports Shrinking Viewer Showing Loading MyTests Deployments NUnit")]
     [TestCase("grader/Authoring", "FileSets Packages Handouts Scaffolding Mutants Soaks Rules")]
     [TestCase("grader/Classes", "Values Rosters Import Policy Results Course Copies Batch")]
     public void Each_subfolder_uses_only_those_before_it(string parent, string order)

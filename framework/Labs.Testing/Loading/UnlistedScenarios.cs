@@ -19,7 +19,7 @@ internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, Scena
         foreach (var (name, attribute) in _unlisted.ExceptBy(declared.Scenarios.Select(one => one.Name), one => one.Name))
         {
             // No release adds a hidden scenario, so its mark was only copied from another one.
-            bool isHidden = Suite.IsInHiddenFolder(attribute, lab);
+            bool isHidden = attribute.IsInHiddenFolderOf(lab);
             if (attribute.AddedIn is not null && !isHidden)
                 continue;
             string fix = isHidden

@@ -1,0 +1,72 @@
+using System.Reflection;
+
+namespace Labs.Testing;
+
+/// <summary>The plans that an instructor has added to a lab's tests, and that students don't get.</summary>
+/// <remarks>
+/// <para>A <i>search</i> is a scenario with random steps, and a <i>plan</i> is a file with the steps of one of its runs. The build embeds
+/// the plans of the lab's hidden folder in the tests' assembly. Each becomes a scenario with one trial, named after its file.</para>
+/// <para>A change must keep this rule: a plan without an entry in <c>lab.json</c> is an error, because it would silently give no points.
+/// The exception is a plan whose search is <i>dropped</i>, which means that the course leaves out that part of the lab.</para>
+/// </remarks>
+internal sealed class HiddenPlans
+{
+    private readonly Dictionary<string, MyPlan> _files = [];
+
+    /// <summary>Reads the embedded files, without parsing them.</summary>
+    /// <param name="assembly">The tests' assembly.</param>
+    /// <param name="lab">The content of <c>lab.json</c>.</param>
+    /// <param name="labPath">The path of <c>lab.json</c>, for messages.</param>
+    /// <param name="otherNames">The names of the assembly's other scenarios.</param>
+    /// <exception cref="LabException">A plan's name is taken, or its entry asks for several trials.</exception>
+    public HiddenPlans(Assembly assembly, Lab lab, string labPath, IEnumerable<string> otherNames)
+    {
+        // Commands ignore the case of a scenario's name.
+        var takenNames = otherNames.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var resources = assembly.GetManifestResourceNames()
+            .Where(name => name.StartsWith($"{Lab.HiddenFolder}/", StringComparison.Ordinal));
+        foreach (string resource in resources.Order(StringComparer.Ordinal))
+        {
+            var file = Read(assembly, resource, lab);
+            bool isNewName = takenNames.Add(file.Name);
+            if (!isNewName)
+                throw new LabException($"{file.Path}: another scenario of {lab.Name} is named {file.Name}, too; rename the file.");
+            if (EntryOf(file, lab) is { Trials: > 1 })
+                throw new LabException($"{labPath}: {file.Name} is a plan, which gives the same run each time; write \"trials\": 1.");
+            _files.Add(file.Name, file);
+        }
+    }
+
+    /// <summary>The names of the plans' scenarios.</summary>
+    public ICollection<string> Names => _files.Keys;
+
+    /// <summary>Creates a scenario for each plan whose search is not dropped.</summary>
+    /// <param name="suite">The scenarios that are not plans. They include the searches.</param>
+    /// <param name="droppedNames">The names of the dropped scenarios.</param>
+    /// <exception cref="LabException">A plan is wrong, or <c>lab.json</c> doesn't list it.</exception>
+    public List<Scenario> CreateScenarios(Suite suite, ICollection<string> droppedNames)
+    {
+        List<Scenario> scenarios = [];
+        foreach (var file in _files.Values)
+        {
+            string search = PlanScenario.Parse(file).Scenario;
+            if (droppedNames.Contains(search))
+                continue;
+            var entry = EntryOf(file, suite.Lab) ?? throw new LabException(
+                $"{file.Path} is not in {Lab.FileName}; add {{ \"name\": \"{file.Name}\", \"points\": 1, \"trials\": 1, \"hidden\": true }} to 'scenarios'.");
+            scenarios.Add(PlanScenario.Create(file, suite, entry));
+        }
+
+        return scenarios;
+    }
+
+    // MyPlan is the path and the text of any plan's file, whether it is a student's or a hidden one.
+    private static MyPlan Read(Assembly assembly, string resource, Lab lab)
+    {
+        string path = $"labs/{lab.Name}/{resource.Replace('\\', '/')}";
+        using var content = assembly.GetManifestResourceStream(resource)!;
+        return new MyPlan(path, LabFile.ReadText(content, path, "a plan"));
+    }
+
+    private static LabScenario? EntryOf(MyPlan file, Lab lab) => lab.Scenarios.FirstOrDefault(listed => listed.Name == file.Name);
+}

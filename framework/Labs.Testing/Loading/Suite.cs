@@ -1,0 +1,97 @@
+using System.Reflection;
+
+namespace Labs.Testing;
+
+/// <summary>The tests that grade a lab: its scenarios, and the rules that they check.</summary>
+/// <remarks>
+/// <para>The scenarios' code is in an assembly. The lab's file <c>lab.json</c> lists which of them count, with their points and their
+/// numbers of trials. <see cref="SuiteLoader"/> joins the two.</para>
+/// <para>A lab is divided into <i>parts</i>, named A, B, C and so on, and each scenario belongs to one. An instructor can <i>drop</i> a
+/// part by removing it from <c>lab.json</c>, without changing the code.</para>
+/// <para>A change must keep this rule: after loading, <see cref="Lab"/> and <see cref="Scenarios"/> list the same scenarios in the same
+/// order, and none of a dropped part. So the code that grades needs to know nothing about dropping.</para>
+/// </remarks>
+/// <param name="Lab">The content of <c>lab.json</c>, without the scenarios of dropped parts.</param>
+/// <param name="Scenarios">The scenarios, in the order of <c>lab.json</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
+{
+    /// <summary>The requirements that the lab's README states, in their order; empty if the suite defines none.</summary>
+    public IReadOnlyList<Rule> Rules { get; init; } = [];
+
+    /// <summary>The rules, without those of dropped parts.</summary>
+    /// <remarks>The README states the rules in tables, and a part's table is named by the part's letter.</remarks>
+    public IReadOnlyList<Rule> KeptRules => [.. Rules.Where(rule => !DroppedParts.Contains(rule.Table))];
+
+    /// <summary>The letters of the parts that have scenarios in the assembly, but that <c>lab.json</c> doesn't list.</summary>
+    public IReadOnlyList<string> DroppedParts { get; internal init; } = [];
+
+    /// <summary>What the instructor should change in the lab, although it works; one line each.</summary>
+    public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
+    /// <summary>The dropped parts that are not optional. A part is optional if each of its scenarios runs only on a submission that
+    /// implements an additional interface.</summary>
+    internal IReadOnlyList<string> DroppedRequiredParts { get; init; } = [];
+
+    /// <summary>Loads a suite. Its <c>lab.json</c> is the nearest one in the assembly's folder or above.</summary>
+    /// <exception cref="LabException">Suite and <c>lab.json</c> don't match, or one of them is wrong.</exception>
+    public static Suite Load(Assembly assembly)
+    {
+        ArgumentNullException.ThrowIfNull(assembly);
+        return Load(assembly, LabFile.PathOf(assembly));
+    }
+
+    /// <summary>Loads a suite with the given <c>lab.json</c>.</summary>
+    /// <exception cref="LabException">Suite and <c>lab.json</c> don't match, or one of them is wrong.</exception>
+    public static Suite Load(Assembly assembly, string path)
+    {
+        ArgumentNullException.ThrowIfNull(assembly);
+        return new SuiteLoader(assembly, path).Load();
+    }
+
+    /// <summary>Finds the scenario that has this name, or had it before; returns null if there is none.</summary>
+    public Scenario? Find(string name) => Scenarios.FirstOrDefault(scenario => scenario.Names.Contains(name));
+
+    /// <summary>Lists the dropped parts of this suite that a student would have to solve before a given part.</summary>
+    /// <param name="lab">The lab of the given part. It is this suite's lab, or another one, which may build on this suite's lab.</param>
+    /// <param name="part">The given part.</param>
+    public IEnumerable<string> DroppedPartsNeededBy(Lab lab, LabPart part)
+    {
+        ArgumentNullException.ThrowIfNull(lab);
+        ArgumentNullException.ThrowIfNull(part);
+
+        // The other lab may use a fake (a "model") in place of the student's solution of this lab.
+        if (lab.WithModel.Contains(Lab.Name))
+            return [];
+        return DroppedParts.Where(dropped => IsNeededBy(lab, part, dropped));
+    }
+
+    /// <summary>Returns the points of the hidden scenarios that belong with the graded scenarios.</summary>
+    /// <remarks>The students' copy of a suite lacks the instructor's <i>hidden</i> scenarios, and knows only their points in each part.
+    /// These points are counted for each part that is graded completely. In the instructor's copy, the result is 0.</remarks>
+    public int HiddenPointsBeside(IReadOnlyList<Scenario> graded)
+    {
+        var incompleteParts = Scenarios.Except(graded).Select(scenario => scenario.Part).ToHashSet();
+
+        // A grade of the whole lab also covers the parts that have only hidden scenarios.
+        if (incompleteParts.Count == 0)
+            return Lab.Parts.Sum(part => part.HiddenPoints);
+
+        var completeParts = graded.Select(scenario => scenario.Part).Except(incompleteParts).ToHashSet();
+        return Lab.Parts.Where(part => completeParts.Contains(part.Name)).Sum(part => part.HiddenPoints);
+    }
+
+    private bool IsNeededBy(Lab labOfPart, LabPart part, string dropped)
+    {
+        bool isSameLab = labOfPart.Name == Lab.Name;
+
+        // A part can list what it needs in lab.json: "B" for a part of its own lab, and "LAB/B" for a part of another.
+        if (part.Needs is not null)
+            return part.Needs.Contains(isSameLab ? dropped : $"{Lab.Name}/{dropped}");
+
+        // By default, it needs the earlier parts of its own lab, and all parts of the labs that it builds on, except the optional ones.
+        if (!DroppedRequiredParts.Contains(dropped))
+            return false;
+        return isSameLab ? dropped[0] < part.Name[0] : labOfPart.BuildsOn.Contains(Lab.Name);
+    }
+}
