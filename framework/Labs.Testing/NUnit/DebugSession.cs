@@ -28,7 +28,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
             Probing = Probing.Never,
             Schedule = trial.Attempt.Schedule,
             Servers = trial.Attempt.Servers,
-            SlowSince = trial.SlowSince,
+            LoadCutoff = trial.LoadCutoff,
             Stop = trial.StopBefore(stop) is { } point ? point with { Reached = Stop } : null,
         };
         var result = TrialRunner.Run(scenario, subject.WithModels([.. trial.Models.Union(subject.Models)]), trial.Attempt.Seed, options);

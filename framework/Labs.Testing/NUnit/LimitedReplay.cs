@@ -19,11 +19,12 @@ internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
     }
 
     /// <summary>Adds the first wrong state to a failure, if the student's probe shows one within the limits.</summary>
-    public TrialResult Explain(Scenario scenario, TrialResult failed)
+    public TrialResult ProbeFailure(Scenario scenario, TrialResult failed)
     {
         if (!failed.Run.CanBeExplained || TrialBatch.HasMetHostLimit(failed))
             return failed;
-        var probed = Within(trialLimit, failed.Seed, cancel => TrialRunner.Explain(scenario, subject, failed, new() { Cancel = cancel }));
+        var probed = Within(
+            trialLimit, failed.Seed, cancel => TrialRunner.ProbeFailure(scenario, subject, failed, new() { Cancel = cancel }));
         return probed.Run.TraceHash == failed.Run.TraceHash ? probed : failed;
     }
 

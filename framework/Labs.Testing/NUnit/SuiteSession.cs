@@ -153,7 +153,7 @@ internal sealed class SuiteSession
         var failed = new FailedTest(scenario, results, seeds.Count);
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, failed.Shown))
             return LeaveOut(scenario, test);
-        _failures.Add(failed with { Shown = _replay.Explain(scenario, failed.Shown) }, test);
+        _failures.Add(failed with { Shown = _replay.ProbeFailure(scenario, failed.Shown) }, test);
         return failed.Shown.IsUnwritten() ? TestOutcome.Unwritten : TestOutcome.Failed;
     }
 
@@ -163,7 +163,7 @@ internal sealed class SuiteSession
         var watch = Stopwatch.StartNew();
         var options = new TrialOptions
         {
-            Probing = ProbeRule.OfTrial(number, explainsLater: true),
+            Probing = ProbeRule.OfTrial(number, probesLater: true),
             IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull(),
         };
         return TestHeap.Guard(seed, () => TrialRunner.Run(scenario, _subject, seed, options));

@@ -116,8 +116,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The hash of the run's trace; null if another run of the trial would end at another event.</summary>
     internal ulong? TraceHash { get; init; }
 
-    /// <inheritdoc cref="ShownTrial.SlowSince"/>
-    internal long? SlowSince { get; init; }
+    /// <inheritdoc cref="ShownTrial.LoadCutoff"/>
+    internal long? LoadCutoff { get; init; }
 
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
@@ -202,7 +202,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             Details = failure?.Details ?? "",
             At = failure is { Kind: FailureKind.Hang or FailureKind.Memory or FailureKind.Worker } ? null : failure?.At ?? run.VirtualTime,
             TraceHash = run.Search?.EarlyEnd == EarlyEnd.HostLimit ? null : run.TraceHash,
-            SlowSince = run.Search?.SlowSince,
+            LoadCutoff = run.Search?.SlowSince,
         };
     }
 

@@ -217,7 +217,7 @@ internal sealed class ShownFailure
         trial ??= new ShownTrial(_place.Lab, _scenario.Name, attempt ?? ShownTrial.AttemptOf(_scenario, Report.Seed), Report.TraceHash ?? 0)
         {
             IsMine = _scenario.IsMine,
-            SlowSince = Report.SlowSince,
+            LoadCutoff = Report.LoadCutoff,
         };
         return trial with
         {

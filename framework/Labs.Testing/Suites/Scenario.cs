@@ -50,7 +50,7 @@ public sealed class Scenario
     public MyPlan? Plan { get; private init; }
 
     /// <summary>The trial that <see cref="Plan"/> describes, and the line of each step in its file; null if there is no plan.</summary>
-    internal (Attempt Attempt, IReadOnlyDictionary<int, int> Lines)? Planned { get; private init; }
+    internal (Attempt Attempt, IReadOnlyDictionary<int, int> Lines)? ParsedPlan { get; private init; }
 
     /// <summary>The interface of the optional part that the scenario belongs to; null if it needs none.</summary>
     public Type? Needs { get; }
@@ -90,7 +90,7 @@ public sealed class Scenario
     internal SourceLine Source => new(_attribute.SourcePath, _attribute.Line);
 
     /// <summary>Whether reports say what the scenario has announced. A plan may call the harness in any situation.</summary>
-    internal bool ShowsStories => !IsHidden && !_drawsPlans;
+    internal bool ShowsAnnouncements => !IsHidden && !_drawsPlans;
 
     /// <summary>The number of servers in an exhaustive search: the first one that the scenario lists.</summary>
     public int UsualServers => _sizes[0];
@@ -139,7 +139,7 @@ public sealed class Scenario
             IsMine = listed is null,
             IsHidden = listed is not null,
             Plan = plan,
-            Planned = (attempt, lines),
+            ParsedPlan = (attempt, lines),
             AdviceRules = AdviceRules,
         };
 

@@ -11,11 +11,12 @@ internal static class ProbeRule
 
     /// <summary>Returns the probing of a trial.</summary>
     /// <param name="trial">The trial's number in its scenario, from 0.</param>
-    /// <param name="explainsLater">Whether the caller shows only one failure, and passes it to <see cref="TrialRunner.Explain"/>.</param>
-    public static Probing OfTrial(int trial, bool explainsLater = false)
+    /// <param name="probesLater">Whether the caller shows only one failure, and passes it to
+    /// <see cref="TrialRunner.ProbeFailure"/>.</param>
+    public static Probing OfTrial(int trial, bool probesLater = false)
     {
         if (trial == Trial)
             return Probing.Always;
-        return explainsLater ? Probing.Never : Usual;
+        return probesLater ? Probing.Never : Usual;
     }
 }

@@ -31,8 +31,8 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
     /// <summary>The lower labs that their reference solutions replaced.</summary>
     internal IReadOnlyList<string> References { get; init; } = [];
 
-    /// <summary>The run's <see cref="SearchNotes.SlowSince"/>. Under a debugger, steps are not counted.</summary>
-    internal long? SlowSince { get; init; }
+    /// <summary>The run's <see cref="SearchNotes.SlowSince"/>. A debugged run must be given it, because it counts no steps.</summary>
+    internal long? LoadCutoff { get; init; }
 
     /// <summary>The places before the code of the events, in order. An event that is not listed has the place of the one before.</summary>
     internal IReadOnlyList<(int Event, StopPoint Point)> Stops { get; init; } = [];
@@ -52,7 +52,7 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
         {
             IsMine = scenario.IsMine,
             LastEvent = trace.Count == 0 ? 0 : trace[^1].Id,
-            SlowSince = result.Run.Search?.SlowSince,
+            LoadCutoff = result.Run.Search?.SlowSince,
             Stops = StopsIn(trace),
         };
     }
@@ -70,7 +70,7 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
 
     /// <summary>Returns the run of a scenario's trial.</summary>
     internal static Attempt AttemptOf(Scenario scenario, ulong seed) =>
-        scenario.Planned?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
+        scenario.ParsedPlan?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
 
     /// <summary>Whether another trial ran on the same submission and the same lower labs.</summary>
     internal bool HasCodeOf(ShownTrial other) =>

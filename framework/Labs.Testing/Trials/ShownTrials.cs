@@ -129,7 +129,7 @@ public sealed partial class ShownTrials(string root)
             trial.LastEvent,
             [.. trial.Stops.Select(stop => new StoredStop(stop.Event, stop.Point.Iteration, stop.Point.Node, stop.Point.At.Ticks))],
             trial.Models,
-            trial.SlowSince,
+            trial.LoadCutoff,
             trial.Submission,
             trial.References is [] ? null : trial.References);
 
@@ -146,7 +146,7 @@ public sealed partial class ShownTrials(string root)
                 References = References ?? [],
                 Picture = Picture,
                 ShrunkFrom = ShrunkFrom is null ? null : Seeds.Parse(ShrunkFrom),
-                SlowSince = SlowSince,
+                LoadCutoff = SlowSince,
                 LastEvent = LastEvent,
                 Stops = [.. Stops.Select(stop => (stop.Event, new StopPoint(stop.Iteration, stop.Node, TimeSpan.FromTicks(stop.Ticks))))],
             };

@@ -61,7 +61,7 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
         }
     }
 
-    private RunResult Run(Attempt attempt, long? slowSince = null) => TrialRunner.Run(
+    private RunResult Run(Attempt attempt, long? loadCutoff = null) => TrialRunner.Run(
         scenario,
         subject,
         attempt.Seed,
@@ -70,7 +70,7 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
             Schedule = attempt.Schedule,
             Servers = attempt.Servers,
             Probing = Probing.Always,
-            SlowSince = slowSince,
+            LoadCutoff = loadCutoff,
             MayCutPlanShort = true,
         }).Run;
 

@@ -42,7 +42,7 @@ public sealed class RerunTests
         var ticker = new Ticker { Fails = true, HasWrongState = true };
 
         var failed = ticker.Run(Probing.Never);
-        var probed = TrialRunner.Explain(ticker.Scenario, Toy, failed, new TrialOptions());
+        var probed = TrialRunner.ProbeFailure(ticker.Scenario, Toy, failed, new TrialOptions());
 
         Assert.That(failed.Run.Explanation, Is.Null);
         Assert.That(probed.Run.Failure?.Reason, Does.Contain("the state is wrong"));
