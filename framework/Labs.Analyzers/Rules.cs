@@ -3,7 +3,15 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Analyzers;
 
-/// <summary>The rules for student code that a list of banned symbols can't express.</summary>
+/// <summary>The compile errors and warnings for students' code that a list of banned symbols can't express.</summary>
+/// <remarks>
+/// <para>A seed repeats a run only if the student's code stays inside the simulation. <c>BannedSymbols.txt</c> bans the APIs that leave it,
+/// such as threads and the machine's clock. The analyzers of this project find the other ways out, such as a static field that all servers
+/// would share. <c>Fence.props</c> adds both to a project. Other rules only warn, for example of a type that can't be sent, because the
+/// code that sends it may never run.</para>
+/// <para>A change must keep this rule: the grader checks a submission with the same analyzers as the student's own build. So a new error
+/// rejects solutions that used to get points.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Rules
 {

@@ -2,9 +2,17 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
+// A change must keep two rules. A shortcut in the search never changes a verdict; to test that, random histories are also given to a
+// checker that tries all orders. And in a trial, the search is limited by a number of states, never by time, so that the verdict is the
+// same on every machine.
+
 /// <summary>
 /// Checks histories for linearizability: whether each operation can have taken effect at one instant between its call and its return.
 /// </summary>
+/// <remarks>A <i>history</i> lists the operations of all clients, with their times and results. The checker splits it by key where the
+/// model allows that, and searches each part for a legal order. It uses the search of Wing and Gong, with Lowe's cache of visited states;
+/// <see cref="LinearizationSearch"/> has the details. The search can take exponential time, so if it reaches a limit, the verdict is
+/// unknown.</remarks>
 /// <param name="model">The legal sequential behaviour: a <see cref="SequentialModel"/> or a <see cref="Model{TState}"/>.</param>
 public sealed class LinearizabilityChecker(ServiceModel model)
 {

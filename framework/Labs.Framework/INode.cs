@@ -2,12 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Framework;
 
+// For the maintainers of Labs: the same solution runs on two implementations of this interface, the simulated Incarnation and the RealNode
+// of a real process. So a change must keep each promise below true in both. A new member needs a default body, as Show has, because a
+// student's tests may implement the interface.
+
 /// <summary>The machine that your code runs on: its clock, randomness, disk, peers and request handlers.</summary>
-/// <remarks>
-/// A node is one logical thread. Between two <c>await</c>s nothing else of this node runs, so you need no locks. During an
+/// <remarks>A node is one logical thread. Between two <c>await</c>s nothing else of this node runs, so you need no locks. During an
 /// <c>await</c> everything can change, so check term, role and indexes again after it. A crash erases everything except the
-/// <see cref="Persister"/>. A restart runs your constructor again, with a new <see cref="INode"/>.
-/// </remarks>
+/// <see cref="Persister"/>. A restart runs your constructor again, with a new <see cref="INode"/>.</remarks>
 public interface INode
 {
     /// <summary>This node's number in its group, counted from 0.</summary>

@@ -1,6 +1,13 @@
 namespace Labs.Reporting;
 
 /// <summary>The result of grading a submission for a lab.</summary>
+/// <remarks>
+/// <para>This project holds only data and its formats, and runs no trials. <see cref="ResultFile"/> stores a result, and
+/// <see cref="ResultReader"/> reads it back. The report files in the folder <c>Formats</c> are made from a <see cref="StudentReport"/>,
+/// which filters out what students may not see.</para>
+/// <para>A change must keep this rule: the result files of all earlier releases still open. A new member that is stored also goes into
+/// <see cref="StoredResult"/>, and must be optional there.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LabResult
 {

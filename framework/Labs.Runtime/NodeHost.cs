@@ -4,7 +4,16 @@ using Labs.Framework;
 namespace Labs.Runtime;
 
 /// <summary>Runs nodes in this process, with real clocks, disks and connections, but the rules of the simulation.</summary>
-/// <remarks>All nodes of a process share one thread, and a failure of one ends them all, as it would end the process.</remarks>
+/// <remarks>
+/// <para>A student's server runs here unchanged, on a <see cref="RealNode"/>. All nodes of a process share one thread, the
+/// <see cref="EventLoop"/>. So, as in the simulation, nothing interrupts the code between two <c>await</c>s. A failure of one node ends
+/// them all, as it would end the process.</para>
+/// <para>Flushing a disk takes milliseconds, and a single-threaded server that waited for it would send no heartbeats. So a save returns at
+/// once, and every output that other nodes could observe is held back until the flush is done (Nightingale et al., <i>Rethink the Sync</i>,
+/// OSDI 2006). Even the messages of a read may therefore wait for an earlier write.</para>
+/// <para>A change must keep two rules. No other node sees the effect of a save before that save is durable. And timers read only monotonic
+/// clocks, so that setting the system's time never moves one.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeHost : IAsyncDisposable
 {

@@ -6,6 +6,14 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>Turns messages and saved states into MessagePack and back. FORMAT.md describes the bytes.</summary>
+/// <remarks>
+/// <para>Messages are MessagePack, so that any tool can read them. But our own rules (<see cref="TypeCheck"/>) decide which types can be
+/// sent, because other serializers don't say which member is wrong and how to fix it. At its first use, each type gets a
+/// <see cref="Shape{T}"/>, which writes, reads and describes its values.</para>
+/// <para>A change must keep the bytes and the size of each value. The hash of a message's bytes decides whether the simulation loses or
+/// delays it, so other bytes would change the trials of stored seeds. The size is counted independently of the encoding, because the labs'
+/// limits depend on it.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageCodec
 {

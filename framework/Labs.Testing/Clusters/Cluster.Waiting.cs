@@ -2,18 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <content>Waits with a time limit. Each wait has one form for a rule, and one with a time and a link for suites without rules.</content>
+/// <content>Waits with a time limit. Each wait has two forms. One takes a rule, which is a requirement of the lab's README. The other
+/// takes a time and a link to the README, for labs that define no rules. If a rule is only <i>advice</i>, exceeding its limit costs no
+/// points, and the scenario goes on where it can. Don't add or move an <c>await</c>: see the comment in Cluster.cs.</content>
 public abstract partial class Cluster
 {
     private readonly List<Wait> _waits = [];
 
-    // The nodes that had what the scenario waits for when it last looked, in a run that keeps its events.
+    // The nodes that had what the scenario waits for when it last looked. Only a traced run fills this in.
     private string[] _reached = [];
 
     /// <summary>The newest wait that has not ended; null if there is none.</summary>
     internal Wait? OpenWait => _waits.LastOrDefault();
 
-    /// <summary>Ends the faults of a search's ending after a rule of advice; null if no such ending runs.</summary>
+    /// <summary>Ends the faults that a search has kept for its last phase, its <i>ending</i>. It is called if a wait exceeds a limit that
+    /// is only advice, and is null outside such a phase.</summary>
     internal Action? EndingRepair { get; set; }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
@@ -166,7 +169,7 @@ public abstract partial class Cluster
             {
                 NoteReached();
                 var error = timedOut();
-                // A search skips the rest of its ending instead.
+                // In a search's ending, even advice throws: the search catches it, and skips the rest of that ending.
                 if (EndingRepair is not null || AdviceIn(error) is not { } advice)
                     throw Overdue(wait, error);
                 Repair(advice);
@@ -292,7 +295,7 @@ public abstract partial class Cluster
             limit.NoteMargins(World, what);
     }
 
-    // A scenario checks without any time if it has already given that time in its own steps.
+    // The limit is zero if the scenario has already let the allowed time pass, and only checks the result.
     private string TimedOutText(TimeSpan within, string what) => WithState(within + Grace > TimeSpan.Zero
         ? $"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}"
         : $"the time is up for {what}");

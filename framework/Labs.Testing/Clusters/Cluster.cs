@@ -4,11 +4,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
+// A change must keep this rule: a stored seed gives the same trial as before. Each await that has to wait is an event of the simulation. So
+// adding or moving an await, or extracting an async method, changes the trials of every lab, and so does a new order of the calls to nodes.
+// `labs record` and `labs compare` show whether trials have changed.
+
 /// <summary>The nodes of one trial, with methods for time, random numbers, the network and waiting.</summary>
 /// <remarks>
+/// <para>A scenario gets a cluster as its parameter, and uses it to cause faults and to wait for progress. The waits take virtual time, and
+/// most of them fail the trial if they exceed their limit.</para>
 /// <para>A lab derives its own cluster, which starts the student's servers and adds what its scenarios do with them. Labs whose servers
 /// form one group of equals derive from <see cref="Cluster{TServer}"/>, which can also partition, crash and restart them.</para>
 /// <para>Everything that varies comes from the trial's seed: use <see cref="RandomFor"/>.</para>
+/// <para>A <i>search</i> is a scenario with random steps. Some of its trials are <i>large</i>: stress tests with many operations or much
+/// data, in which waits get more time.</para>
 /// </remarks>
 public abstract partial class Cluster
 {
@@ -24,7 +32,7 @@ public abstract partial class Cluster
         ElectionLog = trial.Elections;
     }
 
-    /// <summary>Creates a cluster without nodes, on labrpc's reliable network.</summary>
+    /// <summary>Creates a cluster without nodes, on a reliable network that is modelled on labrpc, the library of MIT's labs.</summary>
     protected Cluster(Trial trial)
         : this(trial, NetworkProfile.Labrpc, NetworkProfile.LabrpcUnreliable)
     {
@@ -90,7 +98,8 @@ public abstract partial class Cluster
     /// change the others.</summary>
     public Random RandomFor(int round) => World.RandomFor("nemesis", round);
 
-    /// <summary>Runs a declared operation, request or view on the submission's object.</summary>
+    /// <summary>Runs a lab's code that calls the submission's object. If this run repeats one in which the lab's code has thrown, a spy
+    /// records what the submission returns. <paramref name="kind"/> and <paramref name="name"/> name the code in messages.</summary>
     [StackTraceHidden]
     private protected TResult CallSubmission<TContract, TResult>(string kind, string name, object target, Func<TContract, TResult> code) =>
         _spy is null ? code((TContract)target) : _spy.Run($"the {kind} '{name}'", (TContract)target, code);
@@ -135,7 +144,7 @@ public abstract partial class Cluster
         Network.Heal();
         foreach (var node in World.Nodes)
         {
-            // Released trials have this event even for a clock that is right.
+            // This adds an event even if the clock is right. Without that event, stored trials would get another hash.
             node.SetClockDrift(0);
             EndFaultsOf(node);
         }

@@ -3,7 +3,18 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The nodes, faults and settings of a declared service or protocol, in one trial.</summary>
+/// <summary>The nodes, faults and settings that declared services and protocols have in common, in one trial.</summary>
+/// <remarks>
+/// <para>A <i>declaration</i> is a class in which a lab's author describes a service or a protocol, and from which Labs generates the lab's
+/// scenarios. <see cref="Ladder"/> lists these scenarios, from no faults to all. Each is a <i>search</i>, a scenario with random steps,
+/// that has only some of the faults. So every failure is a readable list of steps that can be shrunk, and no scenario is written
+/// twice.</para>
+/// <para><see cref="DeclaredMoves"/> chooses the steps. It picks one of the <c>Strategies</c>, which are made of <c>Moves</c>. They know
+/// nothing about the protocol, and aim most faults at the server that seems busiest.</para>
+/// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
+/// points. So add a new pattern of faults to the existing scenarios. If a seed then gives other steps, raise
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
 /// <param name="cluster">The service or protocol.</param>
 /// <param name="size">The number of servers.</param>
 /// <param name="path">The source file of the declaration.</param>

@@ -4,10 +4,17 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
+// A change must keep this rule: the labs of instructors derive from this class, so a new member must be virtual, with a default that keeps
+// their behaviour.
+
 /// <summary>Describes how a lab's submission runs as a real service, for <c>labs run</c>: its servers, its clients, and the faults that
 /// it survives.</summary>
-/// <remarks>A suite has one class that derives from this one, with a public constructor without parameters. A lab whose suite has none
-/// can't be run, unless it declares a <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/>.</remarks>
+/// <remarks>
+/// <para>A suite has one class that derives from this one, with a public constructor without parameters. A lab whose suite has none can't
+/// be run, unless it declares a <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/>.</para>
+/// <para>The solution's code is the same as in the simulation; it only gets another <see cref="INode"/>. <see cref="RealRun"/> can also run
+/// some of the lab's scenarios on the real processes.</para>
+/// </remarks>
 public abstract class Deployment
 {
     /// <summary>The address of a server.</summary>

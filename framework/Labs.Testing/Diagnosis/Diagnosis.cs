@@ -2,7 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The explanation of a failed run. Reports, result files and pictures all show this value.</summary>
+/// <summary>The explanation of a failed run, which reports, result files and pictures all show.</summary>
+/// <remarks>
+/// <para>It is made from a <i>traced</i> run, which has recorded its events. Each <i>finder</i> looks in those events for one kind of fact,
+/// called <i>evidence</i>. <see cref="Ranking"/> orders the facts, and decides which one a report marks as the likely cause, the
+/// <i>lead</i>. To add a kind of evidence, write a finder, and add it to <see cref="Finders"/>.</para>
+/// <para>Correct runs are full of anomalies, such as a server that lags behind, so the most striking one often belongs to healthy code. So
+/// the search for a cause starts at the failure. For a timeout, <see cref="WaitChain"/> follows what the late operation waits for. For a
+/// failed check, <see cref="SliceFinder"/> follows the values that the failing code has read back to the code that set them.</para>
+/// <para>A change must keep this rule: evidence states only what the run has recorded, and is worded as something that happened, because
+/// most of it is about correct code. It never affects a verdict.</para>
+/// </remarks>
 /// <param name="Scene">What the failure is about.</param>
 /// <param name="Evidence">The facts, the most relevant one first.</param>
 internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evidence)

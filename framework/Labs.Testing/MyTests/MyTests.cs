@@ -5,6 +5,12 @@ using System.Text.Json.Serialization;
 namespace Labs.Testing;
 
 /// <summary>The scenarios and plans in a lab's folder <c>my-tests</c>, which belongs to the student. They give no points.</summary>
+/// <remarks>
+/// <para>A <i>plan</i> is a file with the steps of one run. The scenarios are compiled into a separate assembly, and
+/// <see cref="Load(Suite)"/> turns both kinds into a suite that runs like the lab's own.</para>
+/// <para>A change must keep this rule: no grade loads these tests. So a compile error in them can't affect the lab's scenarios, or cost
+/// points.</para>
+/// </remarks>
 /// <param name="Image">The compiled scenarios; null if the folder has no C# file.</param>
 /// <param name="Plans">The plans.</param>
 public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Plans)

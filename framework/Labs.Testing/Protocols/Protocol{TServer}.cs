@@ -3,10 +3,19 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
+// A change must keep three rules. A property's check calls Require and returns nothing, so that Labs knows whether the property has ever
+// applied, and which event triggered it. An Eventually property may become false again before its time limit, because the servers can agree
+// by chance before they have settled. And a server's call to its application reaches the log only through Record: a crashed server's code
+// runs on until its next await, so a plain callback would let it deliver.
+
 /// <summary>The declaration of a lab without clients: its servers and their faults, their events, and the properties of these.</summary>
-/// <remarks>A suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. From that class, Labs makes a
-/// ladder of scenarios, a search, the rules of the handout, and the processes of <c>labs run</c>. The class is also the cluster of a
-/// trial, so a staged scenario takes it as its parameter.</remarks>
+/// <remarks>
+/// <para>A suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. From that class, Labs generates the
+/// <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with random steps and all faults), the rules of the
+/// lab's README, and the processes of <c>labs run</c>. Each trial records what the servers are asked to do and what they report, and checks
+/// the properties on those events.</para>
+/// <para>The class is also the cluster of a trial, so a <i>staged</i> scenario, which has fixed steps, takes it as its parameter.</para>
+/// </remarks>
 /// <typeparam name="TServer">The interface of the student's server.</typeparam>
 public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclaredProtocol
     where TServer : class

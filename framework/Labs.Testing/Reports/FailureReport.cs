@@ -4,6 +4,13 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The report of a failed scenario: what is wrong, what led to it, what to read, and how to repeat it.</summary>
+/// <remarks>
+/// <para>This record holds the facts, and <see cref="ReportLayout"/> turns them into lines. It is built in two stages. The trial's result
+/// gives the reason. If the trial is then repeated as a <i>traced</i> run, which records its events, <see cref="WithEventsOf"/> adds the
+/// evidence. The other classes of this folder word reasons and advice, and group failures that seem to have the same bug.</para>
+/// <para>A change must keep this rule: a report is usable after the first stage alone, because a traced run can exceed its limits or take
+/// another course.</para>
+/// </remarks>
 /// <param name="Part">The scenario's part.</param>
 /// <param name="Scenario">The scenario's name.</param>
 /// <param name="Kind">The kind of failure in one word, as <see cref="Word"/> writes it.</param>

@@ -4,9 +4,13 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A demand of a lab's handout. Every check of the suite belongs to one rule, and a failure names it.</summary>
-/// <remarks>A suite lists its rules as the static fields of a class <c>Rules</c>. <c>labs rules</c> writes them into the handout's tables,
-/// so the handout can't differ from what is checked.</remarks>
+// A change must keep this rule: a rule's sentence and its check take their limit from the same value (TimeRule, AmountRule), so that the
+// stated and the checked limit can't drift apart.
+
+/// <summary>A requirement that a lab's README states, and that the lab's tests check.</summary>
+/// <remarks>Every check of the tests belongs to one rule, and a failure names it. A suite lists its rules as the static fields of a class
+/// <c>Rules</c>. <c>labs rules</c> writes them into the tables of the README, which the members below call the <i>handout</i>. So the
+/// README can't differ from what is checked.</remarks>
 public record Rule
 {
     /// <summary>The file beside a lab's handout that has the hints of its rules.</summary>

@@ -2,9 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A search for bugs that no scenario was written for. Each trial draws a plan from its seed, runs it, and repairs all
-/// faults.</summary>
+// A change must keep this rule: replaying the recorded steps repeats the run. So steps are plain methods that run the event loop
+// themselves, and add no events of their own. The trial's last phase, and whatever makes a trial large, are steps too, and a replay doesn't
+// derive them from the seed. So shrinking can remove them. Each step enforces the fault model itself, so even a shrunk or edited plan has
+// only faults that the lab allows.
+
+/// <summary>A scenario that takes random steps, to find bugs that no scenario with fixed steps was written for.</summary>
 /// <remarks>
+/// <para>Each trial <i>draws</i> (chooses at random) a list of steps, its <i>plan</i>, and then repairs all faults. The search treats the
+/// solution as a black box: it sees the types of messages, and effects such as saves, but not their content. The steps are drawn while the
+/// trial runs, so a fault can be aimed at what has just happened, such as a commit. A <i>point</i> is such a moment within a step: before a
+/// message arrives, or after an effect.</para>
 /// <para>A lab derives its own search. The constructor states the fault model (<see cref="Faults"/>) and defines the lab's
 /// <see cref="Steps"/>. <see cref="Draw"/> calls steps, and <see cref="FinishAsync"/> demands progress after the repair. The cluster's
 /// invariants run after every event, as in any scenario.</para>

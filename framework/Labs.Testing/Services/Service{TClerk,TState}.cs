@@ -5,12 +5,18 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
+// A change must keep this rule: a correct solution never loses points because its history was too hard to check. If no result reveals the
+// order of concurrent operations, as in a long queue, the checker has a huge number of orders to try. So the generated scenarios stop
+// adding operations before that happens (HistoryRoom).
+
 /// <summary>The declaration of a lab's service: its nodes, their faults, and its operations with their model.</summary>
 /// <remarks>
-/// <para>A suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. From that class, Labs makes a
-/// ladder of scenarios, a search, the rules of the handout, and the processes of <c>labs run</c>.</para>
-/// <para>The class is also the cluster of a trial. So its constructor can add invariants to <see cref="Cluster.World"/>, and a staged
-/// scenario takes it as its parameter.</para>
+/// <para>A suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. From that class, Labs generates the
+/// <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with random steps and all faults), the rules of the
+/// lab's README, and the processes of <c>labs run</c>. Clients call the operations, and their history must be linearizable for the
+/// <i>model</i>, which says what a single copy of the service would answer.</para>
+/// <para>The class is also the cluster of a trial. So its constructor can add invariants to <see cref="Cluster.World"/>, and a
+/// <i>staged</i> scenario, which has fixed steps, takes it as its parameter.</para>
 /// </remarks>
 /// <example>
 /// <code>

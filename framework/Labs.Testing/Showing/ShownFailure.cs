@@ -2,9 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A failed trial as a reader gets it: its report, its picture, its timeline for a result, and its trial for a debugger.</summary>
-/// <remarks>Every command and <c>dotnet test</c> show failures through this class. All code that explains runs inside
-/// <see cref="Guarded"/>, so a bug in it leaves the report with its reason and a note.</remarks>
+/// <summary>A failed trial as a reader gets it: its report, its picture, its timeline for a result file, and its trial for a
+/// debugger.</summary>
+/// <remarks>
+/// <para>Every command and <c>dotnet test</c> show failures through this class. It starts from the failure that was graded, and repeats the
+/// trial as a <i>traced</i> run, which records its events. If that run fails in the same way, its events give the picture and the
+/// <i>timeline</i>, which lists what led to the failure.</para>
+/// <para>A change must keep this rule: all code that explains a failure runs inside <see cref="Guarded"/>. So if that code has a bug, the
+/// reader still gets the failure's reason, with a note.</para>
+/// </remarks>
 internal sealed class ShownFailure
 {
     private const string TimelinePart = "timeline";

@@ -3,10 +3,15 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Shrinks a failing run by leaving out everything that the failure doesn't need.</summary>
-/// <remarks>The search first cuts everything after the wrong answer. Then it leaves out whole kinds of deviations, then smaller and smaller
-/// parts of the list (after the delta debugging of Zeller and Hildebrandt, 2002), then operations. Each attempt that fails in
-/// the same way is the starting point for the next ones. Attempts depend only on earlier results, which are taken in order, so several can
-/// run in parallel.</remarks>
+/// <remarks>
+/// <para>A run's faults, delays and unusual orders of events are its <i>deviations</i>. An <i>attempt</i> repeats the run with only some of
+/// them, and with only some of the clients' operations. Each attempt that fails in the same way is the starting point for the next
+/// ones.</para>
+/// <para>The shrinker first cuts everything after the wrong answer. Then it leaves out whole kinds of deviations, then smaller and smaller
+/// parts of the list (after the delta debugging of Zeller and Hildebrandt, 2002), then operations.</para>
+/// <para>A change must keep this rule: attempts depend only on earlier results, which are taken in order. So several attempts can run in
+/// parallel without changing the outcome.</para>
+/// </remarks>
 /// <param name="run">Runs attempts and returns their results in order. It may run attempts ahead, and ends early if it is canceled.</param>
 /// <param name="attemptsMax">The largest number of attempts.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -4,7 +4,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A loaded submission, which creates the student's objects.</summary>
+// A change must keep this rule: one Subject serves many trials, so no trial may leave state in it that affects another. And the objects
+// that it creates for different nodes must share nothing through which they could communicate outside the simulated network.
+
+/// <summary>A submission, which is the student's code under test, loaded so that a scenario can create its objects.</summary>
+/// <remarks>
+/// <para>A lab's tests never reference the student's assembly. They know only the lab's interfaces, the <i>contracts</i>, and
+/// <see cref="Create{TContract}"/> finds the class that implements one. So the same tests run on a student's code, on the reference
+/// solution, and on solutions with planted bugs.</para>
+/// <para>Before it is loaded, the code is <i>woven</i>: rewritten to count its calls and loop iterations, and to check the depth of its
+/// stack. So the simulation can stop an endless loop or recursion.</para>
+/// <para>A lab may build on a <i>lower</i> lab, as a key/value service builds on Raft. Its solution doesn't reference the lower one, but
+/// gets that object from the tests. So either solution can be replaced by its reference solution, and the lower one also by a fake, its
+/// <i>model</i>.</para>
+/// </remarks>
 public sealed class Subject
 {
     private readonly Assembly[] _assemblies = [];
@@ -12,10 +25,10 @@ public sealed class Subject
 
     private Subject(Assembly[] assemblies) => _assemblies = assemblies;
 
-    /// <summary>Creates a subject whose code runs in real processes. The objects that it creates only forward calls.</summary>
+    /// <summary>Creates a submission whose code runs in real processes. The objects that it creates only forward calls.</summary>
     internal Subject(IStandIns standIns) => StandIns = standIns;
 
-    /// <summary>A subject without classes, for a cluster that is created only to be read.</summary>
+    /// <summary>A submission without classes, for code that inspects a lab's tests without running them.</summary>
     internal static Subject None { get; } = new(Array.Empty<Assembly>());
 
     /// <summary>The simple name of the submission's assembly, as in <c>Labs.Raft</c>.</summary>
@@ -27,20 +40,20 @@ public sealed class Subject
     /// <summary>The assemblies that the student has written, without the reference solutions of lower labs.</summary>
     internal IReadOnlyList<Assembly> OwnAssemblies { get; private init; } = [];
 
-    /// <summary>The source of the objects that replace the student's; null in the simulation.</summary>
+    /// <summary>The source of proxies for a submission that runs as real processes; null in the simulation.</summary>
     internal IStandIns? StandIns { get; }
 
-    /// <summary>Loads a submission from bytes, with the step budget and the stack probe woven in.</summary>
+    /// <summary>Loads a submission from bytes.</summary>
     /// <param name="assembly">The compiled submission.</param>
     /// <param name="symbols">The portable debug symbols; null if there are none.</param>
-    /// <param name="weave">Whether to add the step budget and the stack probe. Debuggers need the original code.</param>
+    /// <param name="weave">Whether to add the checks that stop endless loops and recursions. Debuggers need the original code.</param>
     /// <exception cref="SubjectException">The bytes are not a .NET assembly, or the symbols belong to another assembly.</exception>
     public static Subject Load(byte[] assembly, byte[]? symbols = null, bool weave = true) =>
         Load([new SubmissionAssembly(assembly, symbols)], weave);
 
     /// <summary>Loads a submission of several assemblies, such as a service and the student's Raft that it uses.</summary>
     /// <param name="images">The assemblies, which find each other by name. The lab's assembly comes first.</param>
-    /// <param name="weave">Whether to add the step budget and the stack probe. Debuggers need the original code.</param>
+    /// <param name="weave">Whether to add the checks that stop endless loops and recursions. Debuggers need the original code.</param>
     /// <exception cref="SubjectException">An assembly is invalid, or symbols don't match their assembly.</exception>
     public static Subject Load(IReadOnlyList<SubmissionAssembly> images, bool weave = true)
     {
@@ -50,14 +63,14 @@ public sealed class Subject
         return new Subject(assemblies) { OwnAssemblies = [.. assemblies.Where((_, i) => !images[i].IsReference)] };
     }
 
-    /// <summary>Adds the step budget and the stack probe to a submission, once for all processes that load it.</summary>
+    /// <summary>Weaves a submission in advance, so that the processes that load it don't each have to.</summary>
     /// <param name="images">The assemblies.</param>
     /// <param name="references">The paths of the assemblies that they reference, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>
     public static IReadOnlyList<SubmissionAssembly> Weave(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references) =>
         Weave(images, references, []);
 
-    /// <summary>Adds the step budget and the stack probe to a submission, in a process that can't open all of its references.</summary>
+    /// <summary>Weaves a submission in advance, in a process that can't open all of its references.</summary>
     /// <param name="images">The assemblies.</param>
     /// <param name="references">The paths of some assemblies that they reference.</param>
     /// <param name="libraries">The bytes of the other assemblies that they reference, except those of the runtime.</param>
@@ -70,7 +83,7 @@ public sealed class Subject
         return [.. images.Select(image => Weaver.Weave(image, resolver))];
     }
 
-    /// <summary>Gives each woven assembly its <see cref="SubmissionAssembly.Unoptimized"/> copy.</summary>
+    /// <summary>Adds to each woven assembly a copy that the runtime doesn't optimize, so that its stack traces are exact.</summary>
     /// <inheritdoc cref="Weave(IReadOnlyList{SubmissionAssembly}, IEnumerable{string}, IEnumerable{byte[]})"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static IReadOnlyList<SubmissionAssembly> AddUnoptimized(
@@ -106,7 +119,8 @@ public sealed class Subject
         object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, own, culture: null);
         if (SourceMarks.Kernel?.Fields is { } fields)
         {
-            // The suite may pass on an object that the student has given to it, such as a state machine.
+            // This run records the fields of the student's objects for a report. An argument may be such an object, too: the tests may
+            // pass on something that they got from the student's code, such as a state machine.
             foreach (object given in own.Prepend(created))
                 fields.AddObject(given);
         }

@@ -3,7 +3,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A scenario of a suite: a test that runs with any seed.</summary>
+/// <summary>One test of a lab, which runs with any seed.</summary>
+/// <remarks>
+/// <para>A scenario joins the test's code, which is usually a method with a <see cref="ScenarioAttribute"/>, with its entry in the lab's
+/// <c>lab.json</c>, which gives its points and its number of trials. The lab's scenarios together are its <i>suite</i>.</para>
+/// <para>A <i>search</i> is a scenario with random steps, and its <i>plan</i> is the list of those steps. The other scenarios are
+/// <i>staged</i>. A plan that was saved in a file is a scenario, too, with a single trial. Labs also generates scenarios from a
+/// <i>declaration</i>, which is a class that describes the lab's service or protocol.</para>
+/// <para>A change must keep this rule: a stored seed gives the same trial as before. So <see cref="SeedName"/> and <see cref="ServersOf"/>
+/// must keep their results, and no <c>await</c> may be added around the test's code, because each one that has to wait is an event of the
+/// simulation.</para>
+/// </remarks>
 public sealed class Scenario
 {
     private readonly ScenarioAttribute _attribute;
@@ -28,7 +38,7 @@ public sealed class Scenario
     /// <summary>All names that select the scenario: the current one, then those that it had before.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>The names that the scenario had only in releases with other trials.</summary>
+    /// <summary>Names from releases in which the scenario had different trials. They still select it, but don't affect its seeds.</summary>
     public IReadOnlyList<RetiredName> RetiredNames { get; }
 
     /// <summary>The name from which the seeds of the trials are derived. It stays the same when the scenario is renamed.</summary>
@@ -40,19 +50,19 @@ public sealed class Scenario
     /// <summary>The part of the lab: a capital letter.</summary>
     public string Part { get; }
 
-    /// <summary>Whether a student wrote the scenario, in <c>my-tests</c>.</summary>
+    /// <summary>Whether the scenario is a student's own test, from the folder <c>my-tests</c>. It gives no points.</summary>
     public bool IsMine { get; private init; }
 
     /// <summary>Whether the scenario or plan is in <see cref="Lab.HiddenFolder"/>, which students don't get.</summary>
     public bool IsHidden { get; internal set; }
 
-    /// <summary>The saved plan that decides the scenario's only trial; null if the seed decides.</summary>
+    /// <summary>The file of the saved plan that is the scenario's only trial; null for a scenario that runs with any seed.</summary>
     public MyPlan? Plan { get; private init; }
 
-    /// <summary>The trial that <see cref="Plan"/> describes, and the line of each step in its file; null if there is no plan.</summary>
+    /// <summary>The seed, servers and steps in <see cref="Plan"/>, and the line of each step; null if there is no plan.</summary>
     internal (Attempt Attempt, IReadOnlyDictionary<int, int> Lines)? ParsedPlan { get; private init; }
 
-    /// <summary>The interface of the optional part that the scenario belongs to; null if it needs none.</summary>
+    /// <summary>The interface that a submission must implement to begin the scenario's optional part; null if it needs none.</summary>
     public Type? Needs { get; }
 
     /// <summary>The number of servers; the largest one, if the seed draws it.</summary>
@@ -70,29 +80,31 @@ public sealed class Scenario
     /// <summary>The share of the trials that may fail with a liveness or budget failure.</summary>
     public Tolerance Tolerance { get; }
 
-    /// <summary>Whether the scenario draws plans: its name begins with <c>Search_</c>, or a declared service brings it.</summary>
-    /// <remarks>A hidden plan is not a search, because it draws nothing.</remarks>
+    /// <summary>Whether the scenario is a search: its name begins with <c>Search_</c>, or a declaration has generated it.</summary>
+    /// <remarks>A hidden plan is not a search, because its steps are fixed. A student's saved plan does count as one.</remarks>
     public bool IsSearch => _drawsPlans && (Plan is null || IsMine);
 
-    /// <summary>Whether each trial draws its own plan, so that a few may be too large to check.</summary>
+    /// <summary>Whether each trial generates its own random plan, so that a few trials may be too large to check.</summary>
     internal bool HasDrawnTrials => IsSearch && Plan is null;
 
     /// <summary>The oldest release in which a seed gives the same trial; null for a staged scenario that has never changed.</summary>
     public string? DrawnSince { get; internal set; }
 
-    /// <summary>The ids of the rules that only give advice.</summary>
+    /// <summary>The ids of the lab's rules that cost no points if they are broken.</summary>
     internal IReadOnlyList<string> AdviceRules { get; set; } = [];
 
-    /// <summary>Whether a declared service brings the scenario.</summary>
+    /// <summary>Whether Labs has generated the scenario from a declaration.</summary>
     internal bool IsDeclared => _attribute.Declared is not null && Plan is null;
 
-    /// <summary>The line of the scenario's attribute, or the file of the declaration that brings it.</summary>
+    /// <summary>The line of the scenario's attribute, or the file of the declaration that has generated it.</summary>
     internal SourceLine Source => new(_attribute.SourcePath, _attribute.Line);
 
-    /// <summary>Whether reports say what the scenario has announced. A plan may call the harness in any situation.</summary>
+    /// <summary>Whether reports quote the sentences in which the scenario says what it is doing (<see cref="World.Announce"/>).</summary>
+    /// <remarks>Those of a hidden scenario are secret. In a search they could be false, because its steps call the lab's helper methods in
+    /// any situation.</remarks>
     internal bool ShowsAnnouncements => !IsHidden && !_drawsPlans;
 
-    /// <summary>The number of servers in an exhaustive search: the first one that the scenario lists.</summary>
+    /// <summary>The first number of servers that the scenario lists. It is used by a search that tries all short plans.</summary>
     public int UsualServers => _sizes[0];
 
     /// <summary>Returns the number of servers in the trial with a seed.</summary>
@@ -132,7 +144,8 @@ public sealed class Scenario
         }
     }
 
-    /// <summary>Creates the scenario that runs one plan of this search. Only a hidden plan is listed in <c>lab.json</c>.</summary>
+    /// <summary>Creates the scenario that runs one saved plan of this search.</summary>
+    /// <remarks><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</remarks>
     internal Scenario Following(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
         new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _drawsPlans)
         {
@@ -153,7 +166,7 @@ public sealed class Scenario
         return Failure.Of(FailureKind.Exception, violation, at, error.ToString());
     }
 
-    /// <summary>Creates the cluster and runs the scenario's method.</summary>
+    /// <summary>Creates the lab's cluster, which starts the nodes, and runs the scenario's code on it.</summary>
     internal Task RunAsync(Trial trial)
     {
         trial = trial with { Part = Part };
@@ -162,7 +175,8 @@ public sealed class Scenario
         return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
     }
 
-    // An exception in the lab's scenario leaves the trial undecided. In the student's own, it is a failure with a line and a picture.
+    // An exception in a lab's scenario makes the trial inconclusive. In a student's own scenario, it is an ordinary failure, which gets
+    // a full report.
     private async Task RunMineAsync(Trial trial)
     {
         try

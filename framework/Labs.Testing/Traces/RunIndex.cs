@@ -4,7 +4,13 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The facts that span several events of a run: calls, causes, the conditions of nodes, and operations.</summary>
-/// <remarks>Clues, stories, questions and the picture all read this index. It never reads the text of an event.</remarks>
+/// <remarks>
+/// <para>A <i>traced</i> run records a flat list of events. This index is built once from that list, and joins the events of each call,
+/// operation and node. The explanation of a failure, its picture and the quiz questions all read it. The other classes of this folder index
+/// the recorded fields of the student's objects, and turn events and values into text.</para>
+/// <para>A change must keep this rule: facts come from the members of an event, never from its text. So an event can be reworded without
+/// breaking what reads the index.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunIndex
 {

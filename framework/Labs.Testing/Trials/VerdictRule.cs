@@ -1,6 +1,13 @@
 namespace Labs.Testing;
 
 /// <summary>The rule that turns trials into the verdict of their scenario. All commands and <c>dotnet test</c> use it.</summary>
+/// <remarks>
+/// <para>Even a correct submission can be unlucky. So a small share of the trials may fail by being too slow (a <i>liveness</i> failure) or
+/// by using too many messages or bytes (a <i>budget</i> failure). Any other failure proves a bug. A scenario with random steps may also
+/// have a few <i>unchecked</i> trials, which a limit stopped before they had passed or failed.</para>
+/// <para>A change must keep this rule: only <see cref="Judge"/> decides what is tolerated, and it looks only at counts. So all commands
+/// agree, and the verdict doesn't depend on the order in which trials finish.</para>
+/// </remarks>
 /// <param name="Failures">The share of the trials that may fail with a liveness or budget failure.</param>
 /// <param name="ToleratesUnchecked">Whether a limit may leave a few trials unchecked.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -33,7 +40,7 @@ public sealed record VerdictRule(Tolerance Failures, bool ToleratesUnchecked)
         if (trials == 0)
             return Verdict.Inconclusive;
 
-        // Any other stop, such as an exception in the suite, may be the effect of a wrong answer.
+        // Only a stop at a limit is tolerated. Any other, such as an exception in the suite, may be the effect of a wrong answer.
         if (tally.NotChecked > tally.StoppedAtLimit)
             return Verdict.Inconclusive;
 
@@ -41,12 +48,13 @@ public sealed record VerdictRule(Tolerance Failures, bool ToleratesUnchecked)
         if (tally.NotChecked > uncheckedMax)
             return Verdict.Inconclusive;
 
-        // Large trials are rare, so the few unchecked ones could be all that would have shown a bug of size.
+        // A few trials are large: they have many operations, long texts or the like. The unchecked trials could be just those that would
+        // have shown a bug at that size. So if a kind of large trial has unchecked ones, most trials of that kind must pass.
         bool isSizeInDoubt = tally.Large.Values.Any(large => large.NotChecked > 0 && !CanMostPass(large, trialsLeft));
         return isSizeInDoubt ? Verdict.Inconclusive : Verdict.Passed;
     }
 
-    /// <summary>Returns how many failures like those of a tally are tolerated in a number of trials.</summary>
+    /// <summary>Returns how many of a number of trials may fail; 0 if one of the tally's failures proves a bug.</summary>
     public long FailuresMax(TrialTally tally, long trials)
     {
         ArgumentNullException.ThrowIfNull(tally);

@@ -7,9 +7,14 @@ using System.Text.Json;
 
 namespace Labs.Testing;
 
-/// <summary>The picture of a run, as one HTML file that needs no server and loads no other files. It opens at the failure, at the
-/// last clue of a <see cref="Stall"/>, or at a message that has used up a budget.</summary>
-/// <remarks>A picture reveals the faults of its scenario, so students get none for trials with secret seeds.</remarks>
+/// <summary>The picture of a run: a space-time diagram in one HTML file.</summary>
+/// <remarks>
+/// <para><see cref="RunData"/> writes the run's events as JSON, and this class embeds them together with the code and the styles from the
+/// folder <c>Scripts</c>, which draw the diagram in the browser. The page opens at the failure, at the last thing that a timed-out run was
+/// waiting for, or at a message that has used up a budget. <see cref="RunFocus"/> finds the events that are shown around it.</para>
+/// <para>A change must keep two rules. The page needs no server and loads no other file, so that it can be copied anywhere. And a picture
+/// reveals the faults of its scenario, so students get none for trials with secret seeds.</para>
+/// </remarks>
 /// <param name="Title">The scenario as a sentence.</param>
 /// <param name="Result">The trial, run with its events and with <see cref="Simulation.Schedule.Everything"/> or a smaller schedule.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

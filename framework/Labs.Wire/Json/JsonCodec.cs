@@ -6,9 +6,16 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The work of <see cref="LabCodec"/>, which finds this class by its name. FORMAT.md describes the JSON.</summary>
-/// <remarks>A value goes through its <see cref="Shape{T}"/>, and only its MessagePack is translated. So it is refused, and copied, exactly
-/// like a member of a message.</remarks>
+/// <summary>Converts a student's commands and snapshots to JSON and back, for <see cref="LabCodec"/>. FORMAT.md describes the
+/// JSON.</summary>
+/// <remarks>
+/// <para>They are JSON so that reports can show them without knowing their type, and so that they fit where a lab needs a string. A value
+/// is first encoded like a message, and only its MessagePack is translated. System.Text.Json would need a converter for tuples, keys,
+/// derived records, sets and strings, and its escapes either hide all letters outside ASCII, or depend on the runtime. So only its reader
+/// is used.</para>
+/// <para>A change must keep two rules. A value is refused, and copied, exactly like a member of a message. And this class keeps its name,
+/// by which <see cref="LabCodec"/> finds it at run time.</para>
+/// </remarks>
 internal sealed class JsonCodec : IValueCodec
 {
     private const string GeneralAdvice = "pass exactly what was encoded from this type";

@@ -1,6 +1,12 @@
 namespace Labs.Wire;
 
 /// <summary>Checks whether a type, with all types that it contains, can be sent or saved.</summary>
+/// <remarks>
+/// <para>The codec uses this class at run time, and the analyzer uses it at compile time. Both describe a type by a <see cref="TypeView"/>.
+/// <see cref="WireForms"/> lists the allowed types, and <see cref="SuggestedFix"/> says what to write in place of the others.</para>
+/// <para>A change must keep this rule: the compiler warns about exactly the types that the codec refuses. So the rules belong in this
+/// folder, which both projects compile.</para>
+/// </remarks>
 /// <param name="report">Takes each problem, and the sources of the members that lead to it, from the outermost. The codec throws at the
 /// first problem. The analyzer collects all.</param>
 internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)

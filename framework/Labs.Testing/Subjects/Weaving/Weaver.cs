@@ -5,9 +5,17 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Rewrites a submission's assembly so that it counts its steps, checks its stack and prints to its trial.</summary>
-/// <remarks>An endless computation repeats backward branches or calls, so these are counted. Some calls of the base library are checked
-/// first, because the compiler's rules don't see the types behind type parameters.</remarks>
+/// <summary>Rewrites a submission's compiled assembly, so that the simulation can stop its endless loops and observe its code.</summary>
+/// <remarks>
+/// <para>This instrumentation is called <i>weaving</i>. An endless computation repeats backward branches or calls, so this class makes the
+/// code count them, and check the depth of its stack. It also redirects the console to the trial, and adds a check before some calls of the
+/// base library, because the compiler's rules don't see the types behind type parameters.</para>
+/// <para><see cref="Rewrite"/> lists the other passes. Most add calls that tell a report which line ran, or which field was used.
+/// <see cref="LineEndWeaver"/> makes line endings the same on all systems: a message's content decides whether it is lost or delayed, so
+/// <c>Environment.NewLine</c> would give another run on Windows. A ban would reject solutions that pass today.</para>
+/// <para>A change must keep this rule: code that stays within the limits gives the same run with and without weaving, because a debugger
+/// replays a trial on code that has only its line endings rewritten.</para>
+/// </remarks>
 internal sealed class Weaver(ModuleDefinition target)
 {
     private readonly MethodReference _enter = target.ImportMethod(typeof(StepBudget), nameof(StepBudget.Enter));
