@@ -31,7 +31,7 @@ internal sealed class EditedCode
         _members = all.FindAll(member => changed.Contains(member) || member.DescendantTokens().Any(token => names.Contains(token.Text)));
     }
 
-    /// <summary>Runs a trial of <see cref="WatchedFiles"/> that keeps its events, and notes the turns that run an edited member.</summary>
+    /// <summary>Runs a traced trial of <see cref="WatchedFiles"/>, and notes the turns that run an edited member.</summary>
     public static (T Result, HashSet<(string Node, TimeSpan At)> Turns) Watch<T>(Func<T> run)
     {
         HashSet<(string Node, TimeSpan At)> turns = [];

@@ -59,10 +59,10 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     // The rows that were chosen before some evidence was removed; null if none was.
     private List<Evidence>? EarlierChoice { get; init; }
 
-    /// <summary>Explains a run. Returns null if it has kept no events.</summary>
+    /// <summary>Explains a run. Returns null if it is untraced.</summary>
     public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, WaitChain.Of, Finders);
 
-    /// <summary>Explains a run that has kept its events, with the given code for its waits and its evidence.</summary>
+    /// <summary>Explains a traced run, with the given code for its waits and its evidence.</summary>
     public static Diagnosis Create(
         RunResult run, Func<RunResult, WaitChain?> follow, IEnumerable<Func<FailureScene, IEnumerable<Evidence>>> finders)
     {

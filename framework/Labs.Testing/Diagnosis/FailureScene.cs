@@ -7,7 +7,7 @@ internal sealed class FailureScene
 {
     private const int CausesMax = 12;
 
-    /// <summary>Finds the scene of a run that has events.</summary>
+    /// <summary>Finds the scene of a traced run.</summary>
     /// <param name="run">The run.</param>
     /// <param name="chain">Its waits; null if it didn't stall, or if they are unknown.</param>
     public FailureScene(RunResult run, WaitChain? chain)

@@ -1,7 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>Runs one trial of a scenario under a debugger: the one that a report has shown last.</summary>
-/// <remarks>The trial runs only once, without events and probes, so each breakpoint is hit in one pass. No file is written, because a
+/// <remarks>The trial runs only once, untraced and unprobed, so each breakpoint is hit in one pass. No file is written, because a
 /// picture of code that isn't woven would lack its lines.</remarks>
 /// <param name="place">The folders of the submission and the repository.</param>
 /// <param name="lab">The lab's name.</param>

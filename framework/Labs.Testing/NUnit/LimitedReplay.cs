@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Repeats a failed trial with its probe or its events, within the time and the memory of <c>dotnet test</c>.</summary>
+/// <summary>Repeats a failed trial as a probed or traced run, within the time and the memory of <c>dotnet test</c>.</summary>
 /// <param name="subject">The submission.</param>
 /// <param name="trialLimit">The wall-clock limit of a trial, of which a replay gets a quarter.</param>
 internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
@@ -10,7 +10,7 @@ internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
     /// <summary>Repeats a trial with the student's fields, or without them and with fewer events if that has spoiled the run.</summary>
     public TrialResult Run(Scenario scenario, TrialResult failed)
     {
-        // A trial that was near a limit would exceed it with its events.
+        // A trial that was near a limit would exceed it as a traced run.
         if (TrialBatch.HasMetHostLimit(failed))
             return failed;
         var withFields = Try(scenario, failed, keepsFields: true);

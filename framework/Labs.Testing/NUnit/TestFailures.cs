@@ -7,7 +7,7 @@ namespace Labs.Testing;
 
 /// <summary>The failures of one <c>dotnet test</c>. Each bug gets one report, one replay and one picture.</summary>
 /// <param name="place">The place where the reports are read.</param>
-/// <param name="replay">Repeats a trial with its events.</param>
+/// <param name="replay">Repeats a trial as a traced run.</param>
 internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
 {
     // One bug can break many rules, and each replay makes the student wait.
@@ -20,10 +20,10 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     /// <summary>The whole report of the failure to fix first; null if no test has failed.</summary>
     public FailureReport? First { get; private set; }
 
-    /// <summary>A report without events for each failed scenario.</summary>
+    /// <summary>The report of an untraced run for each failed scenario.</summary>
     public IReadOnlyList<FailureReport> All => _all;
 
-    /// <summary>Fails a test with the whole report of a run without events.</summary>
+    /// <summary>Fails a test with the whole report of an untraced run.</summary>
     public static void Fail(TestResult test, FailureReport report) =>
         test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clue: null));
 

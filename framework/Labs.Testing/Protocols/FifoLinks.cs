@@ -75,6 +75,6 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         }
     }
 
-    // The origin is the student's line that has sent the message, if the run keeps its events.
+    // The origin is the student's line that has sent the message, if the run is traced.
     private sealed record Waiting(IRequest<Ack> Packet, Origin? Origin);
 }

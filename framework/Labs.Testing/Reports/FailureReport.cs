@@ -44,7 +44,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     public string Thrown { get; init; } = "";
 
     /// <summary>The last link with a line of code in the chain of a run that stalled, or else its last link; null for other failures, and
-    /// if the run has kept no events.</summary>
+    /// if the run is untraced.</summary>
     public StallClue? Why { get; init; }
 
     /// <summary>The share of the scenario's trials that failed in this way, from 0 to 1.</summary>
@@ -103,7 +103,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>Whether the submission has written to the console, which a report doesn't show.</summary>
     internal bool HasPrinted { get; init; }
 
-    /// <summary>The explanation; null if the run has kept no events.</summary>
+    /// <summary>The explanation; null if the run is untraced.</summary>
     internal Diagnosis? Diagnosis { get; init; }
 
     /// <summary>The command that shrinks the last failure, if that is this one; otherwise null.</summary>
@@ -172,7 +172,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         };
     }
 
-    /// <summary>Returns the last exception that a server threw in a run with events; empty if there was none, or if it is the failure
+    /// <summary>Returns the last exception that a server threw in a traced run; empty if there was none, or if it is the failure
     /// itself.</summary>
     public static string LastThrown(TrialResult result)
     {

@@ -43,8 +43,8 @@ internal sealed class ShownFailure
 
     /// <summary>Shows a failure. If its events can be useful, it is repeated first.</summary>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="graded">The failure that counts, without events.</param>
-    /// <param name="replay">Runs the trial again with its events; null to show it without them.</param>
+    /// <param name="graded">The failure that counts, from an untraced run.</param>
+    /// <param name="replay">Runs the trial again as a traced run; null to show it untraced.</param>
     /// <param name="place">The place where it is read.</param>
     /// <param name="origin">The origin of the run; null for the trial of the seed.</param>
     public static ShownFailure Of(
@@ -57,9 +57,9 @@ internal sealed class ShownFailure
         return replayed is null ? shown : OfReplay(scenario, graded, replayed, place, origin);
     }
 
-    /// <summary>Shows a failure that was repeated with its events.</summary>
+    /// <summary>Shows a failure that was repeated as a traced run.</summary>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="graded">The failure that counts, without events.</param>
+    /// <param name="graded">The failure that counts, from an untraced run.</param>
     /// <param name="replayed">The second run.</param>
     /// <param name="place">The place where it is read.</param>
     /// <param name="origin">The origin of the run; null for the trial of the seed.</param>
@@ -79,7 +79,7 @@ internal sealed class ShownFailure
         return shown;
     }
 
-    /// <summary>Shows a run that has kept its events. It may have passed.</summary>
+    /// <summary>Shows a traced run. It may have passed.</summary>
     public static ShownFailure OfRun(Scenario scenario, TrialResult traced, ReportPlace place, RunOrigin? origin) =>
         OfReplay(scenario, FailureReport.WithoutEvents(scenario, traced), traced, place, origin);
 
@@ -115,7 +115,7 @@ internal sealed class ShownFailure
     /// <summary>Returns the picture as an HTML file; null if it can't be made.</summary>
     public byte[]? Page() => PageIn(_place.Folder);
 
-    /// <summary>Writes the picture into the repository, if the run has events, and names it in the report.</summary>
+    /// <summary>Writes the picture into the repository, if the run is traced, and names it in the report.</summary>
     /// <returns>The picture's path in the repository; null if there is none.</returns>
     public string? Draw()
     {

@@ -43,7 +43,7 @@ public sealed record ScheduleFile(
     /// <summary>Creates the file of a finding.</summary>
     /// <param name="lab">The lab's name.</param>
     /// <param name="scenario">The scenario's name.</param>
-    /// <param name="finding">The run. Its deviations have descriptions if it kept its events.</param>
+    /// <param name="finding">The run. Its deviations have descriptions if it was traced.</param>
     public static ScheduleFile Of(string lab, string scenario, Finding finding)
     {
         ArgumentNullException.ThrowIfNull(finding);

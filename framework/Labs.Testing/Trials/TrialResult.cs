@@ -14,7 +14,7 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     /// <summary>The reason why the trial was not checked; <see langword="null"/> if it was.</summary>
     public UncheckedCause? UncheckedCause { get; init; }
 
-    /// <summary>The group whose nodes a report calls servers, even without events; empty if there are several, null if unknown.</summary>
+    /// <summary>The group whose nodes a report calls servers, even if untraced; empty if there are several, null if unknown.</summary>
     [JsonInclude]
     internal string? ServerGroup { get; init; }
 

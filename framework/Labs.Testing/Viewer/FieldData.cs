@@ -4,7 +4,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Writes the student's fields for the script of a page, in columns like the events. See <c>history.js</c>.</summary>
-/// <param name="run">A run with events and fields.</param>
+/// <param name="run">A traced run that has recorded its fields.</param>
 /// <param name="textOf">Returns the number of a text in the page's list.</param>
 /// <param name="code">The page's lines of code.</param>
 internal sealed class FieldData(RunResult run, Func<string?, int> textOf, SourceExcerpts code)

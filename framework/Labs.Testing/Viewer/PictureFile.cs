@@ -8,7 +8,7 @@ public static class PictureFile
     /// <param name="root">The repository's root.</param>
     /// <param name="lab">The lab's name.</param>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="result">The trial with its events.</param>
+    /// <param name="result">The traced run.</param>
     /// <param name="commands">Commands that repeat the run, to paste into a shell.</param>
     /// <returns>The path relative to the root; null if the file can't be written, which is not treated as an error.</returns>
     public static string? Write(string root, string lab, Scenario scenario, TrialResult result, IReadOnlyList<string> commands) =>
@@ -18,7 +18,7 @@ public static class PictureFile
     /// <param name="root">The repository's root.</param>
     /// <param name="lab">The lab's name.</param>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="result">The trial with its events.</param>
+    /// <param name="result">The traced run.</param>
     /// <param name="commands">Commands that repeat the run, to paste into a shell.</param>
     /// <param name="pathFor">Converts the path of a source file into one that this process can open.</param>
     /// <returns>The path relative to the root; null if the file can't be written, which is not treated as an error.</returns>

@@ -16,7 +16,7 @@ namespace Labs.Testing;
 /// reveals the faults of its scenario, so students get none for trials with secret seeds.</para>
 /// </remarks>
 /// <param name="Title">The scenario as a sentence.</param>
-/// <param name="Result">The trial, run with its events and with <see cref="Simulation.Schedule.Everything"/> or a smaller schedule.</param>
+/// <param name="Result">The trial, as a traced run with <see cref="Simulation.Schedule.Everything"/> or a smaller schedule.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunPage(string Title, TrialResult Result)
 {

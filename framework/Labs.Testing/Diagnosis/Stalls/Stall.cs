@@ -10,7 +10,7 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
 {
-    /// <summary>Explains a run that has kept its events.</summary>
+    /// <summary>Explains a traced run.</summary>
     /// <returns>The explanation; null if the run didn't stall, if there is no chain, or if a probe has already shown a wrong
     /// state.</returns>
     public static Stall? In(RunResult run)

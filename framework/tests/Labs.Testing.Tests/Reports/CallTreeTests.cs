@@ -252,7 +252,7 @@ public sealed class CallTreeTests
     [Test]
     public void A_delay_beside_the_calls_is_not_blamed_even_if_the_trace_has_dropped_them([Values(200_000, 3000)] int traceLimit)
     {
-        var run = Run(toy => toy.LateAsync(toy.Begin(0, node => AskAsync(toy, node))), keepsTrace: true, traceLimit);
+        var run = Run(toy => toy.LateAsync(toy.Begin(0, node => AskAsync(toy, node))), isTraced: true, traceLimit);
         // Only woven code records its waits, so a note marks the place of this one.
         var note = run.Trace.Single(happened => happened.Text == "a delay begins");
         var wait = new WaitDetail { What = "a delay", Lasted = 600.Milliseconds() };
@@ -392,14 +392,14 @@ public sealed class CallTreeTests
 
     private static RunResult Run(Func<ToyCluster, Task> scenario)
     {
-        var traced = Run(scenario, keepsTrace: true);
-        Assert.That(traced.TraceHash, Is.EqualTo(Run(scenario, keepsTrace: false).TraceHash));
+        var traced = Run(scenario, isTraced: true);
+        Assert.That(traced.TraceHash, Is.EqualTo(Run(scenario, isTraced: false).TraceHash));
         return traced;
     }
 
-    private static RunResult Run(Func<ToyCluster, Task> scenario, bool keepsTrace, int traceLimit = 200_000)
+    private static RunResult Run(Func<ToyCluster, Task> scenario, bool isTraced, int traceLimit = 200_000)
     {
-        var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace, TraceLimit = traceLimit });
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = isTraced, TraceLimit = traceLimit });
         var trial = new Trial(world, NoCode, 4);
         return world.Run(async () =>
         {

@@ -44,7 +44,7 @@ public sealed class ShownCallTests
 
         var entry = run.Trace.Single(happened => happened.Event == EventKind.Enter);
         Assert.That((entry.Node, entry.Text), Is.EqualTo(("toy/1", "Ask(question: \"why\")")));
-        Assert.That(run.TraceHash, Is.EqualTo(Run(AskAsync, keepsTrace: false).TraceHash));
+        Assert.That(run.TraceHash, Is.EqualTo(Run(AskAsync, isTraced: false).TraceHash));
     }
 
     [Test]
@@ -103,9 +103,9 @@ public sealed class ShownCallTests
         Assert.That(run.Traffic, Is.Null);
     }
 
-    private RunResult Run(Func<World, IReadOnlyList<SimulatedNode>, Task> scenario, bool keepsTrace = true)
+    private RunResult Run(Func<World, IReadOnlyList<SimulatedNode>, Task> scenario, bool isTraced = true)
     {
-        var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace });
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = isTraced });
         return world.Run(async () =>
         {
             var nodes = world.AddGroup("toy", 2, (node, _) => _toy.Create<IToy>(node));

@@ -142,7 +142,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(AnswerOf(run), Does.Contain(words).And.Contain($" {SourceLines.Of(Source, way)}\n"));
-        Assert.That(run.TraceHash, Is.EqualTo(Run(client => GetAsync(client, way), keepsTrace: false).TraceHash));
+        Assert.That(run.TraceHash, Is.EqualTo(Run(client => GetAsync(client, way), isTraced: false).TraceHash));
     }
 
     [TestCase("resent", true)]
@@ -228,9 +228,9 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
         return report.WithEventsOf(new TrialResult(1, Verdict.Failed, run)) + "\n";
     }
 
-    private RunResult Run(Func<SimulatedNode, Task> ask, bool keepsTrace = true)
+    private RunResult Run(Func<SimulatedNode, Task> ask, bool isTraced = true)
     {
-        var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace });
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = isTraced });
         world.AddGroup("toy", 1, (node, _) => _toy.Create<IToy>(node));
         var client = world.AddClients("client", 1, (node, _) => _toy.Create<IToy>(node))[0];
         return world.Run(async () =>

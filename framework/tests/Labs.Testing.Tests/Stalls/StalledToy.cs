@@ -133,7 +133,7 @@ internal static class StalledToy
 
     private static readonly Subject Toy = Submissions.Load(Submissions.Compile("Labs.Toy", OptimizationLevel.Release, [Source]));
 
-    /// <summary>Runs the lab's only scenario; without events if their limit is 0.</summary>
+    /// <summary>Runs the lab's only scenario; untraced if the limit of events is 0.</summary>
     public static RunResult Run(string bug, int traceLimit = 200_000, int seconds = 2, bool hasJump = false)
     {
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = traceLimit > 0, TraceLimit = traceLimit });

@@ -73,7 +73,7 @@ public sealed class EndlessLoopTests
 
     [TestCase("for (int i = 0; i < 10_000; i++) Node.Persister.Save(new Hello(i));")]
     [TestCase("Sum(45_000_000); Sum(4_000_000);")]
-    public void A_long_loop_that_ends_passes_with_its_events_too(string code)
+    public void A_long_loop_that_ends_passes_in_a_traced_run_too(string code)
     {
         var subject = Load(code);
 

@@ -7,7 +7,7 @@ namespace Labs.Testing.Tests.Trials;
 /// <summary>Checks that slow code gets a smaller trial, which still reaches its ending.</summary>
 public sealed class SlowCodeTests
 {
-    // A debug build arranges the branches of these loops in another way. The log line doubles the steps of a run that keeps its events.
+    // A debug build arranges the branches of these loops in another way. The log line doubles the steps of a traced run.
     private const string Server = """
         using Labs.Framework;
         using Labs.Toy;
