@@ -3,7 +3,7 @@ namespace Labs.Simulation;
 /// <summary>Knows what the scenario is waiting for, and fails the run if the wait can't end.</summary>
 /// <remarks>Most waits have a time limit of their own. This class is the last resort: it reports that no event is left, or that the whole
 /// run has reached its limit of virtual time. Both messages name the wait, so that a student sees where the scenario is stuck.</remarks>
-internal sealed class ScenarioProgress(Kernel kernel)
+internal sealed class RunProgress(Kernel kernel)
 {
     /// <summary>A description of the current wait, such as 'a leader'. Setting it to null says that the wait has ended.</summary>
     public string? WaitingFor
