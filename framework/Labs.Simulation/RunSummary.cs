@@ -15,7 +15,7 @@ internal static class RunSummary
         if (end is RunEnd.Aborted(var error))
             throw error is SetupException ? error : new SuiteException(error);
         var failure = (end as RunEnd.Failed)?.Failure;
-        var events = kernel.Trace.ToList();
+        var events = kernel.Trace.Final.ToList();
         return new RunResult(
             WithCause(failure, kernel.Checks.Explanation),
             (end as RunEnd.Undecided)?.Reason,
@@ -29,6 +29,7 @@ internal static class RunSummary
         {
             Fields = kernel.Fields?.ToLog(events),
             Announcements = kernel.Announcer?.ToList() ?? [],
+            // The report of a stuck run compares the nodes' last states.
             FinalValues = failure?.Kind == FailureKind.Liveness ? kernel.States.FinalValues : [],
             Deviations = kernel.Deviations?.Used ?? [],
             UnusedKeys = kernel.Deviations?.Unused ?? [],
@@ -36,12 +37,14 @@ internal static class RunSummary
             Explanation = kernel.Checks.Explanation,
             Advice = kernel.Judge.Advice,
             Search = NotesOfSearch(world),
+            // A run that has skipped the probes is worth repeating with them.
             CanBeExplained = kernel.Checks.HasSkippedProbes && NeedsCause(failure),
+            // This is a mistake of the lab's author: if the run ended early, nobody would check the clients' operations.
             HasUncheckedHistory = world.HasHistory && !kernel.Judge.HasFinalChecks,
         };
     }
 
-    // A server can show its state through an optional interface, its probe. The first wrong state in it then begins the failure's reason.
+    // A server can show its state through an optional interface, its probe. If that showed a wrong state, the reason names it first.
     private static Failure? WithCause(Failure? failure, Explanation? wrongState) => wrongState is not null && NeedsCause(failure)
         ? failure with { Violation = failure.Violation with { Cause = wrongState.Violation } }
         : failure;

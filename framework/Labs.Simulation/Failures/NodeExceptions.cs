@@ -7,7 +7,10 @@ namespace Labs.Simulation;
 /// <para>An exception that the code doesn't catch arrives at <see cref="Report"/>. In addition, .NET announces each exception when it is
 /// thrown, before any catch block runs, and it then arrives at <see cref="NoteThrown"/>.</para>
 /// <para>One mistake is so common that it has its own reason: a call returns null if no reply came, and the code after the await uses that
-/// null. So this class watches the code that such a call resumes. The watching must add no event, because a seed must keep its run.</para>
+/// null. So this class watches the code that such a call resumes. The watching must add no event, or old seeds would give other
+/// runs.</para>
+/// <para>Two kinds of exception fail the run even if they are caught. They reveal state that the whole process shares, through which
+/// servers could talk without the network.</para>
 /// </remarks>
 /// <param name="owner">The life of the node, from its start to its crash.</param>
 internal sealed class NodeExceptions(Incarnation owner)
@@ -33,7 +36,7 @@ internal sealed class NodeExceptions(Incarnation owner)
         if (!owner.IsAlive || Kernel.IsOver)
             return;
         var suiteCode = owner.Node.World.SuiteCode;
-        // The lab's own code can run on a node, too. Its exceptions are not the student's.
+        // The lab's test suite has code on nodes, too, above all the scenario on the tester node. Its exceptions are not the student's.
         if (owner.IsTester || error is SetupException or FailureException or InconclusiveException || suiteCode.IsLabError(error))
             suiteCode.EndRunBy(error, isScenario: owner.IsTester);
         else if (error is NotImplementedException or MessageException)
@@ -45,14 +48,14 @@ internal sealed class NodeExceptions(Incarnation owner)
     /// <summary>Looks at an exception at the moment when it is thrown, even if the node's code will catch it.</summary>
     public void NoteThrown(Exception error)
     {
-        // The first two kinds reveal state that the whole process shares, through which servers could talk without messages. So catching
-        // them doesn't help. .NET remembers a failed static initializer, and throws the same exception to everybody.
+        // .NET remembers a failed static initializer, and throws the same exception to every server that uses the type.
         if (error is TypeInitializationException)
             Kernel.PendingFailures.NoteCaught($"{Address} used a type whose static initializer had failed, and caught the exception; correct the initializer: {MessageOf(error)}");
-        // All empty arrays and lists of a type share one enumerator, and these messages tell whether any server has moved it.
+        // All empty arrays and lists of a type share one enumerator, and the exception's text tells whether any server has moved it.
         if (error.GetType() == typeof(InvalidOperationException)
             && error.Message is "Enumeration already finished." or "Enumeration has not started. Call MoveNext.")
             Kernel.PendingFailures.NoteCaught($"{Address} read Current without an element, and caught the exception; read it only after MoveNext has returned true");
+        // This is a guess: the null could have another source.
         if (_callOfRunningCode is { } call && error is NullReferenceException or ArgumentNullException)
             _causedByMissingReply = (error, call);
     }
@@ -100,8 +103,8 @@ internal sealed class NodeExceptions(Incarnation owner)
     private Violation Describe(Exception error, string from)
     {
         string introduction = $"{Address} threw {error.GetType().Name} from {from}: ";
-        return _causedByMissingReply is var (known, call) && ReferenceEquals(error, known)
-            ? new Violation($"{introduction}{call.Unanswered}, so the call returned null")
+        return _causedByMissingReply is { } cause && ReferenceEquals(error, cause.Error)
+            ? new Violation($"{introduction}{cause.Call.Unanswered}, so the call returned null")
             : Violation.Quoting(introduction, MessageOf(error));
     }
 }

@@ -2,8 +2,8 @@ namespace Labs.Simulation;
 
 /// <summary>Limits how much the nodes of a run may log, so that a talkative submission can't make a run slow or huge.</summary>
 /// <remarks>Only a <i>traced</i> run, which records what happens for a report, formats and keeps log lines. But a traced and an untraced
-/// run must have the same result. So the limit on lines, which can help to fail a run, counts in both. The limit on characters is known
-/// only in a traced run, so it may do nothing but hide lines.</remarks>
+/// run must have the same result. The limit on lines can affect the result, because excess lines count towards the limit of
+/// endless loops. So lines are counted in both. Characters are known only in a traced run, so their limit must only hide lines.</remarks>
 internal sealed class LogLimits(Kernel kernel)
 {
     private const long CharactersMax = 50_000_000;

@@ -5,12 +5,20 @@ namespace Labs.Simulation;
 
 /// <summary>The thread on which a run's event loop runs. It also gets the run out of a submission's endless loop or recursion.</summary>
 /// <remarks>
-/// <para>Labs adds a counter to each loop and method of a submission (<see cref="StepBudget"/>), and each count is a <i>step</i>. If code
-/// uses up its steps or its stack, it must be stopped. An exception wouldn't do, because the code could catch it. So the counter calls
+/// <para>Labs adds a counter to each loop and method of a submission (<see cref="StepBudget"/>), and each count is a <i>step</i>. Code that
+/// uses up its steps or its stack must be stopped. An exception wouldn't do, because the code could catch it. So the counter calls
 /// <see cref="Park"/>, which blocks the thread right there. This is why a run never borrows its caller's thread.</para>
-/// <para>A parked thread waits until the run's result has been read. <see cref="EndParkedThreads"/> then lets it <i>unwind</i>: it throws
-/// exceptions until its stack is empty, which frees the run's memory.</para>
-/// <para>A change must keep two rules: only one thread runs events at a time, and an unwinding thread runs no check.</para>
+/// <para>A thread has one of three lives:</para>
+/// <list type="number">
+/// <item>Usually, it runs all events, then the checks of the finished run (such as linearizability), and wakes the caller.</item>
+/// <item>If a live node's code must be stopped, the thread fails the run, wakes the caller, and is parked.</item>
+/// <item>The code of a crashed node still runs until its next await, but must not fail the run. If that code must be stopped, the thread
+/// starts a replacement, which continues with the next event, and is parked.</item>
+/// </list>
+/// <para>After the run's result has been read, <see cref="EndParkedThreads"/> lets each parked thread <i>unwind</i>, to free its memory.
+/// Its counter then throws exceptions, until no catch block of the submission is left. The run is over by then, and keeps its end.</para>
+/// <para>A change must keep two rules. Only one thread runs at a time, which is why this class needs no lock. And an unwinding thread must
+/// run none of the scenario's checks.</para>
 /// </remarks>
 #pragma warning disable CA1001 // Disposing of _isRunOver would free nothing, and an unwinding thread may still set it.
 internal sealed class KernelThread(Kernel kernel)
@@ -21,7 +29,7 @@ internal sealed class KernelThread(Kernel kernel)
 
     private const int StackBytes = 16 * 1024 * 1024;
 
-    // The limit is low, because the report must read a full stack, which is slow. The rest of the stack is for our code and .NET's.
+    // This is low, because listing the frames of a deep recursion for a report is slow. The rest of the stack is for our code and .NET's.
     private const int StackBytesOfSubmission = 4 * 1024 * 1024;
 
     private readonly ManualResetEventSlim _isRunOver = new();
@@ -36,7 +44,7 @@ internal sealed class KernelThread(Kernel kernel)
     /// <summary>The thread's execution context before its first event. Each event starts from it.</summary>
     public ExecutionContext InitialContext { get; private set; } = null!;
 
-    /// <summary>Whether code has been stopped as an endless loop, even if that hasn't failed the run.</summary>
+    /// <summary>Whether any endless loop or recursion has been stopped, even if it was in a crashed node.</summary>
     public bool HasMetLoop => _parked.Count > 0 || kernel.Judge.End is RunEnd.Looped;
 
     /// <summary>Runs the event loop on a new thread, and blocks the caller until the run is over.</summary>
@@ -56,16 +64,19 @@ internal sealed class KernelThread(Kernel kernel)
     /// <remarks>The call ends only after <see cref="EndParkedThreads"/>.</remarks>
     public void Park(bool isStackFull)
     {
+        // Code also loses its steps if it exceeds another limit, such as that of messages without an await. That is an overrun, which
+        // must be read before RemoveHooks clears it.
         var overrun = StepBudget.Overrun;
-        // With no steps left, the submission's next step after the wait continues the unwinding.
+        // The counter stays at 0, so that it is triggered again by each step of the later unwinding.
         RemoveHooks(stepsLeft: 0);
         var frames = StudentFrames.OnStack(needsLines: !isStackFull);
         var parked = new ParkedThread(frames);
         _parked.Add(parked);
-        // The code of a crashed node runs to the end of its turn, but must not fail the run. However, if the scenario is running a nested
-        // event loop, the scenario itself is on this stack, and so the run can't go on.
-        if (kernel.Current is { IsAlive: false } && !kernel.IsInNestedLoop)
+        // Some scenarios call the event loop themselves. Their own code is then on this stack, so no other thread could continue the run.
+        bool canContinue = kernel.Current is { IsAlive: false } && !kernel.IsInNestedLoop;
+        if (canContinue)
         {
+            // A later report must not blame this loop's lines.
             kernel.Loops.Finder.Clear();
             StartThread();
         }
@@ -83,6 +94,7 @@ internal sealed class KernelThread(Kernel kernel)
 
     private void StartThread()
     {
+        // The writer that captures the submission's console output belongs to a thread, so a replacement must take it over.
         var console = StudentConsole.Current;
         var thread = new Thread(() => RunThread(console), StackBytes) { IsBackground = true, Name = "simulation" };
         _thread = thread;
@@ -103,7 +115,7 @@ internal sealed class KernelThread(Kernel kernel)
         }
         catch (Exception) when (ParkedThread.Unwinding is not null)
         {
-            // The thread was parked in a final check, and has now unwound.
+            // The thread was parked in a check of the finished run, and has now unwound.
             return;
         }
 
@@ -127,13 +139,14 @@ internal sealed class KernelThread(Kernel kernel)
             kernel.Judge.RunFinalChecks();
     }
 
-    // The counters in a submission and the callbacks of .NET are static, so they find their run through thread-static fields. Each hook
-    // that is installed here must be removed in RemoveHooks.
+    // The counters in a submission and the callbacks of .NET are static, so they find their run through thread-static fields. Each
+    // reference to the kernel that is set here must be cleared in RemoveHooks.
     private void InstallHooks()
     {
         SourceMarks.Kernel = kernel.IsTraced ? kernel : null;
         UncontrolledWork.Watch(kernel);
         FirstChanceExceptions.Watch(kernel);
+        // The steps are for one instant of virtual time. A run that records its events is slow, so it may get only a fraction of them.
         StepBudget.Grant(kernel, kernel.Options.StepLimitPerInstant / kernel.Options.LoopLimitDivisor);
         StepBudget.GrantStack(StackBytesOfSubmission);
     }
@@ -148,7 +161,6 @@ internal sealed class KernelThread(Kernel kernel)
 
     private void FailRun(Overrun? overrun, StackFrame[] frames, bool isStackFull)
     {
-        // A turn that exceeds another limit, such as that on messages, loses its remaining steps. The reason then names that limit.
         if (overrun is not null)
         {
             kernel.Judge.FailAtLimitOfTurn(overrun);

@@ -17,7 +17,7 @@ internal sealed class TurnContext : SynchronizationContext
         SetWaitNotificationRequired();
     }
 
-    public override void Post(SendOrPostCallback d, object? state) => _owner.Post(d, state);
+    public override void Post(SendOrPostCallback d, object? state) => _owner.Scheduler.Post(d, state);
 
     /// <summary>Runs a callback immediately, for example a cancellation token's registration that captured the context.</summary>
     public override void Send(SendOrPostCallback d, object? state)

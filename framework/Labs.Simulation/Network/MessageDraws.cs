@@ -7,8 +7,9 @@ namespace Labs.Simulation;
 /// <para>To simplify a failure, Labs repeats its run with a list of the faults and unusual delays that may still happen
 /// (<see cref="Deviations"/>). A drawn fault that isn't listed is left out. An ordinary run has no list, and all that is drawn
 /// happens.</para>
-/// <para>A seed must keep its run, and students keep such lists in files. So a change must keep each draw, and each name by which a list
-/// refers to a fault. For a new decision, add a purpose, and let it draw nothing with today's profiles.</para>
+/// <para>Old seeds must still give their runs, and students keep such lists in files. So a change must keep each draw, and each name by
+/// which a list refers to a fault. A new kind of fault needs a new purpose, and a chance of 0 in the existing profiles. All times are
+/// ticks.</para>
 /// </remarks>
 internal sealed class MessageDraws(Network network, Kernel kernel)
 {
@@ -16,7 +17,7 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     private static readonly MessageFault Duplicated = new("twice", "arrives twice");
     private static readonly MessageFault Late = new("late", "arrives late");
 
-    // The delays of a healthy network. If a delay is left out, the message takes the middle of this range.
+    // The delays of a healthy network. A delay that the list doesn't allow is replaced by the middle of this range.
     private static readonly NetworkProfile.Range UsualDelay = NetworkProfile.Labrpc.RequestDelay;
 
     private NetworkProfile Profile => network.Profile;
@@ -44,14 +45,14 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     }
 
     /// <summary>Returns how much later a second copy of a request arrives; null if there is none.</summary>
-    public long? DuplicateOfRequest(in Transmission message)
+    public long? DelayOfDuplicateRequest(in Transmission message)
     {
         bool isDuplicated = Occurs(Duplicated, Profile.DuplicateRequestPerMille, RandomStream.RequestDuplicate, message);
         return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomStream.RequestDuplicateDelay) : null;
     }
 
     /// <summary>Returns how much later a second copy of a reply arrives; null if there is none.</summary>
-    public long? DuplicateOfReply(in Transmission message)
+    public long? DelayOfDuplicateReply(in Transmission message)
     {
         bool isDuplicated = Occurs(Duplicated, Profile.DuplicateReplyPerMille, RandomStream.ReplyDuplicate, message);
         return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomStream.ReplyDuplicateDelay) : null;
@@ -68,9 +69,9 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     /// <summary>Returns the priority of a message's arrival among the events that are due at the same time.</summary>
     public ulong PriorityOfArrival(SimulatedNode target, ulong key)
     {
-        // The target has a say, because some runs give all events of a node one priority, or run them first in, first out.
+        // The priority also depends on the target, because some runs give all events of a node one priority.
         ulong draw = Draw(RandomStream.Arrival, key);
-        return target.Live?.Priorities.OfArrival(draw) ?? draw;
+        return target.Live?.Scheduler.Priorities.OfArrival(draw) ?? draw;
     }
 
     private static long Middle(NetworkProfile.Range range) => (range.Least.Ticks + range.Most.Ticks) / 2;
@@ -102,6 +103,7 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
         return Profile.LateReplyMin.Ticks + extra;
     }
 
+    // The seed also chooses the distribution of a run's delays. With one of them, all messages of a link take the same time.
     private long Delay(in Transmission message, NetworkProfile.Range range, RandomStream purpose) =>
         kernel.Exploration.Delay(purpose, message.Key, message.Link.Id, range.Least.Ticks, range.Most.Ticks);
 
@@ -119,7 +121,7 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     private bool AllowsDelay(in Transmission message, long ticks) =>
         Allows(new MessageFault("delay", $"takes {TimeSpan.FromTicks(ticks).TotalMilliseconds:0.###} ms"), message);
 
-    // Even small differences between delays can change a run. Those of one link are a single entry, so that they are left out together.
+    // Even small differences between delays can change a run. So the list has one entry for all such jitter on a link.
     private bool AllowsJitter(Link link)
     {
         link.HasJitter ??= kernel.Deviations?.Happens(

@@ -49,7 +49,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
         owner.Node.Disk = saved;
         owner.Node.Saves++;
         var content = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
-        owner.Kernel.Trace.AddToHash(TraceKind.Save, owner.Node.Index, content);
+        owner.Kernel.Trace.AddToHash(HashedAction.Save, owner.Node.Index, content);
         if (owner.Kernel.IsTraced)
             Record(state, snapshot, hasNewSnapshot: !saved.Snapshot.AsSpan().SequenceEqual(earlier));
         owner.EndEffect(EffectKind.Save);

@@ -10,6 +10,8 @@ namespace Labs.Simulation;
 internal sealed class RequestHandlers(Incarnation owner)
 {
     private readonly Dictionary<Type, Action<Envelope>> _handlers = [];
+
+    // The order of this set depends only on its additions and removals, and not on hash codes, so it is the same in every process.
     private readonly HashSet<Envelope> _openRequests = [];
 
     private Kernel Kernel => owner.Kernel;
@@ -69,7 +71,7 @@ internal sealed class RequestHandlers(Incarnation owner)
 
     private void Register(MessageType type, Action<Envelope> handler)
     {
-        bool isOnThread = owner.CheckThread();
+        bool isOnThread = owner.Guard.CheckThread();
         if (!isOnThread)
             return;
         // A node can crash in its constructor, whose code then runs on without any effect.
@@ -83,18 +85,21 @@ internal sealed class RequestHandlers(Incarnation owner)
         Network.HandledRequests.Add(type.Name);
     }
 
-    // For a report, the reply is attributed to the student's line that created it. If that line is unknown, it gets the fallback.
+    // For a report, the reply is attributed to the student's line that created it. If that is unknown, the fallback line is used.
     private void Reply(Envelope request, object? reply, Origin? fallback)
     {
         if (reply is null)
             throw new MessageException($"The handler of {request.Type.Name} returned null; return a reply. To the caller, null means that no reply came.");
-        if (!owner.BeginEffect(EffectKind.Reply))
+        // A scenario can crash the node just before or after the reply. Before it, the request is still open, so the crash ends the call.
+        bool happens = owner.BeginEffect(EffectKind.Reply);
+        if (!happens)
             return;
         _openRequests.Remove(request);
         Network.SendReply(owner, request, reply, Kernel.Trail?.MakerOf(reply) ?? fallback);
         owner.EndEffect(EffectKind.Reply);
     }
 
+    // Nobody awaits this method, and it catches all exceptions.
     private async void ReplyLater<TReply>(Envelope request, Task<TReply>? reply, Origin? registeredAt)
     {
         // These two only serve reports: they find out where the handler waits, and at which line it returns.

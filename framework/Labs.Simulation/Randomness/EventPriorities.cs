@@ -1,13 +1,13 @@
 namespace Labs.Simulation;
 
-/// <summary>Gives each event of a node its priority, which orders the events that are due at the same virtual time.</summary>
+/// <summary>Gives each event of a node its priority. Of the events that are due at the same virtual time, the lowest runs first.</summary>
 /// <remarks>
-/// <para>The seed chooses one method for the whole run (<see cref="Interleaving"/>). Usually, each event gets a random priority. In
+/// <para>The seed chooses one strategy for the whole run (<see cref="Interleaving"/>). Usually, each event gets a random priority. In
 /// probabilistic concurrency testing (PCT), all events of a node share one priority instead, so that a node can be starved. That priority
 /// changes at a few random points, and the time between two of them is an <i>epoch</i>. <see cref="Exploration.Priority"/> picks the
-/// priority that the run's method uses.</para>
-/// <para>Each life of a node has its own object, whose draws depend only on the seed and on the number of that life's earlier events. So
-/// removing a fault elsewhere doesn't change them. A seed must keep its run, so a change must keep each draw.</para>
+/// priority that the run's strategy uses.</para>
+/// <para>A node gets a new object of this class at each start. Its draws depend only on the seed and on the number of the node's events
+/// since then, so removing a fault elsewhere doesn't change them. Old seeds must still give their runs, so keep each draw as it is.</para>
 /// </remarks>
 internal sealed class EventPriorities
 {
@@ -17,7 +17,7 @@ internal sealed class EventPriorities
     private readonly ulong _key;
     private readonly ulong _seedOfPriorities;
     private readonly bool _isFirstInFirstOut;
-    private ulong _events;
+    private ulong _eventCount;
     private ulong _epoch;
     private ulong _priorityOfEpoch;
 
@@ -28,7 +28,8 @@ internal sealed class EventPriorities
         _key = ((ulong)node.Index << 32) | (uint)life;
         _seedOfPriorities = KeyedRandom.Series(kernel.Seed, RandomStream.Priority, _key);
         _priorityOfEpoch = _exploration.PriorityOfEpoch(_key, _epoch);
-        // To simplify a failure, Labs can leave out a node's random order, just as it leaves out a fault.
+        // To simplify a failure, Labs repeats its run with a list of the disturbances that may happen. A node's random order is one of
+        // them. Such lists are stored in files, so the name 'order ...' must stay.
         bool isOrderRandom = kernel.Deviations?.Happens(
             $"order {node.Address}", () => $"activities of {node.Address} that are ready at the same time run in a random order") ?? true;
         _isFirstInFirstOut = !isOrderRandom;
@@ -37,7 +38,7 @@ internal sealed class EventPriorities
     /// <summary>Draws the priority of the next event that the node queues, such as a timer or the code after an await.</summary>
     public ulong Next()
     {
-        ulong number = _events++;
+        ulong number = _eventCount++;
         if (_isFirstInFirstOut)
             return Exploration.FirstInFirstOut;
         if (_exploration.IsChangePoint(_key, number))

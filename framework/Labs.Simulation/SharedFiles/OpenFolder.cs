@@ -54,7 +54,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
             throw SharedFileName.Missing(name);
         if (!owner.BeginEffect(EffectKind.Rename))
             return;
-        owner.Kernel.Trace.AddToHash(TraceKind.Rename, owner.Node.Index, Content.Hash([name, newName]));
+        owner.Kernel.Trace.AddToHash(HashedAction.Rename, owner.Node.Index, Content.Hash([name, newName]));
         int written = folder.LastChangeOf(name);
         int noted = owner.Record(EventKind.Rename, $"{name} to {newName}", origin, rename => rename with { WrittenIn = written });
         folder.NoteChange(name, noted);
@@ -67,7 +67,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
     {
         if (!owner.BeginEffect(EffectKind.Write))
             return;
-        owner.Kernel.Trace.AddToHash(TraceKind.Write, owner.Node.Index, Content.Hash([name, text]));
+        owner.Kernel.Trace.AddToHash(HashedAction.Write, owner.Node.Index, Content.Hash([name, text]));
         string what = variant == EventVariant.Incomplete ? $"a part of {name}" : name;
         int noted = owner.Record(EventKind.Write, what, origin, write => write with { Variant = variant });
         folder.NoteChange(name, noted);

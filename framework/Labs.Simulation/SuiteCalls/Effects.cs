@@ -35,16 +35,17 @@ internal class Effects<TContract> : DispatchProxy
         if (!_owner.BeginEffect(EffectKind.Callback))
             return null;
         var trace = _owner.Kernel.Trace;
-        trace.AddToHash(TraceKind.Callback, _owner.Node.Index, Content.Hash(copies));
-        int cause = trace.Cause;
+        trace.AddToHash(HashedAction.Callback, _owner.Node.Index, Content.Hash(copies));
+        int cause = trace.Causes.Current;
         if (_owner.Kernel.IsTraced)
         {
             string text = $"{targetMethod!.Name}({Content.Describe(copies)})";
-            trace.Cause = _owner.Record(EventKind.Call, text, _owner.Kernel.Trail?.Take(), static call => call with { Value = call.Text });
+            var origin = _owner.Kernel.Trail?.Take();
+            trace.Causes.Current = _owner.Record(EventKind.Call, text, origin, static call => call with { Value = call.Text });
         }
 
         _owner.Node.World.SuiteCode.Run(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
-        trace.Cause = cause;
+        trace.Causes.Current = cause;
         _owner.Kernel.Trail?.Entries.LeaveOut(targetMethod!.Name);
         _owner.EndEffect(EffectKind.Callback);
         return null;

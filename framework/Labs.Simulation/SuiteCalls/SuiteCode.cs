@@ -33,12 +33,13 @@ internal sealed class SuiteCode(SimulatedNode tester)
     }
 
     /// <summary>Queues an action that completes a task of the scenario, so that this doesn't happen inside a server's code.</summary>
-    public void CompleteTask(Action complete) => Tester.Schedule(Kernel.Now, new CancelableEvent(static run => ((Action)run!)(), complete));
+    public void CompleteTask(Action complete) =>
+        Tester.Scheduler.Schedule(Kernel.Now, new CancelableEvent(static run => ((Action)run!)(), complete));
 
     /// <summary>Ends the run because the suite's code has thrown an exception.</summary>
     /// <param name="error">The exception.</param>
-    /// <param name="isScenario">Whether the scenario's own body threw it. Unlike an invariant, such a check may rely on the faults that the
-    /// scenario has injected. So it doesn't count while Labs leaves one of them out, to simplify a failure.</param>
+    /// <param name="isScenario">Whether the scenario's own body threw it, and not an invariant. The scenario's checks may rely on its
+    /// faults. So if Labs has left out a fault to simplify a failure, their failures make the run inconclusive.</param>
     public void EndRunBy(Exception error, bool isScenario = false)
     {
         // The report must name the phase of the scenario in which the exception was thrown.

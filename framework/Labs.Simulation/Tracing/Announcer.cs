@@ -45,7 +45,7 @@ internal sealed class Announcer(Trace trace)
 
     /// <summary>Returns the changes of the story, oldest first, with the final numbers of their events.</summary>
     public IReadOnlyList<Announcement> ToList() =>
-        _changes.ConvertAll(change => change with { AfterEvent = trace.FinalNumberUpTo(change.AfterEvent) });
+        _changes.ConvertAll(change => change with { AfterEvent = trace.Final.NumberOfLastUpTo(change.AfterEvent) });
 
     private void End(Story story)
     {

@@ -1,8 +1,9 @@
 namespace Labs.Simulation;
 
-/// <summary>What a report still needs of the oldest events, after a full trace has dropped them.</summary>
+/// <summary>A summary of the oldest events of a run, which the trace has dropped because it had reached its limit.</summary>
 /// <remarks>A report shows values for each node, such as its term. An event contains only the values that it has changed. So without the
-/// last values in the dropped events, the report couldn't show a node's state at the first event that is left.</remarks>
+/// last values in the dropped events, the report couldn't show a node's state at the first event that is left. The summary must
+/// stay small: it has one entry for each node, however many events are dropped.</remarks>
 internal sealed class DroppedEvents
 {
     // For each node, an event that contains all its last values. An inactive node has crashed or is paused.
@@ -25,13 +26,15 @@ internal sealed class DroppedEvents
     }
 
     /// <summary>Returns one event with all last values for each node that was active at the end of the dropped events.</summary>
+    /// <remarks>An event of a crashed or paused node would wrongly suggest that its code was running then.</remarks>
     public List<TraceEvent> LastStates() =>
-        [.. _nodes.Values.Where(node => !node.IsInactive && node.Summary.State is [_, ..]).Select(node => node.Summary)];
+        [.. _nodes.Values.Where(node => !node.IsInactive && node.Summary.State?.Count > 0).Select(node => node.Summary)];
 
     private static TraceEvent WithChangesOf(TraceEvent dropped, TraceEvent summary)
     {
         var changed = dropped.State ?? [];
         var unchanged = (summary.State ?? []).Where(value => changed.All(other => other.Name != value.Name));
+        // CutOff lists the nodes that this one can't reach. An event that changes it also has a state.
         return summary with { State = [.. unchanged, .. changed], CutOff = dropped.CutOff ?? summary.CutOff };
     }
 }

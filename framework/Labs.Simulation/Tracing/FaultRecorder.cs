@@ -1,8 +1,8 @@
 namespace Labs.Simulation;
 
-/// <summary>Adds a scenario's faults, such as cut links and pauses, and their ends to the record of a run.</summary>
-/// <remarks>A fault enters the run's hash, which must be the same whenever the seed is. Its description is recorded only if the run is
-/// <i>traced</i> for a report.</remarks>
+/// <summary>Records when a scenario's faults begin and end, such as cut links and pauses.</summary>
+/// <remarks>Only the fault's node enters the run's hash; the consequences enter it by themselves. Old seeds must keep their hashes, so
+/// add nothing to that. The description is recorded only if the run is <i>traced</i> for a report.</remarks>
 internal sealed class FaultRecorder(World world)
 {
     private Kernel Kernel => world.Kernel;
@@ -11,11 +11,11 @@ internal sealed class FaultRecorder(World world)
     /// <param name="node">The node at which a report shows it; null if it concerns the whole network.</param>
     /// <param name="kind">The kind of fault.</param>
     /// <param name="text">The details, for readers.</param>
-    /// <param name="variant">The special case of the kind, for code that reads the trace.</param>
-    /// <param name="value">See <see cref="TraceEvent.Value"/>.</param>
+    /// <param name="variant">A special case for code that reads the trace, such as a clock that jumps backward.</param>
+    /// <param name="value">The fault's amount, such as '5 % fast'.</param>
     public void Record(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default, string? value = null)
     {
-        Kernel.Trace.AddToHash(TraceKind.Fault, node?.Index ?? 0, content: 0);
+        Kernel.Trace.AddToHash(HashedAction.Fault, node?.Index ?? 0, content: 0);
         if (!Kernel.IsTraced)
             return;
         var fault = TraceEvent.Of(world.Now, node?.Address ?? "world", kind, text) with { Variant = variant, Value = value };
@@ -32,7 +32,7 @@ internal sealed class FaultRecorder(World world)
             Kernel.States.NoteCut(node, cause);
     }
 
-    /// <summary>Tells the reader of a report that the scenario ends all faults. This doesn't enter the hash.</summary>
+    /// <summary>Tells the reader of a report that the scenario ends all faults. Each end is recorded separately.</summary>
     public void RecordEndOfAllFaults() =>
         Kernel.Trace.Record(TraceEvent.Of(world.Now, "tester", EventKind.Story, "all faults end") with { Variant = EventVariant.EndsFault });
 }

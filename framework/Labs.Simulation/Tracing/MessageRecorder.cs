@@ -4,8 +4,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>A trace has two parts. Every run has a hash of what happened, which shows whether two runs were the same. Only a <i>traced</i> run
 /// also records a list of events, for a report. Each recorded event has a number, by which later events name it as their cause.</para>
-/// <para>So every run must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In an untraced run, the descriptions of
-/// messages are empty and the events' numbers mean nothing, so neither may affect the run.</para>
+/// <para>So all runs of one seed must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In an untraced run, the
+/// descriptions of messages are empty and the events' numbers mean nothing, so neither may affect the run.</para>
 /// </remarks>
 internal sealed class MessageRecorder(Kernel kernel)
 {
@@ -18,7 +18,7 @@ internal sealed class MessageRecorder(Kernel kernel)
     public long LateReplies { get; private set; }
 
     /// <summary>Lets a report list the messages with which a submission has exceeded a lab's limit; null in an untraced run.</summary>
-    /// <remarks>A scenario reads a counter before and after the time that it limits. So the meter must see each reading, too.</remarks>
+    /// <remarks>To check a limit, a scenario subtracts two readings of a counter. So the meter must see each reading, too.</remarks>
     public TrafficMeter? Meter { get; } = kernel.IsTraced ? new TrafficMeter(kernel) : null;
 
     /// <summary>Returns <see cref="CallsSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
@@ -30,7 +30,7 @@ internal sealed class MessageRecorder(Kernel kernel)
     /// <summary>Records a request, and fills in the envelope's members for the trace.</summary>
     public void RequestSent(Incarnation sender, Envelope envelope, object request, long size)
     {
-        kernel.Trace.AddToHash(TraceKind.Send, sender.Node.Index, envelope.Key);
+        kernel.Trace.AddToHash(HashedAction.Send, sender.Node.Index, envelope.Key);
         if (!kernel.IsTraced)
         {
             Count(sender, envelope, size, isReply: false, origin: null);
@@ -43,7 +43,7 @@ internal sealed class MessageRecorder(Kernel kernel)
         envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
         envelope.SuiteMethod = origin?.SuiteCall?.Method;
         Count(sender, envelope, size, isReply: false, origin);
-        // Each event of a call refers to the event that sent the request, and so does that event itself.
+        // All events of a call contain the number of its first event. That is the next one, so its number is needed in advance.
         envelope.SendEvent = kernel.Trace.NextNumber;
         envelope.Record(envelope.Source, EventKind.Send, envelope.Text, content: envelope.Content, size: size, origin: origin);
         kernel.States.RecordFromMessage(envelope.Source, request);
@@ -52,11 +52,11 @@ internal sealed class MessageRecorder(Kernel kernel)
     /// <summary>Records that a request reaches its handler. It becomes the cause of what the handler does.</summary>
     public void RequestReceived(Envelope request)
     {
-        kernel.Trace.AddToHash(TraceKind.Receive, request.Target.Index, request.Key);
+        kernel.Trace.AddToHash(HashedAction.Receive, request.Target.Index, request.Key);
         if (!kernel.IsTraced)
             return;
-        kernel.Trace.BeginActivity();
-        kernel.Trace.Cause = request.Record(request.Target, EventKind.Receive, request.Text, request.SendEvent);
+        kernel.Trace.Activities.Begin();
+        kernel.Trace.Causes.Current = request.Record(request.Target, EventKind.Receive, request.Text, request.SendEvent);
     }
 
     /// <summary>Records a reply, and returns its description and the number of its event.</summary>
@@ -65,7 +65,7 @@ internal sealed class MessageRecorder(Kernel kernel)
     {
         var trace = kernel.Trace;
         Count(sender, request, size, isReply: true, origin);
-        trace.AddToHash(TraceKind.Reply, sender.Node.Index, key);
+        trace.AddToHash(HashedAction.Reply, sender.Node.Index, key);
         string text = kernel.IsTraced ? request.DescribeReply(reply) : "";
         int sendEvent = kernel.IsTraced
             ? request.Record(request.Target, EventKind.Reply, text, content: contentHash, size: size, origin: origin)
@@ -79,16 +79,16 @@ internal sealed class MessageRecorder(Kernel kernel)
     public void ReplyReceived(in ReplyEnvelope reply)
     {
         var request = reply.Request;
-        kernel.Trace.AddToHash(TraceKind.Answer, request.Source.Index, request.Key);
+        kernel.Trace.AddToHash(HashedAction.Answer, request.Source.Index, request.Key);
         if (kernel.IsTraced)
-            kernel.Trace.Cause = request.Record(request.Source, EventKind.Answer, reply.Text, reply.SendEvent);
+            kernel.Trace.Causes.Current = request.Record(request.Source, EventKind.Answer, reply.Text, reply.SendEvent);
     }
 
     /// <summary>Records that a call returns null. That becomes the cause of what the caller does next.</summary>
     public void CallEndedWithoutReply(Envelope request)
     {
         if (kernel.IsTraced && request.Call.Caller.IsAlive)
-            kernel.Trace.Cause = request.Record(request.Source, EventKind.Timeout, value: null);
+            kernel.Trace.Causes.Current = request.Record(request.Source, EventKind.Timeout, value: null);
     }
 
     /// <summary>Records a reply for which the caller no longer waits. No node sees it, so it doesn't enter the hash.</summary>
@@ -102,7 +102,7 @@ internal sealed class MessageRecorder(Kernel kernel)
     /// <summary>Records the loss of a request or its reply, and returns the number of its event.</summary>
     public int MessageLost(Envelope request, int sendEvent, string reason, EventVariant variant)
     {
-        kernel.Trace.AddToHash(TraceKind.Lost, request.Source.Index, request.Key);
+        kernel.Trace.AddToHash(HashedAction.Lost, request.Source.Index, request.Key);
         if (!kernel.IsTraced)
             return Trace.NoEvent;
         int lossEvent = request.Record(request.Source, EventKind.Lost, reason, sendEvent);

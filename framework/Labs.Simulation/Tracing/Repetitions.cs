@@ -9,7 +9,7 @@ internal static class Repetitions
     private const int RequestsPerSecondMax = 200;
 
     /// <summary>Whether the last events show a node that repeats one request far more often than any heartbeat.</summary>
-    public static bool EndInFlood(List<TraceEvent> events)
+    public static bool AreAtEndOf(List<TraceEvent> events)
     {
         var sample = events.TakeLast(EventsOfSample).ToList();
         long allowed = (sample[^1].At - sample[0].At).Ticks * RequestsPerSecondMax / TimeSpan.TicksPerSecond;

@@ -125,7 +125,7 @@ internal sealed class EventRecorder(World world)
         byte[] bytes = MessageCodec.Encode(new Reported<T>(value));
         if (!server.BeginEffect(EffectKind.Callback))
             return;
-        world.Kernel.Trace.AddToHash(TraceKind.Callback, server.Node.Index, MessageCodec.Hash(bytes));
+        world.Kernel.Trace.AddToHash(HashedAction.Callback, server.Node.Index, MessageCodec.Hash(bytes));
         Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.Trail?.Take());
         server.EndEffect(EffectKind.Callback);
     }

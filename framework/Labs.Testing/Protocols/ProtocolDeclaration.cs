@@ -85,7 +85,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
             return;
         RequestCount++;
         var asked = request.Record(server.Node, value);
-        Cluster.World.Kernel.Trace.BeginSegment(asked.Traced);
+        Cluster.World.Kernel.Trace.Causes.BeginSegment(asked.Traced);
         _pending.Add(asked);
         await SimulatedNode.NotNull(request.CallAsync(program, value));
         _pending.Remove(asked);

@@ -160,7 +160,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             return new InconclusiveException("the failure may depend on a fault that was left out");
         var cause = breach.Because ?? protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
         _world.Kernel.Waits?.NoteDemand(server, cause?.Traced ?? 0);
-        _world.Kernel.Trace.BeginSegment(cause?.Traced ?? 0);
+        _world.Kernel.Trace.Causes.BeginSegment(cause?.Traced ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds((_world.Now - _start).Ticks / TimeSpan.TicksPerMillisecond));
         string wrong = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
         string lasted = FollowsLateRequests ? $"{time} since the last request" : time;

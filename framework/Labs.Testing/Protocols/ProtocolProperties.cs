@@ -62,7 +62,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             if (breach is null)
                 return;
             var world = protocol.Cluster.World;
-            world.Kernel.Trace.BeginSegment(happened.Traced);
+            world.Kernel.Trace.Causes.BeginSegment(happened.Traced);
             foreach (var cited in new[] { happened, breach.Because }.OfType<ProtocolEvent>())
                 world.Nodes[cited.Server].Cite(cited.Traced);
             throw rule.Fail(world, $"{happened.DescribeBeside(breach.Because)}, but {breach.Message}{Cite(breach.Because, happened)}");

@@ -131,7 +131,7 @@ public sealed class RunJudgeTests
         Cause(kernel.Judge, "advice");
         Cause(kernel.Judge, "a timeout");
 
-        Assert.That(kernel.Trace.ToList().Select(happened => happened.Event), Is.EqualTo([EventKind.Story, EventKind.Failure]));
+        Assert.That(kernel.Trace.Final.ToList().Select(happened => happened.Event), Is.EqualTo([EventKind.Story, EventKind.Failure]));
     }
 
     [Test]
@@ -152,7 +152,7 @@ public sealed class RunJudgeTests
 
         Cause(world.Kernel.Judge, "a timeout");
 
-        var notes = world.Kernel.Trace.ToList().Where(happened => happened.Variant == EventVariant.QueuedCall);
+        var notes = world.Kernel.Trace.Final.ToList().Where(happened => happened.Variant == EventVariant.QueuedCall);
         Assert.That(notes.Select(note => note.Value), Is.EqualTo([clients[0].Address, clients[1].Address]));
     }
 

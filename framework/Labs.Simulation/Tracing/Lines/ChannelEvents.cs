@@ -14,7 +14,7 @@ internal sealed class ChannelEvents
     {
         var reading = _readings.GetValue(reader, _ => new Reading());
         // Different activities may well queue at one channel, and so may a pool of workers that starts together.
-        bool isRepeated = reading.Activity == Trace.Activity && reading.At < kernel.Now;
+        bool isRepeated = reading.Activity == Activities.Current && reading.At < kernel.Now;
         if (!reading.IsJudged && HasWaitingRead(reader))
         {
             reading.IsJudged = true;
@@ -22,7 +22,7 @@ internal sealed class ChannelEvents
                 Note(kernel, EventVariant.SecondRead, "reads from a channel while its earlier read still waits", line);
         }
 
-        reading.Activity = Trace.Activity;
+        reading.Activity = Activities.Current;
         reading.At = kernel.Now;
     }
 

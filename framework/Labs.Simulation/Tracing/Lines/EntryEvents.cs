@@ -18,7 +18,7 @@ internal sealed class EntryEvents
     /// <summary>Begins a call, and returns whether it is shown. A call that only reads the node's state is not.</summary>
     public bool Begin(Kernel kernel, string method)
     {
-        if (kernel.IsOver || kernel.Current is not { IsAlive: true, IsTester: false, IsInspected: false })
+        if (kernel.IsOver || kernel.Current is not { IsAlive: true, IsTester: false, Guard.IsInspected: false })
             return false;
         _method = WithoutAssembly(method);
         bool isShown = _leftOut != method && _leftOut != _method;

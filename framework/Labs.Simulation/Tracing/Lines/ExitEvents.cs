@@ -36,7 +36,7 @@ internal sealed class ExitEvents(ByteResults results)
         if (RunningNode(kernel) is not { } node || kernel.Trail!.Entries.IsFromOtherLab(method))
             return;
         var task = result as Task ?? Task.FromResult(result);
-        var call = new OpenCall(method, task, kernel.Now, Trace.Activity) { Origin = origin, HasResult = hasResult };
+        var call = new OpenCall(method, task, kernel.Now, Activities.Current) { Origin = origin, HasResult = hasResult };
         if (call.Task.IsCompleted)
             Note(node, call, origin ?? _lastCompleted);
         else
@@ -50,14 +50,14 @@ internal sealed class ExitEvents(ByteResults results)
             return;
         bool isOwnMethod = _open.GetValueOrDefault(node) is [.., var last] && last.Task == answer;
         if (!isOwnMethod)
-            Watch(node, new OpenCall(method, answer, kernel.Now, Trace.Activity) { Origin = origin, Variant = EventVariant.FromSuite });
+            Watch(node, new OpenCall(method, answer, kernel.Now, Activities.Current) { Origin = origin, Variant = EventVariant.FromSuite });
     }
 
     /// <summary>Watches the task of a handler for <see cref="ReturnOf"/>. Its result needs no event, because the reply is one.</summary>
     public void WatchHandler(Incarnation node, Task? reply)
     {
         if (reply is { IsCompleted: false })
-            Watch(node, new OpenCall(Method: null, reply, node.Kernel.Now, Trace.Activity));
+            Watch(node, new OpenCall(Method: null, reply, node.Kernel.Now, Activities.Current));
     }
 
     /// <summary>Returns the line that completed the task of a handler; null if it is unknown.</summary>
@@ -101,7 +101,7 @@ internal sealed class ExitEvents(ByteResults results)
     }
 
     private static Incarnation? RunningNode(Kernel kernel) =>
-        kernel is { IsOver: false, Current: { IsAlive: true, IsTester: false, IsInspected: false } node } ? node : null;
+        kernel is { IsOver: false, Current: { IsAlive: true, IsTester: false, Guard.IsInspected: false } node } ? node : null;
 
     private void Watch(Incarnation node, OpenCall call)
     {

@@ -17,7 +17,7 @@ internal sealed class ShownValues(Incarnation owner)
     {
         try
         {
-            return owner.Inspect(read, static read => ValueText.Of(read()))!;
+            return owner.Guard.Inspect(read, static read => ValueText.Of(read()))!;
         }
         catch (FailureException)
         {

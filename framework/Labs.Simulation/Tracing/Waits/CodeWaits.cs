@@ -47,14 +47,14 @@ internal sealed class CodeWaits(Kernel kernel)
     public void SetAlarm(CancelableEvent alarm, long localTicks)
     {
         if (Running is { } node)
-            _alarms[(node, Trace.Activity)] = new Alarm(alarm, TimeSpan.FromTicks(node.Node.Clock.WorldTimeAfter(localTicks)));
+            _alarms[(node, Activities.Current)] = new Alarm(alarm, TimeSpan.FromTicks(node.Node.Clock.WorldTimeAfter(localTicks)));
     }
 
     /// <summary>Records the line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
     public void Promise(Task task, SourceLine line)
     {
         if (!task.IsCompleted)
-            _unawaited = (task, line, kernel.Trace.Segment);
+            _unawaited = (task, line, kernel.Trace.Causes.Segment);
     }
 
     /// <summary>Records that a node's code has returned a task to the framework. If no line awaits anything, the line that has taken a
@@ -62,7 +62,7 @@ internal sealed class CodeWaits(Kernel kernel)
     /// <remarks>The two tasks differ if the suite has wrapped the node's task.</remarks>
     public void Return(Task? task)
     {
-        if (task is { IsCompleted: false } && _unawaited is var (promised, line, segment) && segment == kernel.Trace.Segment)
+        if (task is { IsCompleted: false } && _unawaited is var (promised, line, segment) && segment == kernel.Trace.Causes.Segment)
             Await(promised, line);
     }
 
@@ -86,7 +86,7 @@ internal sealed class CodeWaits(Kernel kernel)
             return;
         var awaited = new Awaited(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
         var begin = Reserve(node, EventKind.Waits, "", line) with { Activity = activity };
-        _timers[timer] = (node, new Wait(null, awaited, kernel.Trace.Segment) { Begin = begin });
+        _timers[timer] = (node, new Wait(null, awaited, kernel.Trace.Causes.Segment) { Begin = begin });
     }
 
     /// <summary>Forgets the wait for a timer that is stopped or set again.</summary>
@@ -114,7 +114,7 @@ internal sealed class CodeWaits(Kernel kernel)
             return;
         if (task is not null && IsAsyncMethod(task))
         {
-            if (_last is { Begin.Caller: null } inner && inner.Segment == kernel.Trace.Segment)
+            if (_last is { Begin.Caller: null } inner && inner.Segment == kernel.Trace.Causes.Segment)
                 inner.Begin = inner.Begin with { Caller = line };
             return;
         }
@@ -126,7 +126,7 @@ internal sealed class CodeWaits(Kernel kernel)
         if (awaited.Variant == EventVariant.ForDelay)
             _alarms.Remove((node, begin.Activity));
         var alarm = _alarms.GetValueOrDefault((node, begin.Activity));
-        _last = new Wait(task, awaited, kernel.Trace.Segment) { Begin = begin, Holder = awaited.Holder, Alarm = alarm };
+        _last = new Wait(task, awaited, kernel.Trace.Causes.Segment) { Begin = begin, Holder = awaited.Holder, Alarm = alarm };
         var place = (node, begin.Activity, line);
         _open.TryAdd(place, []);
         var waits = _open[place];
@@ -143,16 +143,16 @@ internal sealed class CodeWaits(Kernel kernel)
         if (!_waitingLines.Contains(number))
             return;
         var line = new SourceLine(file, number);
-        if (Running is not { } node || !_open.TryGetValue((node, Trace.Activity, line), out var waits)
+        if (Running is not { } node || !_open.TryGetValue((node, Activities.Current, line), out var waits)
             || waits.FindLastIndex(wait => wait.Task?.IsCompleted != false) is not (>= 0 and var index))
             return;
         // A channel serves its oldest wait first, unless this await didn't have to wait at all.
-        if (waits[index].Task is null && waits[index].Segment != kernel.Trace.Segment)
+        if (waits[index].Task is null && waits[index].Segment != kernel.Trace.Causes.Segment)
             index = waits.FindIndex(wait => wait.Task is null);
         var wait = waits[index];
         waits.RemoveAt(index);
         if (waits.Count == 0)
-            _open.Remove((node, Trace.Activity, line));
+            _open.Remove((node, Activities.Current, line));
         if (wait.For.Variant == EventVariant.ForDelay)
             kernel.Waits!.Ends.EndDelay(line, wait.Begin.At);
         End(wait);

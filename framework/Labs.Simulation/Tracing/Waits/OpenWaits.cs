@@ -103,18 +103,18 @@ internal sealed class OpenWaits(Kernel kernel)
     public void Call(Task returned, Incarnation node)
     {
         const string Text = "the scenario calls this node, and never gets a result";
-        kernel.Trace.BeginActivity();
-        int cause = kernel.Trace.Cause;
+        kernel.Trace.Activities.Begin();
+        int cause = kernel.Trace.Causes.Current;
         if (_operations.GetValueOrDefault(cause) == node.Node.Address)
         {
             _operations.Remove(cause);
             _shownCalls[returned] = cause;
-            kernel.Trace.Amend(cause, begin => begin with { Activity = Trace.Activity });
+            kernel.Trace.Amend(cause, begin => begin with { Activity = Activities.Current });
         }
 
         var call = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Pending, Text);
         _calls[returned] = (node, kernel.Trace.Reserve(call with { Incarnation = node.Node.Incarnation }));
-        kernel.Trace.BeginSegment(_calls[returned].Begin);
+        kernel.Trace.UseAsCause(_calls[returned].Begin);
     }
 
     /// <summary>Records that an operation begins which the suite shows itself, so that the call which follows needs no events.</summary>
@@ -135,13 +135,13 @@ internal sealed class OpenWaits(Kernel kernel)
         begin = begin with { Id = call.Id, Cause = call.Cause, Call = call.Id, Activity = call.Activity };
         _returned[returned] = (begin, end with { Call = call.Id });
         if (hasWaited)
-            kernel.Trace.BeginSegment(end);
+            kernel.Trace.UseAsCause(end);
     }
 
     /// <summary>Adds the call whose result the scenario is checking to the trace, if there is one.</summary>
     public void NoteWrongResult()
     {
-        var (call, events) = _returned.FirstOrDefault(returned => returned.Value.Return.Id == kernel.Trace.Cause);
+        var (call, events) = _returned.FirstOrDefault(returned => returned.Value.Return.Id == kernel.Trace.Causes.Current);
         if (call is not null && events.Return.At.Ticks == kernel.Now)
             NoteWrongResult(call);
     }

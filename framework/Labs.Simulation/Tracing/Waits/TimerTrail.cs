@@ -4,7 +4,7 @@ namespace Labs.Simulation;
 internal sealed class TimerTrail(Kernel kernel)
 {
     // All callbacks of a timer are one activity, like the rounds of a loop.
-    private readonly int _activity = Trace.Activity > 0 ? Trace.Activity : kernel.Trace.AddActivity();
+    private readonly int _activity = Activities.Current > 0 ? Activities.Current : kernel.Trace.Activities.NewNumber();
     private SourceLine? _created;
     private SourceLine? _line;
     private TimeSpan _setAt;
@@ -45,7 +45,7 @@ internal sealed class TimerTrail(Kernel kernel)
     public void Fire()
     {
         _isRunning = false;
-        kernel.Trace.BeginActivity(_activity);
+        kernel.Trace.Activities.Begin(_activity);
         kernel.Waits!.Code.FireTimer(this);
         if (_created is not null)
             kernel.Waits.Ends.Fire(_created, _line, _setAt);

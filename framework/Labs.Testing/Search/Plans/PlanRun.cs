@@ -286,7 +286,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
         deviations.Note(new Deviation(new PlanStep(number, text).Key, told, world.Now) { Role = role });
         if (Point is null)
-            _kernel.Trace.BeginSegment(deviations.LatestEvent);
+            _kernel.Trace.Causes.BeginSegment(deviations.LatestEvent);
     }
 
     private Given Read(StepReader reader, PlanStep step)
