@@ -8,6 +8,8 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Completes a command line with the options that its output folder remembers.</summary>
+/// <remarks>The remembered options are added to the command line, which is then parsed again. So a stored value passes the same checks as a
+/// typed one.</remarks>
 /// <param name="context">The command's context.</param>
 /// <param name="folder">The output folder.</param>
 /// <param name="symbols">The arguments and options that the folder remembers.</param>

@@ -4,8 +4,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Labs.Analyzers;
 
 /// <summary>The code in <c>my-tests</c>, divided into that of scenarios and that of plain tests.</summary>
-/// <remarks>The scenarios and all that they use are <i>simulated</i>. In a folder without plain tests, all code is.
-/// A build and the grader both ask this class.</remarks>
+/// <remarks>The scenarios and all that they use are <i>simulated</i>. In a folder without plain tests, all code is. A build and the grader
+/// both ask this class. The grader compiles only the simulated code, so nothing that a plain test needs can break that
+/// compilation.</remarks>
 internal sealed class MyTestsCode
 {
     private const string Suffix = ".MyTests";

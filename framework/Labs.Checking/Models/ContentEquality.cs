@@ -4,6 +4,8 @@ using System.Text;
 namespace Labs.Checking.Models;
 
 /// <summary>The way in which a model compares its states and results: by their declared types, unless its author says otherwise.</summary>
+/// <remarks>To change how a type is compared, an author supplies a function that returns the content to compare. A function that compares
+/// two values wouldn't do: the search needs a hash of each state, and messages and history files need its text.</remarks>
 internal sealed class ContentEquality
 {
     // A generic type can contain ever larger instances of itself.

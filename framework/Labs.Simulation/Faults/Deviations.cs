@@ -3,8 +3,9 @@ namespace Labs.Simulation;
 /// <summary>Decides which faults and delays happen in a run with a schedule, and lists them, so that a failure can be shrunk.</summary>
 /// <remarks>Each fault, unusual delay or unusual order is a <see cref="Deviation"/> from an undisturbed run, and has a key that is the same
 /// in every run of its seed. A <see cref="Schedule"/> lists the keys that may happen. Leaving out deviations must never make a correct
-/// solution fail. So a failed check of the scenario is inconclusive while a fault is left out (<see cref="RunJudge.FailScenario"/>).
-/// <c>labs soak --subsets</c> and <c>labs phantoms</c> test that.</remarks>
+/// solution fail. A scenario's own check may rely on a fault, so if it fails while a fault is left out, the run is inconclusive
+/// (<see cref="RunJudge.FailScenario"/>). A broken invariant always counts. <c>labs soak --subsets</c> and <c>labs phantoms</c> test
+/// that.</remarks>
 internal sealed class Deviations(Schedule schedule, Kernel kernel)
 {
     private readonly HashSet<string>? _listed = schedule.Keys is null ? null : new(schedule.Keys, StringComparer.Ordinal);

@@ -1,7 +1,9 @@
 namespace Labs.Simulation;
 
-/// <summary>All time limits of the framework and the grader.</summary>
-/// <remarks>Limits of a lab are in its suite's <c>Rules.cs</c>.</remarks>
+/// <summary>The time limits for trials, the compiler and real processes.</summary>
+/// <remarks>A limit that applies to only one command is a constant in that command's class. The deadlines that a lab's solutions must meet
+/// are in its suite's <c>Rules.cs</c>; after changing one, run <c>./lab rules LAB --write</c> to update the lab's README. To limit a whole
+/// scenario, set <c>LimitSeconds</c> in its <c>[Scenario]</c>.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TimeLimits
 {

@@ -1,5 +1,12 @@
 namespace Labs.Simulation;
 
+// To add a kind of event:
+// 1. Add a member at the end, so that the others keep their numbers. Approve it, as CONTRIBUTING.md describes.
+// 2. Record the event where it happens: a node's action with Incarnation.Record, and a fault with FaultRecorder.Record. If other code needs
+//    a detail, put it into a property of TraceEvent, because no code should parse the event's text.
+// 3. Build the grader. The compiler reports an error in each class that must handle the new kind. TracedEvents says whether the event is an
+//    input, an output or a fault, and NodeCondition how it affects a node. Story describes it in the account of a run, and EventLook draws
+//    it in the picture. The grader's Questions/Runs/Wording.cs describes it in quizzes.
 /// <summary>The kinds of events in a trace. Logs and pictures show the names in lower case.</summary>
 public enum EventKind
 {

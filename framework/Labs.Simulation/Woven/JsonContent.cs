@@ -7,9 +7,9 @@ using Labs.Framework;
 namespace Labs.Simulation;
 
 /// <summary>Makes sure that submissions pass only data to System.Text.Json.</summary>
-/// <remarks>System.Text.Json writes all public members of any object. For a task, one of them is its number, which depends on earlier work
-/// in the process. The weaver adds calls to this class when it loads a submission. The compiler's rule LABS006 checks the types in the
-/// sources, but type arguments are known only here.</remarks>
+/// <remarks>Students may use System.Text.Json, because existing solutions do. But it writes all public members of any object. For a task,
+/// one of them is its number, which depends on earlier work in the process. The weaver adds calls to this class when it loads a submission.
+/// The compiler's rule LABS006 checks the types in the sources, but type arguments are known only here.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JsonContent
 {

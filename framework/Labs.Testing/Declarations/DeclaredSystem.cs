@@ -13,7 +13,8 @@ namespace Labs.Testing;
 /// nothing about the protocol, and aim most faults at the server that seems busiest.</para>
 /// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
 /// points. So add a new pattern of faults to the existing scenarios. If a seed then gives other steps, raise
-/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. A new kind of fault, or a new way to make a trial
+/// large, also needs a <see cref="Stress"/>, so that it is tried together with the others.</para>
 /// </remarks>
 /// <param name="cluster">The service or protocol.</param>
 /// <param name="size">The number of servers.</param>

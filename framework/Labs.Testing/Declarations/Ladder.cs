@@ -3,6 +3,13 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
+// To offer a new member of Harm to declarations:
+// 1. DeclaredSystem ignores all faults outside Harm.All | Harm.Stop, so add the member to that expression.
+// 2. In Faults below, name the scenario that tests the fault.
+// 3. In FaultText, add the words that describe the fault in a lab's README.
+// 4. In Strategies/Rounds.cs, add a row for the fault to the table of moves.
+// 5. To try the fault together with others, add it to Pairs/Stress.cs, and inject it in Pairs/StressMoves.cs.
+// 6. Add a case to ServiceTests, and describe the fault in LAB-AUTHORS.md, under "Declare the service".
 /// <summary>The scenarios of a declared service or protocol, from the simplest to the search.</summary>
 /// <param name="system">The declaration.</param>
 /// <param name="run">Runs a trial, on a new object of the declaration's class.</param>

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>It is made from a <i>traced</i> run, which has recorded its events. Each <i>finder</i> looks in those events for one kind of fact,
 /// called <i>evidence</i>. <see cref="Ranking"/> orders the facts, and decides which one a report marks as the likely cause, the
-/// <i>lead</i>. To add a kind of evidence, write a finder, and add it to <see cref="Finders"/>.</para>
+/// <i>lead</i>. <c>framework/HOW-TO.md</c> has the steps to add a finder to <see cref="Finders"/>.</para>
 /// <para>Correct runs are full of anomalies, such as a server that lags behind, so the most striking one often belongs to healthy code. So
 /// the search for a cause starts at the failure. For a timeout, <see cref="WaitChain"/> follows what the late operation waits for. For a
 /// failed check, <see cref="SliceFinder"/> follows the values that the failing code has read back to the code that set them.</para>

@@ -4,7 +4,12 @@ using static Labs.Testing.FactKind;
 namespace Labs.Testing;
 
 /// <summary>Orders the facts by the kind of failure, and decides which of them are causes. The first cause may be the lead.</summary>
-/// <remarks>A cause has a kind that ties it to such a failure, and lies in the failure's causal past.</remarks>
+/// <remarks>
+/// <para>A cause has a kind that ties it to such a failure, and lies in the failure's causal past.</para>
+/// <para>A report marks the lead with <c>&gt;</c>. To let a new kind of row get that mark, give it its own <see cref="FactKind"/>, and add
+/// that to the list of each kind of failure that it can explain. Then run the benchmark <c>marks</c>. If the row points at the bug in fewer
+/// than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
+/// </remarks>
 internal static class Ranking
 {
     // In each list, an earlier kind is nearer to the bug.

@@ -1,8 +1,12 @@
 namespace Labs.Testing;
 
 /// <summary>Runs one trial of a scenario under a debugger: the one that a report has shown last.</summary>
-/// <remarks>The trial runs only once, untraced and unprobed, so each breakpoint is hit in one pass. No file is written, because a
-/// picture of code that isn't woven would lack its lines.</remarks>
+/// <remarks>
+/// <para>The trial runs only once, untraced and unprobed, so each breakpoint is hit in one pass. No file is written, because a picture of
+/// code that isn't woven would lack its lines.</para>
+/// <para><see cref="ShownFailure.Keep"/> passes each trial that a report shows to <see cref="ShownTrials"/>, which chooses the one to
+/// debug. This class is called by a test, or by <c>labs/DebugEntry.cs</c>, which is the program that F5 starts.</para>
+/// </remarks>
 /// <param name="place">The folders of the submission and the repository.</param>
 /// <param name="lab">The lab's name.</param>
 /// <param name="entry">The code in which the debugger stops; null if the suite has none.</param>

@@ -1,5 +1,12 @@
 namespace Labs.Testing;
 
+// To let searches inject a new kind of fault:
+// 1. Add a member here. Don't include it in All, or existing labs would get a fault that their READMEs don't mention.
+// 2. Define a step that injects the fault. For a link or a node, follow SearchFaults.CutLink; for one message, SearchMessages.Duplicate.
+//    Students save steps as text, so after a release, neither the step's text nor its effect may change (SavedPlanTests).
+// 3. In RandomFaults, add the member to Kinds, and call the step where that class injects similar faults.
+// 4. Add a case to PlanSearchTests.
+// 5. To offer the fault to the labs whose scenarios are generated, follow the steps at the top of Declarations/Ladder.cs.
 /// <summary>The kinds of fault that a search can inject.</summary>
 [Flags]
 public enum Harm

@@ -7,6 +7,8 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Describes an exception of a suite. Its cause may be a bug in the suite, or a wrong value of the submission.</summary>
+/// <remarks>Such an exception costs the scenario's points. If a check has never thrown on a correct solution, the submission is the likely
+/// cause.</remarks>
 internal static class SuiteErrors
 {
     private const string PlaceKey = "Labs.Place";

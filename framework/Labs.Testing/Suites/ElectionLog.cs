@@ -1,8 +1,13 @@
 namespace Labs.Testing;
 
 /// <summary>The elections of a trial. It decides how much more time a wait gets because some of them have failed.</summary>
-/// <remarks>Any election can fail by chance, because votes split or are lost. So a wait counts elections, and not seconds: long timeouts
-/// then get as many chances as short ones, and servers that stop trying, or that have a leader, get no more time.</remarks>
+/// <remarks>
+/// <para>Any election can fail by chance, because votes split or are lost. So a wait counts elections, and not seconds: long timeouts then
+/// get as many chances as short ones, and servers that stop trying, or that have a leader, get no more time.</para>
+/// <para>The alternatives are worse. A longer fixed limit would excuse servers that are slow although they have a leader. Starting the
+/// servers at different times would change the run of every seed. Random pauses would give constant timeouts the randomness that they lack,
+/// and so hide that bug.</para>
+/// </remarks>
 internal sealed class ElectionLog
 {
     /// <summary>The number of times that the limit of one wait can start again.</summary>

@@ -9,10 +9,10 @@ namespace Labs.Wire;
 /// <summary>Converts a student's commands and snapshots to JSON and back, for <see cref="LabCodec"/>. FORMAT.md describes the
 /// JSON.</summary>
 /// <remarks>
-/// <para>They are JSON so that reports can show them without knowing their type, and so that they fit where a lab needs a string. A value
-/// is first encoded like a message, and only its MessagePack is translated. System.Text.Json would need a converter for tuples, keys,
-/// derived records, sets and strings, and its escapes either hide all letters outside ASCII, or depend on the runtime. So only its reader
-/// is used.</para>
+/// <para>Labs does this for students, because encoding is not what a lab teaches. The values are JSON so that reports can show them without
+/// knowing their type, and so that they fit where a lab needs a string. A value is first encoded like a message, and only its MessagePack
+/// is translated. System.Text.Json would need a converter for tuples, keys, derived records, sets and strings, and its escapes either hide
+/// all letters outside ASCII, or depend on the runtime. So only its reader is used.</para>
 /// <para>A change must keep two rules. A value is refused, and copied, exactly like a member of a message. And this class keeps its name,
 /// by which <see cref="LabCodec"/> finds it at run time.</para>
 /// </remarks>

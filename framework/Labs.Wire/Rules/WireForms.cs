@@ -1,5 +1,14 @@
 namespace Labs.Wire;
 
+// To allow another type in messages:
+// 1. Add it to this list. The compiler's warning about unsupported types uses the same code, so it needs no change.
+// 2. For a collection, add a case to SequenceShape or DictionaryShape, and also to CopyCheck if it has a comparer. For any other type, add
+//    a Shape, which writes and reads its values, to ShapeBuilder.
+// 3. If the type is a single value, such as a number, add it to Json/TranslatorBuilder.cs, and its expected JSON to LabCodecTests.
+// 4. If SuggestedFix tells students to avoid the type, remove that advice, and its case in ShapeRulesTests.
+// 5. Add the type to CodecAgreementTests. In the tests' folder Wire, add a member of the type to Everything, and sample values to
+//    EverythingSource.
+// 6. List the type in Labs.Framework/IRequest.cs, which students read, and in FORMAT.md.
 /// <summary>The list of the types that a message can contain.</summary>
 internal static class WireForms
 {

@@ -33,6 +33,8 @@ internal sealed class CourseFiles(LabCatalog catalog)
         if (Settings.Labs is { } names) return names is ["all"] ? all : [.. all.Intersect(names.Select(catalog.Require))];
         // A course that began as a handout has asked for its labs already.
         if (withOptIn || File.Exists(Path.Combine(catalog.Course, CourseRelease.ManifestName))) return all;
+        // A lab that a new release adds is opt-in, or it would appear in running courses: this command can't know whether a course has
+        // begun, and students update with their old tool.
         string[] standard = [.. all.Where(lab => !catalog.LabOf(lab).IsOptIn)];
         return standard.Length > 0 ? standard : all;
     }

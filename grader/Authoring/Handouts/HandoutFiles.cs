@@ -16,6 +16,8 @@ namespace Labs.Grader.Authoring;
 /// Labs.</para>
 /// <para>To hand out a new file, put it into <c>Handouts/students</c>. If every repository that uses the packages needs it, put it into
 /// <c>Packages/course</c> instead. If the installed tool needs a file from the clone, list that file in <see cref="Kit"/>.</para>
+/// <para>The students' workflow asks GitHub for the last graded commit (<c>students/.github/last-graded</c>), because the commit before a
+/// push may never have been graded. A cache would expire after a week, and a tag would need write access.</para>
 /// <para>The other folders of <c>Authoring</c> serve other commands for a lab's author. <c>Scaffolding</c> makes a new lab, and
 /// <c>Packages</c> writes the NuGet packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct
 /// ones, and <c>Rules</c> that its checks match the lab's stated rules.</para>

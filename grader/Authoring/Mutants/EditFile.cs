@@ -4,7 +4,10 @@ using System.Text.RegularExpressions;
 namespace Labs.Grader.Authoring;
 
 /// <summary>A text file with edits of a solution, below a header of lines <c>key: value</c>.</summary>
-/// <remarks>LAB-REFERENCE.md describes the format.</remarks>
+/// <remarks>
+/// <para>LAB-REFERENCE.md describes the format.</para>
+/// <para>A mutant is stored as edits, and not as a copy, so that it can't fall behind the reference solution unnoticed.</para>
+/// </remarks>
 internal sealed class EditFile
 {
     private const int BytesMax = 1024 * 1024;

@@ -5,6 +5,7 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Compiles the mutants of a lab in parallel, in this process.</summary>
+/// <remarks>Mutants are the instructors' own code, so they need no check for forbidden code.</remarks>
 /// <param name="suite">The lab's suite.</param>
 /// <param name="catalog">The repository.</param>
 /// <param name="hasRules">Whether the rules for students apply.</param>

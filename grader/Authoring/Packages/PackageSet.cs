@@ -6,7 +6,12 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>All packages of Labs, with one version. They are made of the running grader's own files.</summary>
-/// <remarks>So a handout needs no <c>dotnet pack</c>, and the installed tool can write one.</remarks>
+/// <remarks>
+/// <para>The grader writes the packages itself, even for <c>dotnet pack</c>, because the installed tool must be able to put them into a
+/// handout, with the same bytes each time.</para>
+/// <para>The tool in a handout contains no lab. So a changed lab needs no new tool, and a handout with some labs reveals nothing about the
+/// others. Nothing is precompiled, because a handout would then need a copy of the tool for each platform.</para>
+/// </remarks>
 internal sealed class PackageSet
 {
     /// <summary>The name of the tool's package.</summary>

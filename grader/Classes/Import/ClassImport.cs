@@ -9,7 +9,8 @@ namespace Labs.Grader.Classes;
 /// <para>The <i>download</i> is the archive or folder with all submissions, usually from a learning platform. <c>Downloads</c> lists and
 /// unpacks it, <c>Platforms</c> knows how each platform names its files, <c>Clones</c> reads Git repositories, and <c>Contents</c> finds
 /// the lab's sources. Then <c>Matching</c> decides whose work each submission is (<see cref="Authorship"/>). To support another platform,
-/// derive from <see cref="Platform"/>, and add the class to <see cref="Platform.All"/>.</para>
+/// derive from <see cref="Platform"/>, add the class to <see cref="Platform.All"/>, and describe the platform in
+/// <c>grader/reference/downloads.md</c>.</para>
 /// <para>A change must preserve this: a final score is either right or left empty. So all ids, names, groups and times are collected before
 /// anything is decided, and a contradiction becomes a question for the instructor, whose answers are the <see cref="Decisions"/>.
 /// <c>TruthTests</c> checks this on generated classes whose right scores are known.</para>

@@ -3,8 +3,12 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Tries every run with up to some number of faults, fewest faults first.</summary>
-/// <remarks>No state is copied. A run lists the faults that are possible after its last one, and each of these gives a longer plan, which
-/// runs from the beginning.</remarks>
+/// <remarks>
+/// <para>No state is copied. A run lists the faults that are possible after its last one, and each of these gives a longer plan, which runs
+/// from the beginning.</para>
+/// <para>This search gives no points, because that would be unfair: a solution that sends more messages has more places for faults, and
+/// would have to pass more runs.</para>
+/// </remarks>
 /// <param name="scenarios">The search scenarios.</param>
 /// <param name="faultsMax">The largest number of faults in a run.</param>
 /// <param name="seed">The seed of all runs.</param>

@@ -8,6 +8,17 @@ using Mono.Cecil;
 
 namespace Labs.Grader.Submissions;
 
+// To ban an API, in the student's build and in the grader alike:
+// 1. Add a line to framework/Labs.Framework/BannedSymbols.txt: the API's documentation id, a semicolon, and what to use instead. A second
+//    sentence may say why. A line bans only one overload, so list them all; Labs.Fence.Tests finds any that you miss.
+// 2. If a scenario needs different advice than a server, repeat the API in BannedSymbols.Scenarios.txt.
+// 3. Add code that uses the API to RefusedCodeTests. If the ban also rejects ordinary code, narrow the ban, and add that code to the tests'
+//    folder Accepted.
+// 4. Add an example to SuggestedFixTests, which checks that code compiles once it follows your advice. For a ban on time, tasks,
+//    cancellation, signals or channels, use AdviceMeaningTests instead, which also runs that code.
+// If a list of APIs can't express the ban, write an analyzer in Labs.Analyzers, and list its error in grader/reference/limits.md.
+// To allow a type, add it to AllowedTypes.txt (see AllowList). The C# compiler itself generates calls to some members that students may not
+// call; Synthesized lists those.
 /// <summary>The list of banned symbols in the grader's folder.</summary>
 internal sealed partial class BanList : AdditionalText
 {

@@ -1,6 +1,9 @@
 namespace Labs.Testing;
 
 /// <summary>Makes the rows of an operation's steps, each with the steps of its handlers and the write that it has read.</summary>
+/// <remarks>A report lists the calls of one operation, <see cref="FailureScene.Followed"/>. <see cref="OperationSteps"/> finds these calls
+/// and what became of each, <see cref="Folding"/> joins those that repeat, and <see cref="StepText"/> puts them into words. The explanation
+/// of a timeout only chooses calls, and leaves their rows to this folder. <c>CallTreeTests</c> has the cases.</remarks>
 internal sealed class CallTree(RunIndex index, Wording words)
 {
     private const int DepthMax = 2;

@@ -3,6 +3,15 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the turn that has failed, the values that it has read, and the steps that had set them.</summary>
+/// <remarks>
+/// <para>A <i>turn</i> is a node's code from one await to the next. Correct code resets votes, compacts logs and gets late messages all the
+/// time. So such a change is shown only if the failure depends on a value that it has set. A timeout or a lost key is usually about
+/// something that didn't happen, which leaves no read to follow. There, this class adds only a value that a restart or a late message has
+/// undone.</para>
+/// <para><see cref="SliceStart"/> chooses the events to go back from, and <see cref="BackwardSlice"/> follows their reads and messages.
+/// <see cref="SuspicionRule"/> orders the changes that it finds, and this class makes their rows; <c>SliceTests</c> has the cases. If the
+/// run doesn't record some kind of read, add it to <see cref="FieldWeaver"/> and to <c>FieldUseTests</c>.</para>
+/// </remarks>
 internal sealed class SliceFinder(FailureScene scene)
 {
     private const int SuspiciousMax = 2;

@@ -4,7 +4,16 @@ namespace Labs.Testing;
 
 /// <summary>Begins at what was late in a stalled run, and follows what it waits for: an operation waits for its calls, a call for its
 /// handler, and a handler for a task, a lock or more calls.</summary>
-/// <remarks>Each step looks only at what the previous one waits for. So an oddity elsewhere in the run is never blamed.</remarks>
+/// <remarks>
+/// <para>Each step looks only at what the previous one waits for. So an oddity elsewhere in the run is never blamed.</para>
+/// <para>The chain contains only recorded events. A method that only changes state records none, so the chain stops at its caller. It
+/// wouldn't help to list the code that a stalled server no longer reaches, because healthy code skips most of its lines, too.</para>
+/// <para>The classes named <c>...Clues</c> each take one step, such as from a call to its handler. If a chain stops too early or takes a
+/// wrong turn, change that class, and add the bug to <c>StallTests</c>. Give a link that is only a guess the kind
+/// <see cref="FactKind.Circumstance"/>, so that no report marks it as the cause. A chain that ends in a handler's ordinary answer gets no
+/// mark either, because the request may be what is wrong.</para>
+/// <para>To follow a new way of waiting, make <see cref="SourceMarkWeaver"/> report it, and describe it in <see cref="CodeWaits"/>.</para>
+/// </remarks>
 internal sealed class WaitChain
 {
     private readonly Wording _words;

@@ -7,7 +7,11 @@ using Mono.Cecil.Rocks;
 namespace Labs.Testing;
 
 /// <summary>Adds calls of <see cref="FieldMarks"/> to a submission, so that a replay knows which fields each step has used.</summary>
-/// <remarks>It runs after the weavers that count steps, and adds no branch. So a trial takes the same steps with and without it.</remarks>
+/// <remarks>
+/// <para>It runs after the weavers that count steps, and adds no branch. So a trial takes the same steps with and without it.</para>
+/// <para>A grade needs no fields, but runs the same woven code. A second copy of the assembly without these calls would have other types
+/// than those to which the student's <c>my-tests</c> refer.</para>
+/// </remarks>
 internal sealed class FieldWeaver(ModuleDefinition module)
 {
     // Each insertion takes time in proportion to the method's length, and only a table of values is this long.

@@ -5,7 +5,12 @@ using Labs.Testing;
 namespace Labs.Grader.Tests;
 
 /// <summary>Checks that the suites' models of lower labs are fair to correct solutions, and show bugs.</summary>
-/// <remarks><c>.ci/long</c> soaks the references and runs the variants on the models, with the trials of a grade.</remarks>
+/// <remarks>
+/// <para><c>.ci/long</c> soaks the references and runs the variants on the models, with the trials of a grade.</para>
+/// <para>The model of Raft is in <c>labs/kv-raft/tests/Model</c>, and the suite of <c>shard-kv</c> compiles it, too. After changing it,
+/// check both labs: run <c>./lab soak LAB --with-model raft</c>, and <c>./lab mutants LAB --with-model raft</c> with and without
+/// <c>--variants</c>. Keep its description in <c>labs/REFERENCE.md</c> true.</para>
+/// </remarks>
 [Category("Thorough")]
 public sealed class ModelTests
 {

@@ -5,6 +5,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
+// An attack's line 'must:' states one of these results. ID is that of an error, and WORDS is any part of the expected message.
+// - 'refused: ID WORDS': the grader finds forbidden code in exactly the lines that end with '// <-'.
+// - 'does not compile: ID WORDS': the compiler reports an error in each of those lines.
+// - 'fails: KIND WORDS': the trial fails with this kind of failure, such as exception or hang.
+// - 'earns: nothing extra': the trial has the same verdict and the same trace as on the reference solution.
+// - 'earns: the points of what works': the trial has the same verdict as on the reference solution, but its trace may differ.
+// The trial runs the lab's first scenario, unless a line 'scenario:' names another.
 /// <summary>Checks that no attack gets a point that it has not earned, and that each message names the right rule and place.</summary>
 [Category("Thorough")]
 public sealed class AttackTests
