@@ -4,7 +4,7 @@ namespace Labs.Simulation;
 /// <remarks>An <i>invariant</i> can fail the run. A <i>probe</i> is an optional interface through which a student's server shows its state.
 /// Code that reads probes only looks for the cause of a failure, or for values to show, and must never change the verdict.</remarks>
 /// <param name="kernel">The kernel.</param>
-/// <param name="isProbed">Whether this run reads the probes. Most runs don't, because that takes time.</param>
+/// <param name="isProbed">Whether this run looks for wrong states in the probes. Most runs don't, because that takes time.</param>
 internal sealed class Checks(Kernel kernel, bool isProbed)
 {
     private readonly List<Action<SimulatedNode>> _invariants = [];
@@ -91,7 +91,7 @@ internal sealed class Checks(Kernel kernel, bool isProbed)
         }
     }
 
-    /// <summary>Looks for a wrong state. The first one explains the failure, so no probe is read after it.</summary>
+    /// <summary>Looks for a wrong state. The first one explains the failure, so this method looks for no others.</summary>
     public void Probe(SimulatedNode node)
     {
         IsObserving = true;

@@ -21,7 +21,8 @@ internal sealed class RunProgress(Kernel kernel)
     /// <summary>A description of the last wait that has ended in time; null if there is none.</summary>
     public string? LastWait { get; set; }
 
-    /// <summary>The number of waits and operations that have ended. While it grows, a busy run isn't taken for an endless loop.</summary>
+    /// <summary>The number of waits and operations that have ended.</summary>
+    /// <remarks>While it grows, a run whose virtual time moves only in tiny amounts isn't taken for an endless loop.</remarks>
     public long Completions { get; set; }
 
     private string CurrentWait => WaitingFor is null ? "" : $" for {WaitingFor}";

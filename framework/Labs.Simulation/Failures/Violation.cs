@@ -4,7 +4,7 @@ namespace Labs.Simulation;
 
 /// <summary>The finding of a check, in parts. <see cref="ToString"/> joins them to the reason of a failure.</summary>
 /// <remarks>The parts stay apart until they are printed. Code that needs the rule or the link reads its member, and never searches the
-/// sentence, because a pattern can't tell our words from a student's values.</remarks>
+/// sentence, because a pattern can't tell our words from a student's values. Only <see cref="Read"/> has to do that.</remarks>
 /// <param name="Text">What was seen, without a link, such as 'term 3 has two leaders: servers 0 and 2'.</param>
 /// <param name="See">The section of the handout that explains it, such as <c>labs/NAME/README.md#votes</c>; <see langword="null"/> if
 /// there is none.</param>

@@ -4,7 +4,7 @@ namespace Labs.Simulation;
 /// <remarks>Each fault, unusual delay or unusual order is a <see cref="Deviation"/> from an undisturbed run, and has a key that is the same
 /// in every run of its seed. A <see cref="Schedule"/> lists the keys that may happen. Leaving out deviations must never make a correct
 /// solution fail. A scenario's own check may rely on a fault, so if it fails while a fault is left out, the run is inconclusive
-/// (<see cref="RunJudge.FailScenario"/>). A broken invariant always counts. <c>labs soak --subsets</c> and <c>labs phantoms</c> test
+/// (<see cref="RunJudge.FailScenario"/>). A broken invariant still counts. <c>labs soak --subsets</c> and <c>labs phantoms</c> test
 /// that.</remarks>
 internal sealed class Deviations(Schedule schedule, Kernel kernel)
 {

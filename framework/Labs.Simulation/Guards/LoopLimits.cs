@@ -3,7 +3,8 @@ namespace Labs.Simulation;
 /// <summary>Finds endless loops with costly rounds, long before they have used up their steps.</summary>
 /// <remarks>
 /// <para>The classes in this folder stop code that runs away: endless loops and recursion, floods of events or log lines, and code that
-/// leaves the simulation's thread. They count actions, and never measure real time, so that each machine gives the same verdict.</para>
+/// leaves the simulation's thread. They decide by counting, and not by real time, so that each machine gives the same verdict. The limits
+/// of real time in <see cref="TimeLimits"/> are enforced outside the simulator.</para>
 /// <para><see cref="StepBudget"/> limits the rounds of loops. But a loop that sends a message in each round would take very long to reach
 /// that limit, so this class also counts such costly actions. It also counts the events of a <i>standstill</i>: a part of a run in which
 /// virtual time moves by no more than the shortest delay at once, and no operation or wait ends. Nearly every standstill is a single

@@ -25,6 +25,7 @@ internal sealed class PendingFailures
         _reasonOfForeignThread ??= $"{owner.Node.Address} left the simulation: another thread ran or resumed its code. {UncontrolledWork.Causes}";
 
     /// <summary>Notes an exception that fails the run even if the node's code catches it.</summary>
-    /// <remarks>This is called when the exception is thrown. If it isn't caught, it ends the run first, with its stack trace.</remarks>
+    /// <remarks>This is called when the exception is thrown. If it escapes from the node's code in the same event, it ends the run first,
+    /// with its stack trace.</remarks>
     public void NoteCaught(string reason) => _reasonOfException ??= reason;
 }

@@ -13,10 +13,12 @@ namespace Labs.Simulation;
 /// <item>Usually, it runs all events, then the checks of the finished run (such as linearizability), and wakes the caller.</item>
 /// <item>If a live node's code must be stopped, the thread fails the run, wakes the caller, and is parked.</item>
 /// <item>The code of a crashed node still runs until its next await, but must not fail the run. If that code must be stopped, the thread
-/// starts a replacement, which continues with the next event, and is parked.</item>
+/// starts a replacement, which continues with the next event, and is parked. Only inside <see cref="Kernel.RunUntil"/> does it fail the
+/// run instead.</item>
 /// </list>
 /// <para>After the run's result has been read, <see cref="EndParkedThreads"/> lets each parked thread <i>unwind</i>, to free its memory.
-/// Its counter then throws exceptions, until no catch block of the submission is left. The run is over by then, and keeps its end.</para>
+/// Its counter then throws exceptions, until no catch block of the submission is left. If that is unsafe or takes too long, the thread
+/// stays parked forever.</para>
 /// <para>A change must keep two rules. Only one thread runs at a time, which is why this class needs no lock. And an unwinding thread must
 /// run none of the scenario's checks.</para>
 /// </remarks>
@@ -115,7 +117,7 @@ internal sealed class KernelThread(Kernel kernel)
         }
         catch (Exception) when (ParkedThread.Unwinding is not null)
         {
-            // The thread was parked in a check of the finished run, and has now unwound.
+            // An exception that left an unwinding thread would end the process.
             return;
         }
 

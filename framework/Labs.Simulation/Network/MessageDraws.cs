@@ -103,7 +103,7 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
         return Profile.LateReplyMin.Ticks + extra;
     }
 
-    // The seed also chooses the distribution of a run's delays. With one of them, all messages of a link take the same time.
+    // The seed also chooses the distribution of a run's delays. With one of them, the delay depends only on its link and purpose.
     private long Delay(in Transmission message, NetworkProfile.Range range, RandomStream purpose) =>
         kernel.Exploration.Delay(purpose, message.Key, message.Link.Id, range.Least.Ticks, range.Most.Ticks);
 

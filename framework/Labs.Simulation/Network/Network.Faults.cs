@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
-/// <content>The faults that a scenario injects into links. Each fault first asks <c>Happens</c>, so that shrinking can suppress it.
-/// Ending a suppressed fault changes nothing for the nodes.</content>
+/// <content>The faults that a scenario injects into links. Each public method that injects one first asks <c>Happens</c>, so that
+/// shrinking can suppress it. Ending a suppressed fault changes nothing for the nodes.</content>
 public sealed partial class Network
 {
     /// <summary>Cuts a link in one direction.</summary>

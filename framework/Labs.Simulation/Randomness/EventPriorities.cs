@@ -6,8 +6,9 @@ namespace Labs.Simulation;
 /// probabilistic concurrency testing (PCT), all events of a node share one priority instead, so that a node can be starved. That priority
 /// changes at a few random points, and the time between two of them is an <i>epoch</i>. <see cref="Exploration.Priority"/> picks the
 /// priority that the run's strategy uses.</para>
-/// <para>A node gets a new object of this class at each start. Its draws depend only on the seed and on the number of the node's events
-/// since then, so removing a fault elsewhere doesn't change them. Old seeds must still give their runs, so keep each draw as it is.</para>
+/// <para>A node gets a new object of this class at each start. A draw depends only on the seed, the node, the number of its starts, and
+/// the number of its events since the last start. So the events of other nodes use up none of its draws. Old seeds must still give their
+/// runs, so keep each draw as it is.</para>
 /// </remarks>
 internal sealed class EventPriorities
 {

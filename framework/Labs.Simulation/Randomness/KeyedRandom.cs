@@ -5,8 +5,8 @@ namespace Labs.Simulation;
 
 /// <summary>Random draws that are hashes of seed, purpose and key, not the next numbers of a sequence.</summary>
 /// <remarks>The key names the decision, such as one message. With a single sequence of numbers, removing a fault from a failed run would
-/// change all later decisions, and the failure would be gone. Here it changes no other draw. Stored seeds rely on these functions, so they
-/// must never change.</remarks>
+/// change all later decisions, and the failure would probably be gone. Here each key keeps its draws. Stored seeds rely on these functions,
+/// so they must never change.</remarks>
 internal static class KeyedRandom
 {
     /// <summary>The increment of SplitMix64.</summary>

@@ -8,7 +8,7 @@ internal interface IInterceptor
     /// <summary>Notes a message that is being sent.</summary>
     void Sent(Transit message);
 
-    /// <summary>Returns whether a message that is due arrives now. If not, the interceptor delivers or loses it later.</summary>
+    /// <summary>Returns whether a message that is due arrives now. If not, the interceptor must deliver or lose it.</summary>
     bool Admits(Transit message);
 
     /// <summary>Notes an effect of a node, whose code is still running.</summary>

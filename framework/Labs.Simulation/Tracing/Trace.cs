@@ -106,7 +106,7 @@ internal sealed class Trace
     }
 
     /// <summary>Takes an endless loop back out of the hash, and keeps only its first events in the list.</summary>
-    /// <remarks>A traced run stops a loop after fewer rounds than an untraced one, but both must have the same hash.</remarks>
+    /// <remarks>A traced run may stop a loop after fewer rounds than an untraced one, but both must have the same hash.</remarks>
     /// <param name="firstEvent">The number of the loop's first event.</param>
     /// <param name="hashBefore">The hash before the loop.</param>
     public void CutLoop(int firstEvent, ulong hashBefore)

@@ -5,9 +5,9 @@ namespace Labs.Simulation;
 /// <summary>Counts the steps of a submission, to detect endless loops in the same way on every machine.</summary>
 /// <remarks>
 /// <para>When Labs loads a submission, it rewrites the compiled code, which is called <i>weaving</i>. The classes of this folder receive
-/// the calls that weaving adds. They are public only for that purpose, and the weaver in <c>Labs.Testing</c> refers to their names.</para>
-/// <para>This class gets a call at the start of each method, and at each round of a loop. Each is one <i>step</i>. A timeout would depend
-/// on the machine, but a number of steps doesn't. If an instant of virtual time uses up its steps, <c>KernelThread</c> stops the
+/// the calls that weaving adds. They are public so that woven code can call them. The weaver is in <c>Labs.Testing</c>.</para>
+/// <para>This class gets a call at the start of nearly every method, and at each round of a loop. Each is one <i>step</i>. A timeout would
+/// depend on the machine, but a number of steps doesn't. If an instant of virtual time uses up its steps, <c>KernelThread</c> stops the
 /// code.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
