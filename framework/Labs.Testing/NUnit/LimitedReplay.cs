@@ -29,7 +29,7 @@ internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
     }
 
     private TrialResult Try(Scenario scenario, TrialResult failed, bool keepsFields) =>
-        Within(trialLimit / 4, failed.Seed, cancel => TrialRunner.Replay(scenario, subject, failed, keepsFields, cancel));
+        Within(trialLimit / 4, failed.Seed, cancel => TracedReplay.Run(scenario, subject, failed, savesMemory: !keepsFields, cancel));
 
     private static TrialResult Within(TimeSpan limit, ulong seed, Func<CancellationToken, TrialResult> run)
     {

@@ -4,8 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>One run of a trial: it creates a simulated world, runs the scenario in it, and turns the run's end into a result.</summary>
 /// <remarks>
-/// <para>This class never repeats a run; its callers do. <see cref="Outcome"/> decides the verdict of a run that ends normally. This class
-/// adds the result of a run that ends with an exception of the <i>suite</i>, which is the lab's test code.</para>
+/// <para>This class never repeats a run; its callers do. <see cref="Outcome"/> decides the verdict of a run that ends normally. If
+/// the <i>suite</i>, which is the lab's test code, throws an exception, this class builds the result itself.</para>
 /// <para>A change must keep this rule: runs share no state, so that the same arguments always give the same run. So each object has a new
 /// world, and is executed only once.</para>
 /// </remarks>
@@ -17,12 +17,12 @@ internal sealed class SingleRun
     private readonly Scenario _scenario;
     private Trial _trial;
 
-    public SingleRun(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
+    public SingleRun(Scenario scenario, Subject submission, ulong seed, TrialOptions options)
     {
         _scenario = scenario;
-        var world = new World(WorldOptionsFor(scenario, subject, seed, options)) { OnLimit = options.OnLimit };
+        var world = new World(WorldOptionsFor(scenario, submission, seed, options)) { OnLimit = options.OnLimit };
         int servers = options.Servers ?? scenario.ServersOf(seed);
-        _trial = new Trial(world, subject, servers);
+        _trial = new Trial(world, submission, servers);
     }
 
     /// <summary>Runs the scenario to its end.</summary>
@@ -31,11 +31,13 @@ internal sealed class SingleRun
     {
         var result = RunScenario();
         var kernel = _trial.World.Kernel;
+
+        // The judge records how the run has ended. It says Aborted in exactly those runs in which RunScenario has caught a SuiteException.
         var suiteError = (kernel.Judge.End as RunEnd.Aborted)?.Error;
         var ended = new EndedRun(result, suiteError, kernel.Thread.HasMetLoop);
 
-        // The simulation stops an endless loop by blocking ("parking") its thread. As such a thread ends, it may run more student code
-        // and change the world. So this comes after reading the result.
+        // The simulation stops an endless loop by blocking ("parking") its thread. A parked thread may run more student code while it
+        // ends, and so change the world. That is why the result is read first.
         kernel.Thread.EndParkedThreads();
         return ended;
     }
@@ -56,8 +58,10 @@ internal sealed class SingleRun
         {
             var run = world.Run(() =>
             {
+                // This receives what student code prints. It is set only for the current thread, and the next run replaces it.
                 StudentConsole.Current = console;
-                // StandIns is null unless the submission runs as real processes, to which proxies forward the scenario's calls.
+
+                // A submission can also run as real processes. It then has StandIns, objects in this world that forward calls to them.
                 _trial.Subject.StandIns?.Begin(world);
                 return _scenario.RunAsync(_trial);
             });
@@ -81,7 +85,11 @@ internal sealed class SingleRun
 
         var world = _trial.World;
         var judge = world.Kernel.Judge;
+
+        // World.Run has returned, so the judge has recorded an end.
         var result = Outcome.Of(world.Seed, judge.End!, judge.Rules, run);
+
+        // If all servers belong to one group, reports can simply say "server 0". The empty string means that they don't.
         string? serverGroup = NodeNames.OnlyGroup(world.Nodes.Select(node => node.Address));
         return result with { Console = console, ServerGroup = serverGroup ?? "" };
     }
@@ -90,9 +98,9 @@ internal sealed class SingleRun
     {
         var world = _trial.World;
 
-        // Students can add tests of their own (IsMine). If the student wrote the scenario's code, its exception is an ordinary test
-        // failure. A student's Plan is only a file of steps, which is run by a scenario's code, usually the lab's.
-        if (_scenario is { IsMine: true, Plan: null })
+        // A student's own test (IsMine) is either code or a file of steps (Plan). An exception in such code is an ordinary test failure.
+        bool isStudentsCode = _scenario is { IsMine: true, Plan: null };
+        if (isStudentsCode)
             return TrialResult.WithoutRun(world.Seed, Scenario.FailureOf(error, world.Now));
 
         // Either the suite or the submission may be to blame, so the trial is inconclusive.
@@ -110,7 +118,7 @@ internal sealed class SingleRun
     }
 
     // WorldOptions documents each of these options.
-    private static WorldOptions WorldOptionsFor(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
+    private static WorldOptions WorldOptionsFor(Scenario scenario, Subject submission, ulong seed, TrialOptions options)
     {
         // Students don't get to see a hidden scenario, and the fields of their objects could reveal its inputs.
         bool recordsFields = options.KeepFields && !scenario.IsHidden;
@@ -118,8 +126,8 @@ internal sealed class SingleRun
         {
             Seed = seed,
             KeepTrace = options.KeepTrace,
-            FieldsOf = recordsFields ? subject.OwnAssemblies : [],
-            // A probed run also reads the state that the student's servers expose, to explain a failure.
+            FieldsOf = recordsFields ? submission.OwnAssemblies : [],
+            // To explain a failure, the world reads the state that the student's servers show. Trials call that probing.
             Explains = options.IsProbed,
             Schedule = options.Schedule,
             Stop = options.Stop,
@@ -143,5 +151,6 @@ internal sealed class SingleRun
 /// <summary>The result of a <see cref="SingleRun"/>, with the facts that decide whether it is repeated.</summary>
 /// <param name="Result">The result.</param>
 /// <param name="SuiteError">The exception of the suite that has ended the run; null if there was none.</param>
-/// <param name="HasMetLoop">Whether the simulation has stopped a loop as endless. In a crashed node, that doesn't fail the run.</param>
+/// <param name="HasMetLoop">Whether the simulation has stopped a loop as endless. The result alone doesn't show this, because such a
+/// loop in a crashed node doesn't fail the run.</param>
 internal sealed record EndedRun(TrialResult Result, Exception? SuiteError, bool HasMetLoop);

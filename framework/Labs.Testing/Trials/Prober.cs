@@ -1,0 +1,48 @@
+namespace Labs.Testing;
+
+/// <summary>Runs a trial, and decides whether the run also looks into the servers' state.</summary>
+/// <remarks>
+/// <para>A <i>probe</i> is an optional method by which a student's server shows its state, and a <i>probed</i> run calls the probes after
+/// every event. For example, a client may read a stale value after 9 seconds. The probed run can add that two servers have disagreed since
+/// second 4, which is much nearer to the bug.</para>
+/// <para>Probes cost time, so <see cref="TrialOptions.Probing"/> says when to use them:</para>
+/// <list type="bullet">
+/// <item><see cref="Probing.Always"/>: the trial is probed from the start.</item>
+/// <item><see cref="Probing.AfterFailure"/>: the trial first runs unprobed. If it fails, it runs again, probed.</item>
+/// <item><see cref="Probing.Never"/>: the trial runs unprobed.</item>
+/// </list>
+/// <para>A run that records its events for a report is always probed, whatever that option says.</para>
+/// <para>A change must keep this rule: probes explain a failure, but must not affect points. They are student code, and may have side
+/// effects. So a probed run replaces an unprobed one only if both have the same hash of events.</para>
+/// </remarks>
+internal static class Prober
+{
+    /// <summary>Runs a trial, and probes it when the options say so.</summary>
+    public static TrialResult Run(TrialSimulator simulator, TrialOptions options)
+    {
+        // IsProbed is true for Probing.Always, and for a run that records its events.
+        if (options.IsProbed)
+            return LoadCutoff.RunProbed(simulator, options);
+
+        var unprobed = simulator.Run(options);
+        if (options.Probing == Probing.Never)
+            return unprobed;
+        return RerunIfFailed(simulator, unprobed, options);
+    }
+
+    /// <summary>Runs a failed trial again as a probed run.</summary>
+    /// <returns>The probed run; or the given result, if it hasn't failed or probes can't explain it.</returns>
+    public static TrialResult RerunIfFailed(TrialSimulator simulator, TrialResult unprobed, TrialOptions options)
+    {
+        // Probes can't help if the lab has none, or if the failure already names a line of code, as an exception does.
+        if (unprobed.Verdict != Verdict.Failed || !unprobed.Run.CanBeExplained)
+            return unprobed;
+
+        // A scenario may give a slow submission less work from some event on, the load cutoff. Probes make the submission look slower,
+        // so the probed run must not choose that event itself.
+        var probed = simulator.Run(options with { Probing = Probing.Always, LoadCutoff = LoadCutoff.Of(unprobed) });
+
+        // If the hashes differ, what the probes have found belongs to another run.
+        return probed.Run.TraceHash == unprobed.Run.TraceHash ? probed : unprobed;
+    }
+}

@@ -1,0 +1,60 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Runs a finished trial again to record its events for a report, and checks that it is still the same run.</summary>
+/// <remarks>
+/// <para>A <i>traced</i> run records its events, and executes the student's log statements. That is slow, so trials first run
+/// <i>untraced</i>, and keep only a hash of their events. The same seed must give the same hash in both runs.</para>
+/// <para>A submission can break this. For example, a log statement that contains <c>count++</c> changes a server's state only in the traced
+/// run. A report of that run would not show the failure that the student is looking for.</para>
+/// <para>A change must keep this rule: if the hashes differ, the result is a failure that says so, even if both runs have passed. Messages
+/// call the trace "the log", which is the word that students know.</para>
+/// </remarks>
+internal static class TracedReplay
+{
+    /// <summary>Returns the traced run of a trial.</summary>
+    /// <param name="scenario">The scenario.</param>
+    /// <param name="submission">The submission.</param>
+    /// <param name="untraced">The result of the earlier run. That run must have had the scenario's own faults and number of servers,
+    /// because a result doesn't store its options.</param>
+    /// <param name="savesMemory">Whether to record fewer events, and not the fields of the student's objects.</param>
+    /// <param name="cancel">Stops the traced run. The untraced result is then returned.</param>
+    public static TrialResult Run(Scenario scenario, Subject submission, TrialResult untraced, bool savesMemory, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(untraced);
+        var options = new TrialOptions
+        {
+            KeepTrace = true,
+            KeepFields = !savesMemory,
+            HasShortTrace = savesMemory,
+            // A schedule says which faults may happen. This one allows all, as the default does. But only a run with a schedule lists
+            // the faults that did happen, and the report needs that list.
+            Schedule = Schedule.Everything,
+            // A scenario may give a slow submission less work from some event on, the load cutoff. Log statements make the submission
+            // look slower, so the traced run must not choose that event itself.
+            LoadCutoff = LoadCutoff.Of(untraced),
+            Cancel = cancel,
+        };
+        var traced = TrialRunner.Run(scenario, submission, untraced.Seed, options);
+
+        // A cancelled run is incomplete, so its hash says nothing.
+        if (cancel.IsCancellationRequested)
+            return untraced;
+        return traced.Run.TraceHash == untraced.Run.TraceHash ? traced : FailAsNondeterministic(traced, untraced);
+    }
+
+    private static TrialResult FailAsNondeterministic(TrialResult traced, TrialResult untraced)
+    {
+        string tracedEnd = traced.Run.Failure is { } tracedFailure ? $"With the log it failed with: {tracedFailure.Reason}\n" : "";
+        string untracedEnd = untraced.Run.Failure is { } untracedFailure ? $"failed with: {untracedFailure.Reason}" : "did not fail.";
+        var failure = new Failure(
+            FailureKind.Nondeterministic,
+            "two runs with the same seed differed, one with the log and one without: a Log statement has side effects or throws an exception, "
+                + "or the code uses something that differs from run to run, such as a static field, a hash code or the machine's clock. "
+                + "A tool for code coverage causes this even in correct code, so turn it off if you use one",
+            traced.Run.VirtualTime,
+            $"{tracedEnd}Without the log it {untracedEnd}");
+        return traced with { Verdict = Verdict.Failed, Run = traced.Run with { Failure = failure, Inconclusive = null } };
+    }
+}
