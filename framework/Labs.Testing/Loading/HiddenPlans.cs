@@ -7,10 +7,11 @@ namespace Labs.Testing;
 /// <para>A <i>search</i> is a scenario with random steps, and a <i>plan</i> is a file with the steps of one of its runs. The build embeds
 /// the plans of the lab's hidden folder in the tests' assembly. Each becomes a scenario with one trial, named after its file.</para>
 /// <para>A change must keep this rule: a plan without an entry in <c>lab.json</c> is an error, because it would silently give no points.
-/// The exception is a plan whose search is <i>dropped</i>, which means that the course leaves out that part of the lab.</para>
+/// The exception is a plan whose search is <i>dropped</i>: it belongs to a part of the lab that the course leaves out.</para>
 /// </remarks>
 internal sealed class HiddenPlans
 {
+    // The files, by the names of their scenarios. Despite its name, MyPlan is the path and the text of any plan, not only of a student's.
     private readonly Dictionary<string, MyPlan> _files = [];
 
     /// <summary>Reads the embedded files, without parsing them.</summary>
@@ -23,6 +24,8 @@ internal sealed class HiddenPlans
     {
         // Commands ignore the case of a scenario's name.
         var takenNames = otherNames.ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+        // A resource has a name such as "tests/Hidden/Lost_vote.plan". Sorting makes each build report the same error first.
         var resources = assembly.GetManifestResourceNames()
             .Where(name => name.StartsWith($"{Lab.HiddenFolder}/", StringComparison.Ordinal));
         foreach (string resource in resources.Order(StringComparer.Ordinal))
@@ -49,8 +52,8 @@ internal sealed class HiddenPlans
         List<Scenario> scenarios = [];
         foreach (var file in _files.Values)
         {
-            string search = PlanScenario.Parse(file).Scenario;
-            if (droppedNames.Contains(search))
+            string searchName = PlanScenario.Parse(file).Scenario;
+            if (droppedNames.Contains(searchName))
                 continue;
             var entry = EntryOf(file, suite.Lab) ?? throw new LabException(
                 $"{file.Path} is not in {Lab.FileName}; add {{ \"name\": \"{file.Name}\", \"points\": 1, \"trials\": 1, \"hidden\": true }} to 'scenarios'.");
@@ -60,9 +63,9 @@ internal sealed class HiddenPlans
         return scenarios;
     }
 
-    // MyPlan is the path and the text of any plan's file, whether it is a student's or a hidden one.
     private static MyPlan Read(Assembly assembly, string resource, Lab lab)
     {
+        // In a build on Windows, a subfolder of the hidden folder ends with a backslash.
         string path = $"labs/{lab.Name}/{resource.Replace('\\', '/')}";
         using var content = assembly.GetManifestResourceStream(resource)!;
         return new MyPlan(path, LabFile.ReadText(content, path, "a plan"));

@@ -1,36 +1,51 @@
 namespace Labs.Testing;
 
-/// <summary>Finds the release of Labs in which a scenario's trials last changed, which is its <see cref="Scenario.DrawnSince"/>.</summary>
+/// <summary>Finds the release of Labs in which a scenario's trials last changed.</summary>
 /// <remarks>
-/// <para>A seed from an earlier release may give another run today, so commands that repeat a stored trial need this release.</para>
-/// <para>A scenario's author marks changes of its code. But Labs itself chooses the steps of a <i>search</i>, which is a scenario with
-/// random steps. So a change of Labs can alter a search whose code is the same. The result must be the latest of all marks that apply,
-/// because with an earlier one, a stored grade that is right would fail its verification.</para>
+/// <para>An instructor can verify a stored grade by running its seeds again and comparing the runs. Suppose that the grade is from release
+/// 1.5.0, and that the scenario changed in 1.7.0. The same seed may now give another run, so the grader must not take a difference for a
+/// forgery. It knows this from the "1.7.0" that this class returns.</para>
+/// <para>Trials change with the scenario's own code, but also with the framework, which chooses the steps of some scenarios. Whoever makes
+/// such a change writes the number of the coming release into one of five places:</para>
+/// <list type="bullet">
+/// <item><see cref="ScenarioAttribute.ChangedIn"/>, for the code of one scenario;</item>
+/// <item><see cref="Release.SamePlansSince"/>, for the steps of all <i>searches</i>, which are the scenarios with random steps;</item>
+/// <item><see cref="Release.SameDeclaredPlansSince"/>, for the steps of searches in <i>declared</i> labs. Such a lab describes its service
+/// or protocol in a class, from which the framework generates scenarios;</item>
+/// <item><see cref="Release.SameFinalReadsSince"/>, for the other scenarios of declared labs. Their steps are fixed, but at their end the
+/// framework chooses which stored data to read back;</item>
+/// <item><see cref="Lab.SearchesSince"/>, for one lab. Despite its name, it covers each scenario to which one of the three places in
+/// <see cref="Release"/> applies.</item>
+/// </list>
+/// <para>A change must keep this rule: the result is the latest of the releases that apply to the scenario. With an earlier one, a correct
+/// grade would fail its verification. With a later one, the verification would be less strict than it could be.</para>
 /// </remarks>
 internal static class LastChange
 {
-    /// <summary>Returns the release; null if the scenario's trials have never changed.</summary>
-    /// <param name="scenario">The scenario, whose <see cref="Scenario.DrawnSince"/> is still only its author's mark.</param>
-    /// <param name="lab">The lab, whose <c>lab.json</c> can have one more mark for all of the steps that Labs chooses.</param>
-    /// <param name="hasDeclaration">Whether the suite describes its service or protocol in a class, from which Labs generates
-    /// scenarios.</param>
-    public static string? Of(Scenario scenario, Lab lab, bool hasDeclaration)
+    /// <summary>Returns the release, such as "1.7.0"; null if none of the five places names one for the scenario.</summary>
+    /// <param name="lab">The scenario's lab.</param>
+    /// <param name="changedIn">The scenario's <see cref="ScenarioAttribute.ChangedIn"/>, if it has one.</param>
+    /// <param name="isSearch">Whether the scenario has random steps.</param>
+    /// <param name="isDeclaredLab">Whether the framework generates scenarios for the lab.</param>
+    public static string? Of(Lab lab, string? changedIn, bool isSearch, bool isDeclaredLab)
     {
-        string? authorsMark = scenario.DrawnSince;
-        if (MarkOfLabs(scenario, hasDeclaration) is not { } markOfLabs)
-            return authorsMark;
-        return Later(Later(markOfLabs, lab.SearchesSince), authorsMark);
+        string? frameworkChange = LastChangeOfFramework(isSearch, isDeclaredLab);
+        if (frameworkChange is null)
+            return changedIn;
+
+        string stepsChange = Later(frameworkChange, lab.SearchesSince);
+        return Later(stepsChange, changedIn);
     }
 
-    // Returns null if Labs chooses none of the scenario's steps.
-    private static string? MarkOfLabs(Scenario scenario, bool hasDeclaration)
+    /// <summary>Returns the release in which the framework last changed a scenario's steps; null if it chooses none of them.</summary>
+    private static string? LastChangeOfFramework(bool isSearch, bool isDeclaredLab) => (isSearch, isDeclaredLab) switch
     {
-        if (scenario.IsSearch)
-            return hasDeclaration ? Release.SameDeclaredPlansSince : Release.SamePlansSince;
-
-        // With a declaration, even a scenario with fixed steps ends by reading the stored data back, and Labs chooses those reads.
-        return hasDeclaration ? Release.SameFinalReadsSince : null;
-    }
+        // A change of all searches raises both SamePlansSince and this one, so this one is never the earlier of the two.
+        (isSearch: true, isDeclaredLab: true) => Release.SameDeclaredPlansSince,
+        (isSearch: true, isDeclaredLab: false) => Release.SamePlansSince,
+        (isSearch: false, isDeclaredLab: true) => Release.SameFinalReadsSince,
+        (isSearch: false, isDeclaredLab: false) => null,
+    };
 
     private static string Later(string release, string? other) => other is not null && Release.IsBefore(release, other) ? other : release;
 }

@@ -10,7 +10,7 @@ namespace Labs.Testing;
 internal static class PlanScenario
 {
     /// <summary>Creates the scenario of a plan.</summary>
-    /// <param name="file">The plan's path and text.</param>
+    /// <param name="file">The plan's path and text. Hidden plans use the type <see cref="MyPlan"/>, too.</param>
     /// <param name="suite">The lab's tests, which include the plan's search.</param>
     /// <param name="hiddenEntry">For a hidden plan, its entry in <c>lab.json</c>; null for a student's plan.</param>
     /// <exception cref="LabException">The file is not a plan of one of the suite's searches.</exception>
@@ -19,7 +19,8 @@ internal static class PlanScenario
         bool isHidden = hiddenEntry is not null;
         var plan = Parse(file);
 
-        // A plan can name the message types of the solution from which it was saved, but a hidden plan must run on every student's.
+        // A step can name a message type of the solution from which the plan was saved. A hidden plan must run on every student's
+        // solution, so there an unknown type stands for any request.
         if (isHidden)
             plan = plan.ForAnySolution();
 
@@ -38,6 +39,8 @@ internal static class PlanScenario
         // The attempt is the run that the file describes: its seed, its number of servers and its steps.
         if (plan.Attempt.Servers > search.Servers)
             throw new LabException($"{file.Path}: {search.Name} has at most {search.Servers} servers; change the line 'servers'.");
+
+        // Following creates the new scenario. It keeps the line number of each step, for messages about a wrong step.
         return search.Following(file, plan.Attempt, plan.Lines, hiddenEntry);
     }
 

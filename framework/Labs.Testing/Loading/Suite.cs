@@ -8,8 +8,9 @@ namespace Labs.Testing;
 /// numbers of trials. <see cref="SuiteLoader"/> joins the two.</para>
 /// <para>A lab is divided into <i>parts</i>, named A, B, C and so on, and each scenario belongs to one. An instructor can <i>drop</i> a
 /// part by removing it from <c>lab.json</c>, without changing the code.</para>
-/// <para>A change must keep this rule: after loading, <see cref="Lab"/> and <see cref="Scenarios"/> list the same scenarios in the same
-/// order, and none of a dropped part. So the code that grades needs to know nothing about dropping.</para>
+/// <para>A change must keep this invariant: after loading, <see cref="Lab"/> and <see cref="Scenarios"/> list the same scenarios in the
+/// same order, and none of a dropped part. So the code that grades needs to know nothing about dropping. The loader ensures this; the
+/// constructor checks nothing.</para>
 /// </remarks>
 /// <param name="Lab">The content of <c>lab.json</c>, without the scenarios of dropped parts.</param>
 /// <param name="Scenarios">The scenarios, in the order of <c>lab.json</c>.</param>
@@ -20,7 +21,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     public IReadOnlyList<Rule> Rules { get; init; } = [];
 
     /// <summary>The rules, without those of dropped parts.</summary>
-    /// <remarks>The README states the rules in tables, and a part's table is named by the part's letter.</remarks>
+    /// <remarks>The README has a table of rules for each part, so a rule's <see cref="Rule.Table"/> can be a part's letter.</remarks>
     public IReadOnlyList<Rule> KeptRules => [.. Rules.Where(rule => !DroppedParts.Contains(rule.Table))];
 
     /// <summary>The letters of the parts that have scenarios in the assembly, but that <c>lab.json</c> doesn't list.</summary>
@@ -29,8 +30,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     /// <summary>What the instructor should change in the lab, although it works; one line each.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
-    /// <summary>The dropped parts that are not optional. A part is optional if each of its scenarios runs only on a submission that
-    /// implements an additional interface.</summary>
+    /// <summary>Those of <see cref="DroppedParts"/> that every student would have had to solve, as opposed to optional ones.</summary>
     internal IReadOnlyList<string> DroppedRequiredParts { get; init; } = [];
 
     /// <summary>Loads a suite. Its <c>lab.json</c> is the nearest one in the assembly's folder or above.</summary>
@@ -49,26 +49,30 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         return new SuiteLoader(assembly, path).Load();
     }
 
-    /// <summary>Finds the scenario that has this name, or had it before; returns null if there is none.</summary>
+    /// <summary>Finds a scenario by its name; returns null if there is none.</summary>
+    /// <remarks>If a release has renamed a scenario, its old name finds it, too.</remarks>
     public Scenario? Find(string name) => Scenarios.FirstOrDefault(scenario => scenario.Names.Contains(name));
 
     /// <summary>Lists the dropped parts of this suite that a student would have to solve before a given part.</summary>
-    /// <param name="lab">The lab of the given part. It is this suite's lab, or another one, which may build on this suite's lab.</param>
+    /// <param name="lab">The lab that contains <paramref name="part"/>. It need not be this suite's lab, because labs build on each
+    /// other.</param>
     /// <param name="part">The given part.</param>
     public IEnumerable<string> DroppedPartsNeededBy(Lab lab, LabPart part)
     {
         ArgumentNullException.ThrowIfNull(lab);
         ArgumentNullException.ThrowIfNull(part);
 
-        // The other lab may use a fake (a "model") in place of the student's solution of this lab.
+        // WithModel names the labs for which the part's tests use a fake in place of the student's solution.
         if (lab.WithModel.Contains(Lab.Name))
             return [];
         return DroppedParts.Where(dropped => IsNeededBy(lab, part, dropped));
     }
 
-    /// <summary>Returns the points of the hidden scenarios that belong with the graded scenarios.</summary>
+    /// <summary>Returns the points that the instructor's hidden scenarios would add to a grade's maximum.</summary>
     /// <remarks>The students' copy of a suite lacks the instructor's <i>hidden</i> scenarios, and knows only their points in each part.
-    /// These points are counted for each part that is graded completely. In the instructor's copy, the result is 0.</remarks>
+    /// These points are counted for each part that is graded completely. For example, a grade of all of part A and half of part B gets
+    /// the hidden points of A. In the instructor's copy, the result is 0.</remarks>
+    /// <param name="graded">The scenarios that the grade covers. They must be objects from <see cref="Scenarios"/>.</param>
     public int HiddenPointsBeside(IReadOnlyList<Scenario> graded)
     {
         var incompleteParts = Scenarios.Except(graded).Select(scenario => scenario.Part).ToHashSet();
@@ -92,6 +96,8 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         // By default, it needs the earlier parts of its own lab, and all parts of the labs that it builds on, except the optional ones.
         if (!DroppedRequiredParts.Contains(dropped))
             return false;
+
+        // A part's name is a single letter, so the alphabet gives the order of the parts.
         return isSameLab ? dropped[0] < part.Name[0] : labOfPart.BuildsOn.Contains(Lab.Name);
     }
 }

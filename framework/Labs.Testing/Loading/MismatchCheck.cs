@@ -1,0 +1,91 @@
+using System.Reflection;
+
+namespace Labs.Testing;
+
+/// <summary>Checks that a lab's file <c>lab.json</c> lists the scenarios that the lab's test assembly has.</summary>
+/// <remarks>
+/// <para>The file has an <i>entry</i> for each scenario, with its name and points. It also lists the lab's <i>parts</i>, which are groups
+/// of scenarios. An instructor <i>drops</i> a part by removing it from that list. The two sides can differ in these ways:</para>
+/// <list type="bullet">
+/// <item>An entry names no scenario of the assembly: an error.</item>
+/// <item>A scenario has no entry: an error, unless one of the next two cases applies.</item>
+/// <item>A scenario has no entry, and its part is dropped: allowed.</item>
+/// <item>A scenario has no entry, and its attribute says <c>AddedIn</c>, so a release of Labs has added it, perhaps after the file was
+/// written: allowed, with a warning. This doesn't apply to an instructor's hidden scenarios, which no release adds.</item>
+/// <item>The file forwards a scenario's old name to a name without an entry: an error, unless some part is dropped.</item>
+/// <item>All parts are dropped: an error.</item>
+/// </list>
+/// <para>A change must keep two rules. Each error says how to fix it. And a file that was right for an earlier release of Labs must still
+/// pass, because instructors keep theirs when they upgrade.</para>
+/// </remarks>
+/// <param name="assembly">The tests' assembly.</param>
+/// <param name="catalog">The scenarios of that assembly.</param>
+/// <param name="lab">The content of the file.</param>
+/// <param name="path">The path of the file, for messages.</param>
+internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, Lab lab, string path)
+{
+    /// <summary>Runs the checks. They are independent, so their order only decides which error an author sees first.</summary>
+    /// <exception cref="LabException">The file and the assembly don't match.</exception>
+    public void Run()
+    {
+        CheckEntries();
+        CheckOldNames();
+        CheckThatSomePartIsKept();
+    }
+
+    // One message names all wrong and missing entries, so that an author can fix them at once.
+    private void CheckEntries()
+    {
+        string[] errors =
+        [
+            .. EntriesWithoutScenario().Select(DescribeEntryWithoutScenario),
+            // Handwritten scenarios without an entry.
+            .. catalog.Unlisted.Forgotten(assembly, catalog.Generated),
+            // Both kinds of error, for the scenarios that the framework generates from a description of the lab's service or protocol.
+            .. catalog.Generated.MismatchesWith(lab),
+        ];
+        if (errors is [var only])
+            throw new LabException($"{path}: {only}");
+        if (errors.Length > 1)
+            throw new LabException($"{path} needs {errors.Length} changes:{string.Concat(errors.Select(one => $"\n  {one}"))}");
+    }
+
+    private IEnumerable<LabScenario> EntriesWithoutScenario()
+    {
+        string[] scenarioNames = [.. catalog.Kept.Keys, .. catalog.Dropped.Keys, .. catalog.Plans.Names];
+
+        // The framework generates these scenarios for other labs, but not for this one. MismatchesWith reports their entries, and says why.
+        var reportedElsewhere = catalog.Generated.Absent.Keys;
+        return lab.Scenarios.ExceptBy(scenarioNames.Concat(reportedElsewhere), entry => entry.Name);
+    }
+
+    private string DescribeEntryWithoutScenario(LabScenario entry)
+    {
+        // Students don't get a hidden scenario. It is either code or a plan, which is a file with the steps of one run.
+        string fix = entry.IsHidden
+            ? $"write the scenario in labs/{lab.Name}/{Lab.HiddenFolder}, or save a plan there as {entry.Name}.plan"
+            : "write the scenario";
+        return $"'scenarios' lists {entry.Name}, but {assembly.GetName().Name} has no such scenario; remove the entry or {fix}.";
+    }
+
+    private void CheckOldNames()
+    {
+        // An instructor who drops a part may remove its entries, and leave their old names in the file. An old name doesn't say which part
+        // it belongs to, so any dropped part excuses all of them.
+        if (catalog.Dropped.Count > 0)
+            return;
+
+        // The file's parser has already found the first old name that leads to no entry, but it can't know whether a part is dropped.
+        if (lab.RetiredNameError is { } error)
+            throw new LabException(error);
+    }
+
+    // Nobody drops all parts on purpose, so the file's list of parts must be wrong.
+    private void CheckThatSomePartIsKept()
+    {
+        if (catalog.Kept.Count > 0 || catalog.Dropped.Count == 0)
+            return;
+        var (name, definition) = catalog.Dropped.First();
+        throw new LabException($"{path}: 'parts' lacks {definition.Attribute.Part}, the part of {name}; add it.");
+    }
+}
