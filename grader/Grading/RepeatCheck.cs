@@ -21,7 +21,7 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     // One explanation for each scenario is enough, because it takes up to six processes.
     private readonly HashSet<string> _explainedScenarios = new(StringComparer.Ordinal);
 
-    /// <summary>A filter that can leave a trial of the sample out, by its index in the queue.</summary>
+    /// <summary>A filter that can leave a trial of the sample out, by its index in the table.</summary>
     public Func<int, bool> IsWanted { get; init; } = _ => true;
 
     /// <summary>Whether a trial belongs to the sample, which is the first trial of each scenario and every 20th after it.</summary>
@@ -35,7 +35,7 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     /// <param name="graded">The trials, with the results of their first runs.</param>
     /// <param name="onFinished">Called with a trial's index and the result of its repeat, from any thread, one call at a time.</param>
     /// <param name="findSaved">Returns the result that an interrupted grade has saved for a repeat, or null.</param>
-    public void Run(TrialQueue graded, Action<int, TrialResult> onFinished, Func<TrialRequest, TrialResult?> findSaved)
+    public void Run(TrialTable graded, Action<int, TrialResult> onFinished, Func<TrialRequest, TrialResult?> findSaved)
     {
         // The repeat with the index i belongs to the graded trial with the index due[i].
         int[] due =
@@ -44,19 +44,18 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
                 .Where(index => IsDue(graded.Trials[index]) && graded.Results[index] is { } result && Scoring.IsRepeatable(result))
                 .Where(IsWanted),
         ];
-        var repeats = new TrialQueue(
-            graded.Job,
-            trials: [.. due.Select(index => graded.Trials[index])],
-            onFinished: (i, result) => onFinished(due[i], result),
-            findSaved,
-            excludedWorkerOf: i => graded.WorkerOf(due[i]))
+        var repeats = new TrialTable(graded.Job, [.. due.Select(index => graded.Trials[index])], findSaved)
         {
             // The repeats that can still cost points run first.
             CanGetPoints = (scenario, _) => graded.HasPointsAtStake(scenario),
         };
+        var queue = new TrialQueue(repeats, excludedWorkerOf: i => graded.Workers[due[i]])
+        {
+            OnFinished = (i, result) => onFinished(due[i], result),
+        };
         // The first runs may have used up the time for all trials. Without new time, even scenarios that have passed would fail here.
         pool.RenewBudget();
-        pool.Run(repeats, cancel);
+        pool.Run(queue, cancel);
         for (int i = 0; i < due.Length; i++)
         {
             // A run that has stopped itself to stay within its limits can't be compared, because the machine has decided where it stopped.

@@ -122,7 +122,7 @@ internal sealed class SavedResult
         .First(stated => stated.GetProperty("name").ValueEquals(test.Name)).GetProperty("trials").GetInt32();
 
     private static bool IsAbandoned(TestResult test) =>
-        test.Failures.Count(failure => Costly.Contains(failure.Kind)) >= TrialQueue.CostlyMax;
+        test.Failures.Count(failure => Costly.Contains(failure.Kind)) >= ScenarioProgress.CostlyMax;
 
     private static IEnumerable<string> Compared(JsonElement kept, JsonElement now) =>
         kept.EnumerateObject().Concat(now.EnumerateObject()).Select(member => member.Name).Except(Ignored);

@@ -19,8 +19,8 @@ internal static class TrialReplay
         cancel.ThrowIfCancellationRequested();
 
         // A retry may use twice the memory, so these run one after the other.
-        var graded = pool.RetryIfKilled(first[0], job, asGraded, cancel);
-        var traced = KilledAtLimit.Is(graded) ? graded : pool.RecordLessIfKilled(first[1], job, asTraced, cancel);
+        var graded = pool.Retries.RetryIfKilled(first[0], job, asGraded, cancel);
+        var traced = KilledAtLimit.Is(graded) ? graded : pool.Retries.RecordLessIfOverLimit(first[1], job, asTraced, cancel);
         return (graded, traced);
     }
 }

@@ -63,7 +63,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     private bool IsNeeded(int index, int trial)
     {
         var scenario = plan.Scenarios[index];
-        if (_isDropped[index] || _costly[index] >= TrialQueue.CostlyMax)
+        if (_isDropped[index] || _costly[index] >= ScenarioProgress.CostlyMax)
             return false;
 
         if (IsOtherOfStub(index))
@@ -84,7 +84,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         if (mutant.Mutant.Share is not { } share || scenario != mutant.ShownIn)
             return 0;
 
-        bool wasGivenUp = _costly[index] >= TrialQueue.CostlyMax;
+        bool wasGivenUp = _costly[index] >= ScenarioProgress.CostlyMax;
         return share.FailuresMin(wasGivenUp ? _results[index].Count : _planned[index]);
     }
 
@@ -98,7 +98,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         _results[index].Add((trial, result));
         if (IsOtherOfStub(index) && result.Verdict == Verdict.Passed) _hasPassedOther = true;
         if (FailureReport.IsLeftOut(scenario, result)) return;
-        if (TrialQueue.IsCostly(result)) _costly[index]++;
+        if (ScenarioProgress.IsCostly(result)) _costly[index]++;
         _tallies[index] = _tallies[index].Add(result);
         long trialsLeft = _planned[index] - _tallies[index].Count;
         var verdict = VerdictRule.OfGrade(scenario).Judge(_tallies[index], trialsLeft);

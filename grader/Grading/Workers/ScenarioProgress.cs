@@ -1,43 +1,51 @@
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The finished trials of one scenario in a <see cref="TrialQueue"/>, which decide whether its later trials still count.</summary>
+/// <summary>Counts the results of one scenario, and decides whether the scenario ends before all its trials have run.</summary>
 /// <remarks>
-/// <para>A scenario <i>ends early</i> if its remaining trials are not worth their time. That happens after a few <i>costly</i> trials,
-/// which are those that ran into a limit of time or memory or had an endless loop. Optionally, it also happens after enough failures
-/// (<see cref="End"/>). The trials past that point don't count, even if they have already run.</para>
-/// <para>Trials finish in any order. So that the points don't depend on that order, only the trials that the scenario lists <i>before</i> a
-/// trial may decide whether it counts. The queue's lock guards this object.</para>
+/// <para>A scenario <i>ends early</i> after three <i>costly</i> trials, which are those that ran into a limit of time or memory or had an
+/// endless loop. For example, if trials 1, 4 and 5 hang, then trials 6 and up don't count, even if they have already run. Optionally, a
+/// scenario also ends after enough failures of any kind (<see cref="FailureRule"/>).</para>
+/// <para>A change must preserve this: only the trials with lower numbers decide whether a trial counts. Trials finish in any order, and
+/// the points must not depend on that order. The lock of <see cref="TrialQueue"/> guards this object.</para>
 /// </remarks>
 internal sealed class ScenarioProgress
 {
-    private readonly List<int> _costlyIndexes = [];
+    /// <summary>The number of costly trials after which a scenario ends early.</summary>
+    public const int CostlyMax = 3;
 
-    /// <summary>The counts of the finished trials by verdict, including those past the end.</summary>
+    private readonly List<int> _costlyNumbers = [];
+
+    /// <summary>How many results have each verdict, including the results that don't count.</summary>
+    /// <remarks>So it depends on the order in which trials finish. It is only for choosing which trial runs next, not for points.</remarks>
     public TrialTally Tally { get; private set; } = TrialTally.Empty;
 
-    /// <summary>The rule that ends the scenario after enough failures; null for none. It sees only the results added later.</summary>
-    public ScenarioEnd? End { get; set; }
+    /// <summary>The rule that ends the scenario after enough failures; null for none.</summary>
+    /// <remarks>It doesn't see the results that were added before this property was set.</remarks>
+    public ScenarioEnd? FailureRule { get; set; }
+
+    /// <summary>Whether a trial is costly: its process was killed at a limit, or the simulator had to stop an endless loop.</summary>
+    public static bool IsCostly(TrialResult result) => KilledAtLimit.Is(result) || result.Run.Failure?.Kind == FailureKind.BusyLoop;
 
     /// <summary>Records a trial's final result.</summary>
-    /// <param name="index">The trial's index in the queue, among the trials of all scenarios.</param>
     /// <param name="number">The trial's number within this scenario.</param>
     /// <param name="result">The result.</param>
-    public void Add(int index, int number, TrialResult result)
+    public void Add(int number, TrialResult result)
     {
-        if (TrialQueue.IsCostly(result)) _costlyIndexes.Add(index);
+        if (IsCostly(result)) _costlyNumbers.Add(number);
         Tally = Tally.Add(result);
-        End?.Add(number, result);
+        FailureRule?.Add(number, result);
     }
 
     /// <summary>Whether the scenario has ended before a trial. Once this is true, no further result can make it false.</summary>
-    /// <param name="index">The trial's index in the queue, among the trials of all scenarios.</param>
     /// <param name="number">The trial's number within this scenario.</param>
-    public bool HasEndedBefore(int index, int number)
+    public bool HasEndedBefore(int number)
     {
-        bool hasFailedEnough = End is not null && number > End.LastTrial;
-        int costlyBefore = _costlyIndexes.Count(costly => costly < index);
-        return hasFailedEnough || costlyBefore >= TrialQueue.CostlyMax;
+        // LastTrial is the number of the last trial that counts. It is int.MaxValue until there are enough failures.
+        bool followsEnoughFailures = FailureRule is not null && number > FailureRule.LastTrial;
+        int costlyBefore = _costlyNumbers.Count(costly => costly < number);
+        return followsEnoughFailures || costlyBefore >= CostlyMax;
     }
 }

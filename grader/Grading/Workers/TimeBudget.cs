@@ -57,7 +57,7 @@ internal sealed class TimeBudget(TimeSpan total)
     {
         // A traced run is only for a report.
         if (request.KeepTrace) return;
-        if (TrialQueue.IsCostly(result) && !isRetry)
+        if (ScenarioProgress.IsCostly(result) && !isRetry)
         {
             // When one trial of a scenario hangs, all other workers may already be stuck in it, too.
             int costly = _costlyByScenario.AddOrUpdate(request.Scenario, 1, (_, before) => before + 1);

@@ -76,7 +76,7 @@ internal sealed class WorkerProcess : IDisposable
     /// <param name="limit">The limit of its processor time, and of the time that it may wait without using any.</param>
     /// <param name="cancel">Cancels the wait; the worker can't be used afterwards.</param>
     /// <returns>The worker's report; if the trial was killed at a limit, a report with that failure.</returns>
-    /// <exception cref="WorkerFaultException">The machine has ended the process; the worker can't be used afterwards.</exception>
+    /// <exception cref="WorkerCrashException">The machine has ended the process; the worker can't be used afterwards.</exception>
     public TrialReport Run(WorkerJob job, TrialRequest request, TimeSpan limit, CancellationToken cancel)
     {
         // Unless the worker answers, it can't be used again.
@@ -158,7 +158,7 @@ internal sealed class WorkerProcess : IDisposable
         return death switch
         {
             { IsKilled: true } => new(FailureKind.Worker, KilledAtLimit.BySystemReason, TimeSpan.Zero),
-            { IsOfSubmission: false } => throw new WorkerFaultException(death),
+            { IsOfSubmission: false } => throw new WorkerCrashException(death),
             { Status: ChildExit.Memory } => MemoryFailure.Of(_memory),
             _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", TimeSpan.Zero, death.Output),
         };

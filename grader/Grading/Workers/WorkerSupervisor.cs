@@ -8,16 +8,19 @@ namespace Labs.Grader.Grading;
 /// <summary>The owner of the child processes that run trials, which are called <i>workers</i>.</summary>
 /// <remarks>
 /// <para>A worker starts with its first trial, and is reused for later ones. If it dies, is killed at a limit of time or memory, or has a
-/// thread left over from its trial, the next trial gets a new process. Runs are charged to a <i>time budget</i> that all trials share. Once
-/// it is spent, trials fail without running. <see cref="WorkerPool"/> decides which trials run, and which are retried.</para>
-/// <para>A change must preserve this: apart from the budget, nothing that a trial does to its process may affect a later trial. And a
-/// <i>crash</i>, which is a failed start or a crash of the .NET runtime, is not the submission's fault, so it must cost nothing.</para>
+/// thread left over from its trial, the next trial gets a new process. The callers decide which trials run, and which are retried.</para>
+/// <para>Runs are charged to a <i>time budget</i> that all trials share. Once it is spent, trials fail without running. <i>Large</i>
+/// trials, which try the submission on much data, have a separate budget. They are also told how long they may take, and then stop
+/// themselves and count as inconclusive. Once their budget is spent, that time is zero.</para>
+/// <para>A change must preserve this: apart from the budgets, nothing that a trial does to its process may affect a later trial. And a
+/// <i>crash</i> must cost nothing, so its trial starts over. A crash is a death of the worker that is not the submission's doing: the
+/// process fails to start, or the .NET runtime itself fails.</para>
 /// <para>Threads: there is no lock. Several threads may run trials if each has its own worker index, because all that they share is
 /// updated atomically. Call <see cref="RenewBudget"/> and <see cref="ReleaseWorkers"/> only while no trial runs.</para>
 /// </remarks>
 /// <param name="size">The number of worker indexes.</param>
 /// <param name="limits">The usual limits of one trial, and the time budget.</param>
-/// <param name="hasManyTrials">Whether the reused workers should start more slowly but run faster.</param>
+/// <param name="hasManyTrials">Whether so many trials will run that it pays to use workers that start slowly but run faster.</param>
 internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasManyTrials)
 {
     // The number of crashes in one trial at which the supervisor gives up, and throws.
@@ -29,12 +32,16 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     // An entry is null until a trial needs it, and again after its process was released.
     private readonly WorkerProcess?[] _workers = new WorkerProcess?[size];
 
-    // In the grader's own tests, released processes stay alive for later commands (KeptProcesses). This pool must not get its own
-    // processes back, because a caller that asks for a new process relies on getting a different one.
+    // Only the grader's own tests need this. To save time, they keep released processes alive, and a new WorkerProcess may adopt one. But a
+    // caller that asks for a new process relies on getting a different one. So WorkerProcess adds its process to this bag when it is
+    // disposed, and never adopts one from the bag.
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _released = [];
 
     // The SandboxFeatures of all workers, as an int for Interlocked.
     private int _commonSandbox = NoWorkerHasAnswered;
+
+    /// <summary>The number of worker indexes.</summary>
+    public int Size => _workers.Length;
 
     /// <summary>The time that is left for all trials together.</summary>
     public TimeBudget Budget { get; private set; } = new(limits.TotalTime);
@@ -42,9 +49,10 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     /// <summary>The sandbox features that all workers have had so far; before the first answer, those that the system offers.</summary>
     public SandboxFeatures Sandbox => _commonSandbox == NoWorkerHasAnswered ? ProcessSandbox.Probe() : (SandboxFeatures)_commonSandbox;
 
-    /// <summary>Runs a trial in the reused worker with an index, within the usual limits.</summary>
+    /// <summary>Runs a trial in one of the reused workers, within the usual limits.</summary>
     /// <param name="workerIndex">The worker's index.</param>
-    /// <param name="job">The compiled submission and its tests.</param>
+    /// <param name="job">The compiled submission and its tests. A worker loads the submission if it differs from its last one. The tests
+    /// must be those of the worker's first job.</param>
     /// <param name="request">The trial.</param>
     /// <param name="cancel">Cancels the run.</param>
     /// <returns>The result, which is a failure if the worker was killed at a limit, or if the budget is spent.</returns>
@@ -62,7 +70,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
         });
     }
 
-    /// <summary>Returns the worker with an index; null if the next trial will start a new process.</summary>
+    /// <summary>Returns the worker at the given index; null if the next trial there will start a new process.</summary>
     public WorkerProcess? WorkerAt(int workerIndex) => _workers[workerIndex];
 
     /// <summary>Gives the next trials the whole time budget again.</summary>
@@ -97,12 +105,13 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     private TrialResult RunAndCharge(
         WorkerProcess worker, WorkerJob job, TrialRequest request, TimeSpan timeLimit, CancellationToken cancel)
     {
-        // A large trial, which tries the submission on much data, stops itself after this time and counts as inconclusive. The other half
-        // of the limit is for checking what has happened so far, which would be lost if the worker were killed.
+        // Only the worker finds out whether a trial is large, so every request carries this time. It is half of the limit, which leaves
+        // the trial time to check what has happened so far. That check would be lost if the worker were killed.
         var timeIfLarge = Budget.IsSpentForLargeTrials ? TimeSpan.Zero : timeLimit / 2;
         var report = worker.Run(job, request with { TimeIfLarge = timeIfLarge }, timeLimit, cancel);
 
-        // Only the retry of a killed trial gets more than the usual time.
+        // Several workers may be stuck in one broken scenario at once, so the budget charges only one of its first runs that hang. But it
+        // charges every retry. A retry is the only run that gets more than the usual time.
         bool isRetry = timeLimit > limits.Time;
         if (report.Result is { } result) Budget.Charge(request, result, worker.Cost, isRetry);
         if (report.Sandbox is { } sandbox) Interlocked.And(ref _commonSandbox, (int)sandbox);
@@ -120,7 +129,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
             {
                 return run();
             }
-            catch (WorkerFaultException crash)
+            catch (WorkerCrashException crash)
             {
                 if (tries == CrashesMax)
                     throw new GraderException($"there is no grade after {CrashesMax} tries of one trial of {request.Scenario}: {crash.Message}");
@@ -131,4 +140,4 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
 
 /// <summary>The death of a worker that says nothing about the submission, such as a crash of the .NET runtime.</summary>
 /// <param name="death">How the worker ended.</param>
-internal sealed class WorkerFaultException(ChildDeath death) : Exception(death.Explain("the worker"));
+internal sealed class WorkerCrashException(ChildDeath death) : Exception(death.Explain("the worker"));

@@ -33,9 +33,9 @@ public sealed class HostileTests
         using var submission = EchoSubmission.Saying("Thread.Sleep(Timeout.Infinite); return text;");
 
         // On a busy machine, compiling the first trial's methods can take two seconds of processor time.
-        var queue = RunTrials(submission, trials: 1, new WorkerLimits(TimeSpan.FromSeconds(2), WorkerLimits.DefaultMemory));
+        var table = RunTrials(submission, trials: 1, new WorkerLimits(TimeSpan.FromSeconds(2), WorkerLimits.DefaultMemory));
 
-        Assert.That(queue.Results[0]!.Run.Failure!.Reason, Does.StartWith("the trial did nothing for 4 s and did not end: "));
+        Assert.That(table.Results[0]!.Run.Failure!.Reason, Does.StartWith("the trial did nothing for 4 s and did not end: "));
     }
 
     [Test]
@@ -46,10 +46,10 @@ public sealed class HostileTests
         using var submission = EchoSubmission.Saying("return System.Numerics.BigInteger.Pow(3, 3_000_000).IsZero ? \"\" : text;");
         var limits = WorkerLimits.Default with { TotalTime = TimeSpan.FromSeconds(2) };
 
-        var queue = RunTrials(submission, trials: 100, limits);
+        var table = RunTrials(submission, trials: 100, limits);
 
-        Assert.That(queue.Results[0]!.Verdict, Is.EqualTo(Verdict.Passed));
-        string[] reasons = [.. queue.Results.Select(result => result?.Run.Failure?.Reason).OfType<string>()];
+        Assert.That(table.Results[0]!.Verdict, Is.EqualTo(Verdict.Passed));
+        string[] reasons = [.. table.Results.Select(result => result?.Run.Failure?.Reason).OfType<string>()];
         Assert.That(reasons, Has.Length.EqualTo(3).And.All.EqualTo(
             "not run: earlier trials used up the 2 s for all trials together; to run only one scenario, add --scenario NAME"));
     }
@@ -61,12 +61,12 @@ public sealed class HostileTests
         using var submission = EchoSubmission.Saying(
             "return System.Text.RegularExpressions.Regex.IsMatch(new string('a', 100) + '!', \"^(a+)+$\") ? \"\" : text;");
 
-        var queue = RunTrials(submission, trials: 1, new WorkerLimits(TimeSpan.FromSeconds(1), WorkerLimits.DefaultMemory)
+        var table = RunTrials(submission, trials: 1, new WorkerLimits(TimeSpan.FromSeconds(1), WorkerLimits.DefaultMemory)
         {
             TotalTime = TimeSpan.FromSeconds(1),
         });
 
-        Assert.That(queue.Results[0]!.Run.Failure!.Reason, Does.StartWith("the trial used 1 s of processor time and did not end"));
+        Assert.That(table.Results[0]!.Run.Failure!.Reason, Does.StartWith("the trial used 1 s of processor time and did not end"));
     }
 
     [Test]
@@ -277,18 +277,18 @@ public sealed class HostileTests
         Assert.That(() => workers.Where(IsAlive), Is.Empty.After(20_000, 100));
     }
 
-    private static TrialQueue RunTrials(EchoSubmission submission, int trials, WorkerLimits limits)
+    private static TrialTable RunTrials(EchoSubmission submission, int trials, WorkerLimits limits)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var suite = catalog.Open("echo");
         var files = new SubmissionLocator(catalog, suite.Suite.Lab).Read(submission.PathOf("")).Files;
         var job = LoadedSubmission.Compile(suite, "theirs", files, below: []).Job;
         var requests = Enumerable.Range(0, trials).Select(trial => new TrialRequest(suite.Suite.Scenarios[0].Name, trial, (ulong)trial));
-        var queue = new TrialQueue(job, [.. requests], (_, _) => { });
+        var table = new TrialTable(job, [.. requests]);
         using var pool = new WorkerPool(size: 1, limits);
-        pool.Run(queue, CancellationToken.None);
-        new RepeatCheck(pool, CancellationToken.None).Run(queue, (_, _) => { }, _ => null);
-        return queue;
+        pool.Run(new TrialQueue(table), CancellationToken.None);
+        new RepeatCheck(pool, CancellationToken.None).Run(table, (_, _) => { }, _ => null);
+        return table;
     }
 
     private static int[] WaitForWorkers(int parent)

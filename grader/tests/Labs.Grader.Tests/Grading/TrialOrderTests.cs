@@ -84,7 +84,7 @@ public sealed class TrialOrderTests
     [TestCase(true, ExpectedResult = new[] { 0, 1, 2, 3 })]
     public int[] Workers_share_a_scenario_once_it_has_passed_a_trial_or_if_no_other_is_left(bool hasPassed)
     {
-        var queue = new TrialQueue(new WorkerJob(Echo.Files, []), RequestsOf(["first", "first", "first", "second"]), (_, _) => { });
+        var queue = new TrialQueue(new TrialTable(new WorkerJob(Echo.Files, []), RequestsOf(["first", "first", "first", "second"])));
         List<int> taken = [];
 
         while (queue.Take(worker: null) is { } index)
@@ -105,16 +105,16 @@ public sealed class TrialOrderTests
     private static List<int> RunsOf(string[] scenarios, int tolerated, Func<TrialRequest, bool, TrialResult> resultOf)
     {
         var requests = RequestsOf(scenarios);
-        var queue = new TrialQueue(new WorkerJob(Echo.Files, []), requests, (_, _) => { })
+        var table = new TrialTable(new WorkerJob(Echo.Files, []), requests)
         {
             CanGetPoints = (_, finished) => finished.Failed <= tolerated,
         };
+        var queue = new TrialQueue(table);
         List<int> runs = [];
         do
         {
             while (queue.Take(worker: null) is { } index) queue.Finish(index, Run(requests[index], isRetry: false), worker: null);
-            queue.RetryKilledTrials((trial, _) => Run(trial, isRetry: true));
-            queue.ResumeDeferredTrials();
+            queue.EndPass((trial, _) => Run(trial, isRetry: true));
         }
         while (queue.HasTrialsLeft);
         return runs;

@@ -1,0 +1,71 @@
+using Labs.Testing;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Turns the options of a grade into the objects that <see cref="GradingRun"/> runs: the trials, and the workers.</summary>
+/// <remarks>
+/// <para>For example, a request with two scenarios and 100 trials each gives a table of 200 trials, each with its seed. It also gives a
+/// pool of <i>workers</i>, which are the sandboxed processes that run trials. All trials share a time limit, the <i>total time</i>. Unless
+/// the user has set it, it is calculated generously from the number of trials.</para>
+/// <para>A change must preserve this: the trials, their seeds and their limits don't depend on the number of workers. So a grade can be
+/// repeated on another machine.</para>
+/// </remarks>
+/// <param name="request">The submission and the options.</param>
+internal sealed class GradeSetup(GradeRequest request)
+{
+    /// <summary>The scenarios to grade, by name. A trial knows only the name of its scenario.</summary>
+    public Dictionary<string, Scenario> ScenariosByName { get; } = request.Scenarios.ToDictionary(scenario => scenario.Name);
+
+    private bool HasUserSetTotalTime => request.Limits.TotalTime != TimeBudget.Unlimited;
+
+    /// <summary>Lists all trials, with the results that an interrupted grade has saved in the request's journal.</summary>
+    public TrialTable CreateTable()
+    {
+        // A search is a scenario with random steps. It has hundreds of trials for a few points, so it must not use up the others' time.
+        var searchesLast = request.Scenarios.OrderBy(scenario => scenario.IsSearch);
+        var codeToLoad = request.Submission.Job with { RequiredSandbox = request.RequiredSandbox };
+        var table = new TrialTable(
+            codeToLoad,
+            trials: [.. searchesLast.SelectMany(TrialsOf)],
+            findSaved: trial => request.Journal?.Find(trial, isRepeat: false))
+        {
+            // This affects only the order: a scenario that can't get points anymore runs after the others.
+            CanGetPoints = (name, tally) => request.CanGetPoints(ScenariosByName[name], tally),
+        };
+
+        // To save a student's time, such a scenario may also skip its remaining trials. MayEndEarly says whether this grade allows that,
+        // and EndsAfter whether the failures so far have cost the points and are enough for a report.
+        foreach (var scenario in request.Scenarios.Where(request.MayEndEarly))
+            table.EndAfterFailures(scenario.Name, new ScenarioEnd(failures => request.EndsAfter(scenario, failures)));
+        return table;
+    }
+
+    /// <summary>Creates the workers for the trials of a table.</summary>
+    public WorkerPool CreatePool(TrialTable table)
+    {
+        // The check for determinism runs a sample of the trials a second time.
+        int runs = table.Trials.Count + table.Trials.Count(RepeatCheck.IsDue);
+        var lab = request.Suite.Suite.Lab;
+        var limits = HasUserSetTotalTime
+            ? request.Limits
+            : request.Limits with { TotalTime = TimeBudget.For(lab, runs, request.Limits.Time) };
+        return new WorkerPool(size: request.Jobs, limits, hasManyTrials: ExpectedWork.IsLong(lab, runs));
+    }
+
+    /// <summary>Creates the report that shows one failure while the other trials still run. This may reorder the queue.</summary>
+    public EarlyFailureReport CreateEarlyReport(FirstFailure firstFailure, TrialQueue queue, TracedReplays replays)
+    {
+        // To find a failure soon, the scenarios usually take turns, in rounds. But the user's own total time may be tight, and then a slow
+        // trial of a late scenario could use up the time of the earlier ones. So with such a limit, the trials keep their order.
+        bool runsInRounds = !HasUserSetTotalTime;
+        return new EarlyFailureReport(firstFailure, queue, ScenariosByName, replays, runsInRounds);
+    }
+
+    private IEnumerable<TrialRequest> TrialsOf(Scenario scenario) =>
+        Enumerable.Range(0, request.TrialsOf(scenario))
+            .Select(number => new TrialRequest(scenario.Name, number, request.SeedOf(scenario, number))
+            {
+                // A probe is an optional method by which a student's server shows its state. This sets when the trial calls probes.
+                Probing = ProbeRule.OfTrial(number),
+            });
+}
