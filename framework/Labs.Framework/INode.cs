@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Labs.Framework;
 
 // For the maintainers of Labs: the same solution runs on two implementations of this interface, the simulated Incarnation and the RealNode
-// of a real process. So a change must keep each promise below true in both. A new member needs a default body, as Show has, because a
-// student's tests may implement the interface.
+// of a real process. So a change must keep each promise below true in both. A new member needs a default body, as Show has, because some
+// labs' tests implement the interface, and those of instructors must still compile after an upgrade.
 
 /// <summary>The machine that your code runs on: its clock, randomness, disk, peers and request handlers.</summary>
 /// <remarks>A node is one logical thread. Between two <c>await</c>s nothing else of this node runs, so you need no locks. During an

@@ -19,7 +19,8 @@ public static class Release
     /// <summary>The oldest release that stops an endless loop at the same point as this one.</summary>
     internal static string SameLoopLimitsSince => "1.7.0";
 
-    /// <summary>The same for a declared service or protocol. It is never before <see cref="SamePlansSince"/>.</summary>
+    /// <summary>The oldest release in which each seed draws the same plan for a declared service or protocol. It is never before
+    /// <see cref="SamePlansSince"/>.</summary>
     internal static string SameDeclaredPlansSince => "1.7.0";
 
     /// <summary>The oldest release in which the staged scenarios of a declaration end with the same final reads.</summary>

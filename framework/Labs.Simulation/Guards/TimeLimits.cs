@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The time limits for trials, the compiler and real processes.</summary>
-/// <remarks>A limit that applies to only one command is a constant in that command's class. The deadlines that a lab's solutions must meet
+/// <remarks>Some limits of a single command are not here, but in that command's class. The deadlines that a lab's solutions must meet
 /// are in its suite's <c>Rules.cs</c>; after changing one, run <c>./lab rules LAB --write</c> to update the lab's README. To limit a whole
 /// scenario, set <c>LimitSeconds</c> in its <c>[Scenario]</c>.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]

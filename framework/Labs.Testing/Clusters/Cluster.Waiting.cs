@@ -15,8 +15,8 @@ public abstract partial class Cluster
     /// <summary>The newest wait that has not ended; null if there is none.</summary>
     internal Wait? OpenWait => _waits.LastOrDefault();
 
-    /// <summary>Ends the faults that a search has kept for its last phase, its <i>ending</i>. It is called if a wait exceeds a limit that
-    /// is only advice, and is null outside such a phase.</summary>
+    /// <summary>Ends the faults that a search keeps for the first part of its last phase, its <i>ending</i>. It is called if a wait exceeds
+    /// a limit that is only advice, and is null outside that part.</summary>
     internal Action? EndingRepair { get; set; }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
@@ -169,7 +169,7 @@ public abstract partial class Cluster
             {
                 NoteReached();
                 var error = timedOut();
-                // In a search's ending, even advice throws: the search catches it, and skips the rest of that ending.
+                // In the first part of a search's ending, even advice throws: the search catches it, and skips the rest of that part.
                 if (EndingRepair is not null || AdviceIn(error) is not { } advice)
                     throw Overdue(wait, error);
                 Repair(advice);

@@ -16,7 +16,7 @@ namespace Labs.Testing;
 /// form one group of equals derive from <see cref="Cluster{TServer}"/>, which can also partition, crash and restart them.</para>
 /// <para>Everything that varies comes from the trial's seed: use <see cref="RandomFor"/>.</para>
 /// <para>A <i>search</i> is a scenario with random steps. Some of its trials are <i>large</i>: stress tests with many operations or much
-/// data, in which waits get more time.</para>
+/// data, in which waits may get more time.</para>
 /// </remarks>
 public abstract partial class Cluster
 {

@@ -7,8 +7,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A <i>declaration</i> is a class in which a lab's author describes a service or a protocol, and from which Labs generates the lab's
 /// scenarios. <see cref="Ladder"/> lists these scenarios, from no faults to all. Each is a <i>search</i>, a scenario with random steps,
-/// that has only some of the faults. So every failure is a readable list of steps that can be shrunk, and no scenario is written
-/// twice.</para>
+/// with its own set of faults. So every failure is a readable list of steps that can be shrunk, and no scenario is written twice.</para>
 /// <para><see cref="DeclaredMoves"/> chooses the steps. It picks one of the <c>Strategies</c>, which are made of <c>Moves</c>. They know
 /// nothing about the protocol, and aim most faults at the server that seems busiest.</para>
 /// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its

@@ -6,7 +6,8 @@ namespace Labs.Testing;
 /// 1.5.0, and that the scenario changed in 1.7.0. The same seed may now give another run, so the grader must not take a difference for a
 /// forgery. It knows this from the "1.7.0" that this class returns.</para>
 /// <para>Trials change with the scenario's own code, but also with the framework, which chooses the steps of some scenarios. Whoever makes
-/// such a change writes the number of the coming release into one of five places:</para>
+/// such a change writes the number of the coming release into a mark. The grader reads some marks itself, such as those of loosened rules.
+/// This class reads these five:</para>
 /// <list type="bullet">
 /// <item><see cref="ScenarioAttribute.ChangedIn"/>, for the code of one scenario;</item>
 /// <item><see cref="Release.SamePlansSince"/>, for the steps of all <i>searches</i>, which are the scenarios with random steps;</item>
@@ -14,7 +15,7 @@ namespace Labs.Testing;
 /// or protocol in a class, from which the framework generates scenarios;</item>
 /// <item><see cref="Release.SameFinalReadsSince"/>, for the other scenarios of declared labs. Their steps are fixed, but at their end the
 /// framework chooses which stored data to read back;</item>
-/// <item><see cref="Lab.SearchesSince"/>, for one lab. Despite its name, it covers each scenario to which one of the three places in
+/// <item><see cref="Lab.SearchesSince"/>, for one lab. Despite its name, it covers each scenario to which one of the three marks above in
 /// <see cref="Release"/> applies.</item>
 /// </list>
 /// <para>A change must keep this rule: the result is the latest of the releases that apply to the scenario. With an earlier one, a correct
@@ -22,7 +23,7 @@ namespace Labs.Testing;
 /// </remarks>
 internal static class LastChange
 {
-    /// <summary>Returns the release, such as "1.7.0"; null if none of the five places names one for the scenario.</summary>
+    /// <summary>Returns the release, such as "1.7.0"; null if none of the five marks names one for the scenario.</summary>
     /// <param name="lab">The scenario's lab.</param>
     /// <param name="changedIn">The scenario's <see cref="ScenarioAttribute.ChangedIn"/>, if it has one.</param>
     /// <param name="isSearch">Whether the scenario has random steps.</param>

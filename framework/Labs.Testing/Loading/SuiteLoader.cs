@@ -58,7 +58,7 @@ internal sealed class SuiteLoader
                 .Select(entry => CodeScenario.Create(_catalog.Kept[entry.Name], entry, _lab, _path)),
         ];
 
-        // The remaining entries are plans: files with a list of steps. A plan is run by one of the scenarios above, so it comes second.
+        // Other entries name plans: files with a list of steps. A plan is run by one of the scenarios above, so it comes second.
         var fromPlans = _catalog.Plans.CreateScenarios(new Suite(_lab, fromCode), _catalog.Dropped.Keys);
         return fromCode.Concat(fromPlans).ToDictionary(scenario => scenario.Name);
     }

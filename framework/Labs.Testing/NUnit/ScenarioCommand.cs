@@ -5,7 +5,7 @@ using NUnit.Framework.Internal.Commands;
 
 namespace Labs.Testing;
 
-/// <summary>Runs the trials of a scenario for NUnit, and reports the first that did not pass.</summary>
+/// <summary>Runs the trials of a scenario for NUnit, and reports one that did not pass.</summary>
 internal sealed class ScenarioCommand(Test test) : TestCommand(test)
 {
     // A session that can't be created throws the same exception for each test.

@@ -9,8 +9,8 @@ namespace Labs.Testing;
 /// <summary>Runs a lab's tests on a submission during one <c>dotnet test</c>.</summary>
 /// <remarks>
 /// <para>NUnit sees each scenario as one test, and <see cref="ScenarioCommand"/> passes it to this class. The session loads the submission
-/// once, runs each scenario's trials, and reports the first one that did not pass. Under a debugger, <see cref="DebugSession"/> runs a
-/// single trial instead.</para>
+/// once, runs each scenario's trials, and reports one that did not pass. Under a debugger, <see cref="DebugSession"/> runs a single trial
+/// instead.</para>
 /// <para>The session ends with a summary. After a failure, that is printed as a warning, because the terminal logger of <c>dotnet test</c>
 /// shows only errors and warnings at the end. That logger stays on, because without it a run of a whole solution file loses failures or
 /// hangs. So <see cref="LoggerRows"/> fits the lines to it.</para>

@@ -2,9 +2,9 @@ namespace Labs.Testing;
 
 /// <summary>Runs a trial, and decides whether the run also looks into the servers' state.</summary>
 /// <remarks>
-/// <para>A <i>probe</i> is an optional method by which a student's server shows its state, and a <i>probed</i> run calls the probes after
-/// every event. For example, a client may read a stale value after 9 seconds. The probed run can add that two servers have disagreed since
-/// second 4, which is much nearer to the bug.</para>
+/// <para>A <i>probe</i> is an optional method by which a student's server shows its state, and a <i>probed</i> run calls the probes
+/// whenever a node's code has run. For example, a client may read a stale value after 9 seconds. The probed run can add that two servers
+/// have disagreed since second 4, which is much nearer to the bug.</para>
 /// <para>Probes cost time, so <see cref="TrialOptions.Probing"/> says when to use them:</para>
 /// <list type="bullet">
 /// <item><see cref="Probing.Always"/>: the trial is probed from the start.</item>
@@ -13,7 +13,8 @@ namespace Labs.Testing;
 /// </list>
 /// <para>A run that records its events for a report is always probed, whatever that option says.</para>
 /// <para>A change must keep this rule: probes explain a failure, but must not affect points. They are student code, and may have side
-/// effects. So a probed run replaces an unprobed one only if both have the same hash of events.</para>
+/// effects. So a probed rerun replaces the unprobed run only if both have the same hash of events. This class makes no such comparison for
+/// a trial that is probed from the start.</para>
 /// </remarks>
 internal static class Prober
 {

@@ -58,7 +58,7 @@ internal sealed class SingleRun
         {
             var run = world.Run(() =>
             {
-                // This receives what student code prints. It is set only for the current thread, and the next run replaces it.
+                // This receives what student code prints. It is set only for the current thread, and each run has its own thread.
                 StudentConsole.Current = console;
 
                 // A submission can also run as real processes. It then has StandIns, objects in this world that forward calls to them.
@@ -120,7 +120,7 @@ internal sealed class SingleRun
     // WorldOptions documents each of these options.
     private static WorldOptions WorldOptionsFor(Scenario scenario, Subject submission, ulong seed, TrialOptions options)
     {
-        // Students don't get to see a hidden scenario, and the fields of their objects could reveal its inputs.
+        // A run of a hidden scenario, which students don't get, never records the fields of the student's objects.
         bool recordsFields = options.KeepFields && !scenario.IsHidden;
         var settings = new WorldOptions
         {
