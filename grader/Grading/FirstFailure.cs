@@ -9,7 +9,7 @@ internal sealed class FirstFailure
 {
     private const int TrialsOfShortGrade = 150;
 
-    // The first round has the trials that failed last time, and the last one the scenarios whose failures are not shown early.
+    // The first round has the trials that failed before, and the last one the scenarios whose failures are not shown early.
     private const int FirstRound = 0;
     private const int LastRound = int.MaxValue;
 

@@ -6,8 +6,8 @@ using Labs.Grader.Processes;
 namespace Labs.Grader.Grading;
 
 /// <summary>The secret from which the seeds of a class are derived.</summary>
-/// <remarks>All students get the same seeds. Each seed is a separate keyed hash, so one leaked trial doesn't reveal the others. Reports
-/// show <see cref="SetId"/> in place of the seeds.</remarks>
+/// <remarks>All students get the same seeds. Each seed is a separate keyed hash, so one leaked trial doesn't reveal the others. A result
+/// stores <see cref="SetId"/> in place of a base seed, and the files for students show no seeds.</remarks>
 internal sealed class SeedSecret
 {
     private const int BytesMin = 16;

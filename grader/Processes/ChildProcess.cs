@@ -12,7 +12,7 @@ namespace Labs.Grader.Processes;
 /// <remarks>
 /// <para>The grader handles untrusted code in such processes, so that it can limit and kill them. A child is the grader's own program,
 /// started with a hidden command (<see cref="ChildKind"/>). <see cref="ChildSide"/> is its end of the pipes. Before it reads a message, it
-/// enters a sandbox by itself, without privileges (<see cref="ProcessSandbox"/>).</para>
+/// enters as much of a sandbox as the system offers, which needs no privileges (<see cref="ProcessSandbox"/>).</para>
 /// <para>A change must preserve this: nothing that a submission prints, or simply writes to a pipe, is taken for a report. So console
 /// output is collected apart from the reports, and each message carries a random key (<see cref="FrameStream"/>). After a damaged report,
 /// nothing more is read from that process.</para>

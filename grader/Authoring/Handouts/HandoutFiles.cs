@@ -6,8 +6,8 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Collects the files of a <i>handout</i>, which is the repository that students get.</summary>
 /// <remarks>
-/// <para>A change must preserve this: no solution and no hidden scenario gets to students. So a handout is made from a list of files to
-/// include; with a list of files to exclude, any new private file would be handed out. <see cref="CourseFiles"/> selects the labs' files,
+/// <para>A change must preserve this: no solution and no hidden scenario gets to students. So a handout takes only listed folders and kinds
+/// of file; with a list of files to exclude, any new private file would be handed out. <see cref="CourseFiles"/> selects the labs' files,
 /// and also looks for leaks: <see cref="SolutionLeak"/> for solutions, <see cref="HiddenLeak"/> for the names of hidden scenarios,
 /// <see cref="HiddenCopies"/> for their content, and <see cref="StrayFiles"/> for files that don't belong. <c>HandoutSlipTests</c> has
 /// their cases.</para>
@@ -18,9 +18,9 @@ namespace Labs.Grader.Authoring;
 /// <c>Packages/course</c> instead. If the installed tool needs a file from the clone, list that file in <see cref="Kit"/>.</para>
 /// <para>The students' workflow asks GitHub for the last graded commit (<c>students/.github/last-graded</c>), because the commit before a
 /// push may never have been graded. A cache would expire after a week, and a tag would need write access.</para>
-/// <para>The other folders of <c>Authoring</c> serve other commands for a lab's author. <c>Scaffolding</c> makes a new lab, and
-/// <c>Packages</c> writes the NuGet packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct
-/// ones, and <c>Rules</c> that its checks match the lab's stated rules.</para>
+/// <para><c>Authoring</c> also has other tools for a lab's author. <c>Scaffolding</c> makes a new lab, and <c>Packages</c> writes the NuGet
+/// packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and <c>Rules</c> that its
+/// checks match the lab's stated rules.</para>
 /// </remarks>
 /// <param name="catalog">The course.</param>
 /// <param name="course">The files of its labs.</param>

@@ -5,7 +5,8 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Compiles the mutants of a lab in parallel, in this process.</summary>
-/// <remarks>Mutants are the instructors' own code, so they need no check for forbidden code.</remarks>
+/// <remarks>Mutants are the instructors' own code, so they need no sandboxed compiler. They are checked for forbidden code only if the
+/// rules for students apply.</remarks>
 /// <param name="suite">The lab's suite.</param>
 /// <param name="catalog">The repository.</param>
 /// <param name="hasRules">Whether the rules for students apply.</param>

@@ -10,7 +10,7 @@ namespace Labs.Grader.Authoring;
 /// <para>The grader writes the packages itself, even for <c>dotnet pack</c>, because the installed tool must be able to put them into a
 /// handout, with the same bytes each time.</para>
 /// <para>The tool in a handout contains no lab. So a changed lab needs no new tool, and a handout with some labs reveals nothing about the
-/// others. Nothing is precompiled, because a handout would then need a copy of the tool for each platform.</para>
+/// others. The tool is not precompiled to machine code, because a handout would then need a copy of the tool for each platform.</para>
 /// </remarks>
 internal sealed class PackageSet
 {

@@ -8,8 +8,8 @@ namespace Labs.Grader.Classes;
 /// <para>It grades nothing. Each lab's batch has already calculated what a student would get with each number of <i>shared late days</i>,
 /// which are free days that can be spent on any lab. This class matches the students across the labs' gradebooks, spends those days, and
 /// adds up the weighted scores.</para>
-/// <para>A change must preserve this: a total is either right or left empty. If a lab has no final score for a student, that student gets
-/// no total.</para>
+/// <para>A change must preserve this: a total is either right or left empty. If a student's score in one lab is not settled, that student
+/// gets no total. But a lab from which the student is excused is left out, and a missing submission counts as 0.</para>
 /// </remarks>
 internal sealed class CourseGradebook
 {

@@ -7,15 +7,15 @@ namespace Labs.Grader.Classes;
 /// <para>A student may have handed in several <i>versions</i>: uploads, folders or commits. <see cref="Choose"/> finds the version that
 /// counts, and <see cref="CountedWork"/> describes how. <see cref="Apply"/> adds the authors, and <see cref="Grade"/> applies the late
 /// penalty and the instructor's adjustments. Late days that all labs share are spent later, by <c>labs course</c>. Finally,
-/// <see cref="BetterWork"/> names all graded work that would get more than the final score. <c>TermTruthTests</c> compares the scores with
-/// a plain calculation, on generated terms.</para>
-/// <para>A change must preserve this: missing information is pointed out, and never guessed. <see cref="Grade.Of"/> is the only code that
-/// turns facts into a score, and it keeps each <see cref="Fact"/> with its source. So the printed calculation and the instructor's list
-/// "Check before you upload" can't disagree with the score.</para>
+/// <see cref="BetterWork"/> names all graded work that would get more points. <c>TermTruthTests</c> compares the scores with a plain
+/// calculation, on generated terms.</para>
+/// <para>A change must preserve this: if information is missing, the instructor is told. <see cref="Grade.Of"/> is the only code that turns
+/// facts into a score, and it keeps each <see cref="Fact"/> with its source. So the printed calculation and the instructor's list "Check
+/// before you upload" can't disagree with the score.</para>
 /// <para>To add a reason to that list, add it to <see cref="Reasons"/> and to <see cref="Reasons.All"/>; a student is listed under the
-/// first reason that matches. Create its fact where the score is decided, or in <see cref="TimeDoubts"/> if it is about a time. Then add a
-/// case to <c>CourseRulesTests</c>, a disturbance to the generator of <c>TruthTests</c>, and the reason to
-/// <c>grader/reference/classes.md</c>.</para>
+/// first reason that matches. Create its fact in this class, in <see cref="Lateness"/> if it is about a time, or in
+/// <see cref="VersionText"/> if it is about other versions. Then add a case to <c>CourseRulesTests</c>, a disturbance to the generator of
+/// <c>TruthTests</c>, and the reason to <c>grader/reference/classes.md</c>.</para>
 /// </remarks>
 internal sealed class CourseRules
 {

@@ -6,10 +6,10 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>It has the settings of the batch, a folder for each submission (<see cref="SubmissionFolder"/>), and the files for the instructor:
 /// the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/>, and web pages, which <c>Pages</c> makes from
-/// <c>.liquid</c> templates. <see cref="ResultsLayout"/> has the names of the files.</para>
-/// <para>A change must preserve this: each file is written atomically, because a batch may be killed at any moment and then resumes from
-/// this folder. Several machines may each grade a <i>share</i> of the class into the same folder, and a later release must still be able to
-/// read it.</para>
+/// <c>.liquid</c> templates. <see cref="ResultsLayout"/> has the names of the main files.</para>
+/// <para>A change must preserve this: this class writes each file atomically, because a batch may be killed at any moment and then resumes
+/// from this folder. Several machines may each grade a <i>share</i> of the class into the same folder, and a later release must still be
+/// able to read it.</para>
 /// </remarks>
 internal sealed class ResultsFolder(UserPath path)
 {

@@ -5,8 +5,8 @@ namespace Labs.Grader.Grading;
 /// <para>The work is done in <i>passes</i>. In a pass, each thread takes a trial from the queue, waits while its worker runs it, hands in
 /// the result, and takes the next, until the queue offers no more. The queue may keep some trials for a later pass. For example, if a trial
 /// hangs and its worker is killed, the trial gets a retry between two passes, and the rest of its scenario runs after that.</para>
-/// <para>A change must preserve this: retries run only between passes, when no other trial runs. The load of the other workers may be why a
-/// trial exceeded its limit, and that must not cost points.</para>
+/// <para>A change must preserve this: retries run only between passes, when no other trial of the queue runs. The load of the other workers
+/// may be why a trial exceeded its limit, and that must not cost points.</para>
 /// <para>Threads: thread number i uses only the worker with the index i, so this class needs no lock. The queue has its own.</para>
 /// </remarks>
 /// <param name="queue">The trials. It decides their order, and stores their results.</param>

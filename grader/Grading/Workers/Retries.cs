@@ -7,11 +7,11 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>The grader kills the process of a trial that exceeds its limit of processor time or memory. A busy machine can cause that even for
 /// correct code. So the trial gets one <i>retry</i>, in a new process with twice the limits. For example, with a limit of 10 s, a trial
-/// that needs 12 s is killed, and then passes in its retry. An endless loop is killed again after 20 s, and fails.</para>
+/// that needs 12 s is killed, and then passes in its retry. A trial that hangs is killed again after 20 s, and fails.</para>
 /// <para>A process can also die by itself, or be killed by the operating system. <see cref="KilledAtLimit.Is"/> includes both cases, so
 /// they get a retry, too. <see cref="KilledAtLimit.IsBySystem"/> is true only if the operating system did it.</para>
-/// <para>A change must preserve this: a fault of the machine must not cost points. If the retry can't rule one out, this class throws, and
-/// there is no grade.</para>
+/// <para>A change must preserve this: a kill by the operating system must not cost points. If that has ended the last run, this class
+/// throws, and there is no grade. But if the first run has exceeded its own limit of memory, its result stands.</para>
 /// <para>Threads: the class has no state of its own, and any thread may call it.</para>
 /// </remarks>
 /// <param name="supervisor">Starts the processes, and keeps the time budget that all trials share.</param>

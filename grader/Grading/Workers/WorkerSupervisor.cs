@@ -51,8 +51,8 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
 
     /// <summary>Runs a trial in one of the reused workers, within the usual limits.</summary>
     /// <param name="workerIndex">The worker's index.</param>
-    /// <param name="job">The compiled submission and its tests. A worker loads the submission if it differs from its last one. The tests
-    /// must be those of the worker's first job.</param>
+    /// <param name="job">The compiled submission and its tests. A worker loads the submission if it differs from its last one. The lab's
+    /// suite must be that of the worker's first job.</param>
     /// <param name="request">The trial.</param>
     /// <param name="cancel">Cancels the run.</param>
     /// <returns>The result, which is a failure if the worker was killed at a limit, or if the budget is spent.</returns>

@@ -7,8 +7,8 @@ namespace Labs.Grader.Submissions;
 /// has limits, because hostile sources can crash a compiler: sixty thousand nested parentheses overflow Roslyn's stack. It can't read any
 /// submission by itself, and never loads a student's code.</para>
 /// <para>A submission is checked twice (<see cref="Verifier"/>). Its sources get the same analyzers and the same list of banned APIs as in
-/// the student's own build, so the errors are the same. Then its assembly may use only what <c>AllowedTypes.txt</c> lists, because a list
-/// of bans covers only the APIs that its author thought of.</para>
+/// the student's own build, so the errors are the same. And its assembly may use only those parts of .NET that <c>AllowedTypes.txt</c>
+/// lists, because a list of bans covers only the APIs that its author thought of.</para>
 /// <para>For a student, the process stays alive between commands (<see cref="CompilerServer"/>). The SDK's precompiled Roslyn would save
 /// less time, and a grade would then depend on the SDK's version.</para>
 /// <para>A change must preserve this: the same sources compile to the same program, or old results could no longer be verified. So if the

@@ -10,7 +10,7 @@ namespace Labs.Grader.Submissions;
 
 // To ban an API, in the student's build and in the grader alike:
 // 1. Add a line to framework/Labs.Framework/BannedSymbols.txt: the API's documentation id, a semicolon, and what to use instead. A second
-//    sentence may say why. A line bans only one overload, so list them all; Labs.Fence.Tests finds any that you miss.
+//    sentence may say why. A method's line bans only one overload, so list them all; BanListTests finds any that you miss.
 // 2. If a scenario needs different advice than a server, repeat the API in BannedSymbols.Scenarios.txt.
 // 3. Add code that uses the API to RefusedCodeTests. If the ban also rejects ordinary code, narrow the ban, and add that code to the tests'
 //    folder Accepted.

@@ -12,11 +12,11 @@ namespace Labs.Grader.Classes;
 /// class turns a rival or an unclear time into a question for the instructor. For example, a time that is listed beside a student's name
 /// may fit several versions (<see cref="TimeOwners"/>, <see cref="TimeMeanings"/>).</para>
 /// <para>A change must preserve this: a version is graded only if it can change the score (<see cref="VersionSearch"/>), because a grade
-/// may take minutes. Only methods whose names begin with <c>Grade</c> may start one. The dry run, the grading and the gradebook all use
-/// this code, and differ only in how they supply the results.</para>
-/// <para>Within one day, a commit replaces those that it builds on, but an upload doesn't; all time before the deadline is one day.
-/// Otherwise <c>--attempts best</c> would have to grade each student's whole history. An unmerged branch never counts by itself, because it
-/// may be somebody else's work.</para>
+/// may take minutes. In this folder, a public method may start one only if its name begins with <c>Grade</c>. The dry run, the grading and
+/// the gradebook all use this code, and differ only in how they supply the results.</para>
+/// <para>Within one day, a commit that compiles replaces those that it builds on; all time before the deadline is one day. Otherwise
+/// <c>--attempts best</c> would have to grade each student's whole history. Uploads don't replace each other in this way. An unmerged
+/// branch never counts by itself, because it may be somebody else's work.</para>
 /// </remarks>
 internal sealed class CountedWork
 {
