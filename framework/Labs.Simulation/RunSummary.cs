@@ -58,7 +58,7 @@ internal static class RunSummary
     private static SearchNotes? NotesOfSearch(World world)
     {
         bool isLarge = world.Kernel.Judge.Rules.IsLarge;
-        long? loadCutoff = world.Kernel.Limits.LoadCutoff;
+        long? loadCutoff = world.Kernel.WorkLimits.LoadCutoff;
         if (!isLarge && loadCutoff is null)
             return world.Search;
         return (world.Search ?? new()) with { IsLarge = isLarge, SlowSince = loadCutoff };

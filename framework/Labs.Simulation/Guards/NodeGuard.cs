@@ -52,7 +52,7 @@ internal sealed class NodeGuard(Incarnation owner)
     {
         IsInspected = true;
         _contextOfInspections ??= new TurnContext(owner);
-        var outer = Kernel.Enter(owner, _contextOfInspections);
+        var outer = Kernel.EventLoop.Enter(owner, _contextOfInspections);
         try
         {
             return look(service);
@@ -65,7 +65,7 @@ internal sealed class NodeGuard(Incarnation owner)
         }
         finally
         {
-            Kernel.Leave(outer);
+            Kernel.EventLoop.Leave(outer);
             IsInspected = false;
         }
     }

@@ -8,19 +8,19 @@ namespace Labs.Simulation;
 /// <para>Labs adds a counter to each loop and method of a submission (<see cref="StepBudget"/>), and each count is a <i>step</i>. Code that
 /// uses up its steps or its stack must be stopped. An exception wouldn't do, because the code could catch it. So the counter calls
 /// <see cref="Park"/>, which blocks the thread right there. This is why a run never borrows its caller's thread.</para>
-/// <para>A thread has one of three lives:</para>
+/// <para>Each thread takes one of three courses:</para>
 /// <list type="number">
 /// <item>Usually, it runs all events, then the checks of the finished run (such as linearizability), and wakes the caller.</item>
 /// <item>If a live node's code must be stopped, the thread fails the run, wakes the caller, and is parked.</item>
 /// <item>The code of a crashed node still runs until its next await, but must not fail the run. If that code must be stopped, the thread
-/// starts a replacement, which continues with the next event, and is parked. Only inside <see cref="Kernel.RunUntil"/> does it fail the
-/// run instead.</item>
+/// is parked, and a new thread continues with the next event. (<see cref="Park"/> has one exception to this.)</item>
 /// </list>
 /// <para>After the run's result has been read, <see cref="EndParkedThreads"/> lets each parked thread <i>unwind</i>, to free its memory.
-/// Its counter then throws exceptions, until no catch block of the submission is left. If that is unsafe or takes too long, the thread
-/// stays parked forever.</para>
-/// <para>A change must keep two rules. Only one thread runs at a time, which is why this class needs no lock. And an unwinding thread must
-/// run none of the scenario's checks.</para>
+/// Now an exception does no harm, so <see cref="Park"/> throws one. If the submission catches it, its next loop throws another, until the
+/// stack is empty. <see cref="ParkedThread"/> decides when to give up, and then the thread stays blocked.</para>
+/// <para>A change must keep two rules. Once a thread has started its replacement or woken the caller, it must touch nothing but its
+/// own <see cref="ParkedThread"/> until it is released; that is why no lock is needed. And an unwinding thread must run none of the
+/// scenario's checks.</para>
 /// </remarks>
 #pragma warning disable CA1001 // Disposing of _isRunOver would free nothing, and an unwinding thread may still set it.
 internal sealed class KernelThread(Kernel kernel)
@@ -31,7 +31,8 @@ internal sealed class KernelThread(Kernel kernel)
 
     private const int StackBytes = 16 * 1024 * 1024;
 
-    // This is low, because listing the frames of a deep recursion for a report is slow. The rest of the stack is for our code and .NET's.
+    // A submission gets only a quarter of the stack, because listing the frames of a deep recursion for a report is slow. The rest is for
+    // our code and .NET's.
     private const int StackBytesOfSubmission = 4 * 1024 * 1024;
 
     private readonly ManualResetEventSlim _isRunOver = new();
@@ -52,7 +53,7 @@ internal sealed class KernelThread(Kernel kernel)
     /// <summary>Runs the event loop on a new thread, and blocks the caller until the run is over.</summary>
     public void RunToEnd()
     {
-        // The hooks that record fields are switched on for the whole process, and only while some run needs them.
+        // The calls that record the submission's fields are switched on for the whole process, and only while some run needs them.
         if (kernel.Fields is not null)
             FieldMarks.BeginRun();
         StartThread();
@@ -75,11 +76,11 @@ internal sealed class KernelThread(Kernel kernel)
         var parked = new ParkedThread(frames);
         _parked.Add(parked);
         // Some scenarios call the event loop themselves. Their own code is then on this stack, so no other thread could continue the run.
-        bool canContinue = kernel.Current is { IsAlive: false } && !kernel.IsInNestedLoop;
+        bool canContinue = kernel.Current is { IsAlive: false } && !kernel.EventLoop.IsInNestedLoop;
         if (canContinue)
         {
             // A later report must not blame this loop's lines.
-            kernel.Loops.Finder.Clear();
+            kernel.LoopLimits.Finder.Clear();
             StartThread();
         }
         else
@@ -129,7 +130,7 @@ internal sealed class KernelThread(Kernel kernel)
     {
         try
         {
-            kernel.RunEvents();
+            kernel.EventLoop.RunEvents();
         }
         catch (Exception error)
         {
@@ -170,7 +171,7 @@ internal sealed class KernelThread(Kernel kernel)
         }
 
         string problem = isStackFull ? $"filled its stack: {Recursion.Describe(frames)}; end the recursion" : InEndlessLoop;
-        string details = isStackFull ? StudentFrames.Describe(frames) : kernel.Loops.Finder.DescribeOn(frames);
+        string details = isStackFull ? StudentFrames.Describe(frames) : kernel.LoopLimits.Finder.DescribeOn(frames);
         kernel.Judge.FailInEndlessLoop($"{kernel.Current?.Node.Address ?? "the submission"} {problem}", details);
     }
 }

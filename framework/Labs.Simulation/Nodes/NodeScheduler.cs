@@ -24,7 +24,7 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
             return;
         owner.Guard.FailIfInspected("it resumed a task");
         var work = owner.Exceptions.WatchIfReplyIsMissing(new Work(owner, run, state, RunsNodeCode: true));
-        Kernel.Enqueue(Kernel.Now, priorities.Next(), work);
+        Kernel.EventLoop.Enqueue(Kernel.Now, priorities.Next(), work);
     }
 
     /// <summary>Queues an event for a virtual time.</summary>
@@ -37,7 +37,7 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         if (!mayAct)
             return;
         owner.Guard.FailIfInspected("it set a timer");
-        Kernel.Enqueue(time, priorities.Next(), new Work(owner, CancelableEvent.Fire, alarm, runsNodeCode));
+        Kernel.EventLoop.Enqueue(time, priorities.Next(), new Work(owner, CancelableEvent.Fire, alarm, runsNodeCode));
     }
 
     /// <summary>Like <see cref="Schedule"/>, but after a number of ticks on the node's own clock, which may run fast or slow.</summary>

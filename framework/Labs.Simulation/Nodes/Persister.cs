@@ -25,7 +25,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
         where T : class
     {
         // Reads are counted, so that an endless loop around one is stopped early.
-        owner.Kernel.Loops.CountRead();
+        owner.Kernel.LoopLimits.CountRead();
         return SavedState.Load<T>(_disk.State);
     }
 

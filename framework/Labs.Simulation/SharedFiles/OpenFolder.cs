@@ -13,7 +13,8 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         var origin = owner.Kernel.Trail?.Take();
         await owner.Delay(folder.Latency);
         IReadOnlyList<string> names = [.. folder.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
-        owner.Record(EventKind.Read, $"the names that begin with \"{prefix}\"", origin, read => read with { Variant = EventVariant.Listing });
+        owner.Record(
+            EventKind.Read, $"the names that begin with \"{prefix}\"", origin, read => read with { Variant = EventVariant.Listing });
         owner.Kernel.Interceptor?.AfterEffect(owner.Node, effect: null);
         return names;
     }

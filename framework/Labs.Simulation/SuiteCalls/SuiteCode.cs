@@ -17,7 +17,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
     /// <summary>Runs the suite's code at once, as the tester. An exception ends the run, and doesn't reach the caller.</summary>
     public void Run(Action code)
     {
-        var outer = Kernel.Enter(Tester, new TurnContext(Tester));
+        var outer = Kernel.EventLoop.Enter(Tester, new TurnContext(Tester));
         try
         {
             code();
@@ -28,7 +28,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
         }
         finally
         {
-            Kernel.Leave(outer);
+            Kernel.EventLoop.Leave(outer);
         }
     }
 

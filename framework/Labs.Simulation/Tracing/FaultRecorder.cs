@@ -1,8 +1,12 @@
 namespace Labs.Simulation;
 
 /// <summary>Records when a scenario's faults begin and end, such as cut links and pauses.</summary>
-/// <remarks>Only the fault's node enters the run's hash; the consequences enter it by themselves. Old seeds must keep their hashes, so
-/// add nothing to that. The description is recorded only if the run is <i>traced</i> for a report.</remarks>
+/// <remarks>
+/// <para>Every run has a hash of what happened, which shows whether two runs were the same. Each call of <see cref="Record"/> adds the
+/// fault's node to it. Only a <i>traced</i> run, which is made for a report, also records an event that describes the fault.</para>
+/// <para>Old seeds must keep their hashes. So a new kind of fault may call <see cref="Record"/>, but an existing one must keep its calls.
+/// Descriptions can change freely. Call it after the fault has taken effect, because it looks at the links.</para>
+/// </remarks>
 internal sealed class FaultRecorder(World world)
 {
     private Kernel Kernel => world.Kernel;
@@ -11,8 +15,8 @@ internal sealed class FaultRecorder(World world)
     /// <param name="node">The node at which a report shows it; null if it concerns the whole network.</param>
     /// <param name="kind">The kind of fault.</param>
     /// <param name="text">The details, for readers.</param>
-    /// <param name="variant">A special case for code that reads the trace, such as a clock that jumps backward.</param>
-    /// <param name="value">The fault's amount, such as '5 % fast'.</param>
+    /// <param name="variant">Tells faults of one kind apart, such as a clock's jump forward and backward.</param>
+    /// <param name="value">The fault's amount, such as '5 % fast', for reports that word the event themselves.</param>
     public void Record(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default, string? value = null)
     {
         Kernel.Trace.AddToHash(HashedAction.Fault, node?.Index ?? 0, content: 0);
@@ -23,7 +27,8 @@ internal sealed class FaultRecorder(World world)
         RecordCuts(cause: number);
     }
 
-    /// <summary>Records, for each node whose links have changed, from which other nodes it is now cut off.</summary>
+    /// <summary>Records from which other nodes each node is cut off, if that has changed since the last call.</summary>
+    /// <param name="cause">The number of the event that has changed it.</param>
     public void RecordCuts(int cause)
     {
         if (!Kernel.IsTraced)
@@ -32,7 +37,10 @@ internal sealed class FaultRecorder(World world)
             Kernel.States.NoteCut(node, cause);
     }
 
-    /// <summary>Tells the reader of a report that the scenario ends all faults. Each end is recorded separately.</summary>
-    public void RecordEndOfAllFaults() =>
-        Kernel.Trace.Record(TraceEvent.Of(world.Now, "tester", EventKind.Story, "all faults end") with { Variant = EventVariant.EndsFault });
+    /// <summary>Adds a line to the report, which says that the scenario now ends all faults. The hash doesn't change.</summary>
+    public void RecordEndOfAllFaults()
+    {
+        var line = TraceEvent.Of(world.Now, "tester", EventKind.Story, "all faults end");
+        Kernel.Trace.Record(line with { Variant = EventVariant.EndsFault });
+    }
 }

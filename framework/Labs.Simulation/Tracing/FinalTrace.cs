@@ -13,14 +13,14 @@ internal sealed class FinalTrace(TraceList recorded)
     // Some events that are causes of others never enter the list. Each is mapped to its own cause, which references get instead.
     private readonly Dictionary<int, int> _substitutes = [];
 
-    // For an event and a node, the first iteration of the kernel's loop in which that node's code ran because of the event.
+    // For an event and a node, the first iteration of the event loop in which that node's code ran because of the event.
     private readonly Dictionary<(int Event, string Node), long> _firstReactions = [];
 
     public void AddSubstitute(int missing, int substitute) => _substitutes.Add(missing, substitute);
 
     public void RemoveSubstitute(int inserted) => _substitutes.Remove(inserted);
 
-    /// <summary>Notes that a node's code runs because of an event, in an iteration of the kernel's loop.</summary>
+    /// <summary>Notes that a node's code runs because of an event, in an iteration of the event loop.</summary>
     public void NoteReaction(int cause, string node, long iteration) => _firstReactions.TryAdd((cause, node), iteration);
 
     /// <summary>Returns the events with their final numbers. A reference to a dropped event becomes <see cref="Trace.NoEvent"/>.</summary>

@@ -4,8 +4,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>A trace has two parts. Every run has a hash of what happened, which shows whether two runs were the same. Only a <i>traced</i> run
 /// also records a list of events, for a report. Each recorded event has a number, by which later events name it as their cause.</para>
-/// <para>So all runs of one seed must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In an untraced run, the
-/// descriptions of messages are empty and the events' numbers mean nothing, so neither may affect the run.</para>
+/// <para>So all runs of one seed, also in later releases, must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In
+/// an untraced run, the descriptions of messages are empty and the events' numbers mean nothing, so neither may affect the run.</para>
 /// </remarks>
 internal sealed class MessageRecorder(Kernel kernel)
 {
@@ -15,10 +15,12 @@ internal sealed class MessageRecorder(Kernel kernel)
     /// <summary>The payload bytes that nodes have sent.</summary>
     public long BytesSent { get; private set; }
 
+    /// <summary>The number of replies that came when their callers no longer waited.</summary>
     public long LateReplies { get; private set; }
 
     /// <summary>Lets a report list the messages with which a submission has exceeded a lab's limit; null in an untraced run.</summary>
-    /// <remarks>To check a limit, a scenario subtracts two readings of a counter. So the meter must see each reading, too.</remarks>
+    /// <remarks>To check a limit, a scenario subtracts two readings of a counter. The meter finds the messages between
+    /// those readings, so it must be told of each.</remarks>
     public TrafficMeter? Meter { get; } = kernel.IsTraced ? new TrafficMeter(kernel) : null;
 
     /// <summary>Returns <see cref="CallsSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
@@ -43,9 +45,10 @@ internal sealed class MessageRecorder(Kernel kernel)
         envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
         envelope.SuiteMethod = origin?.SuiteCall?.Method;
         Count(sender, envelope, size, isReply: false, origin);
-        // All events of a call contain the number of its first event. That is the next one, so its number is needed in advance.
+        // Each event of a call names the call's Send event, even the Send event itself. So its number is needed before it is recorded.
         envelope.SendEvent = kernel.Trace.NextNumber;
         envelope.Record(envelope.Source, EventKind.Send, envelope.Text, content: envelope.Content, size: size, origin: origin);
+        // A lab may take the values that a report shows for a node, such as its term, from the node's messages.
         kernel.States.RecordFromMessage(envelope.Source, request);
     }
 
@@ -55,6 +58,7 @@ internal sealed class MessageRecorder(Kernel kernel)
         kernel.Trace.AddToHash(HashedAction.Receive, request.Target.Index, request.Key);
         if (!kernel.IsTraced)
             return;
+        // The handler and all its awaits are one activity, which a report can follow.
         kernel.Trace.Activities.Begin();
         kernel.Trace.Causes.Current = request.Record(request.Target, EventKind.Receive, request.Text, request.SendEvent);
     }

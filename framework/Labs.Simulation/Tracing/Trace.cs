@@ -3,9 +3,9 @@ namespace Labs.Simulation;
 /// <summary>The record of a run: a hash of what happened and, for a report, a list of events with their causes.</summary>
 /// <remarks>
 /// <para>Every run has the hash, which shows whether two runs were the same. <see cref="AddToHash"/> feeds it. Only a <i>traced</i> run
-/// also has the list, to which <see cref="Record(TraceEvent)"/> adds. Most actions, such as a save, call both methods.</para>
+/// also has the list, to which <see cref="Record(TraceEvent)"/> adds. Most actions, such as sending a message, call both methods.</para>
 /// <para>Each recorded event has a number (its <c>Id</c>), and the number of its <i>cause</i>: the earlier event that led to it. It also
-/// has the number of its <i>turn</i>, which is one iteration of the kernel's loop.</para>
+/// has the number of its <i>turn</i> (its <c>Iteration</c>), which is one round of the event loop.</para>
 /// <para>A seed must have the same hash whether or not its run is traced, and also in later releases. So add nothing to the hash that only
 /// a traced run knows, such as texts, and keep the order and the arithmetic of the additions. Recording more events is safe.</para>
 /// </remarks>
@@ -42,13 +42,13 @@ internal sealed class Trace
     /// <summary>Knows to which chain of awaits a recorded event belongs.</summary>
     public Activities Activities { get; }
 
-    /// <summary>Turns the list into the form that the run's result has.</summary>
+    /// <summary>Renumbers the events for the run's result, and collects what that needs.</summary>
     public FinalTrace Final { get; }
 
     /// <summary>The number that the next recorded event will get.</summary>
     public int NextNumber => _events.NextNumber;
 
-    /// <summary>Adds something that a node has done or received to the hash.</summary>
+    /// <summary>Adds an action to the hash, such as a node's sending or receiving of a message.</summary>
     /// <param name="kind">What has happened.</param>
     /// <param name="node">The node's index in the world.</param>
     /// <param name="content">A hash of the details, such as of the saved bytes.</param>
@@ -70,13 +70,13 @@ internal sealed class Trace
             return NoEvent;
         int number = _events.TakeNumber();
         string text = happened.Text;
-        // An exit says that a student's method has returned. Other code may record that later, so the caller has set the activity.
-        bool hasActivity = happened.Event == EventKind.Exit;
+        // An exit says that a student's method has returned. That is recorded later, from another activity, so it names its own.
+        bool namesActivity = happened.Event == EventKind.Exit;
         _events.Add(happened with
         {
             Id = number,
             Iteration = _turn,
-            Activity = hasActivity ? happened.Activity : Activities.Current,
+            Activity = namesActivity ? happened.Activity : Activities.Current,
             Cause = happened.Cause > NoEvent ? happened.Cause : Causes.Current,
             Text = text.Length <= TextLengthMax ? text : text[..TextLengthMax] + "...",
         });
@@ -94,6 +94,7 @@ internal sealed class Trace
         if (!_isTraced)
             return;
         _turn++;
+        // The turn inherits its cause from the code that queued it.
         Causes.BeginTurn(queuedIn: work.Segment);
         _events.BeginTurn();
     }
@@ -127,7 +128,7 @@ internal sealed class Trace
             return;
         }
 
-        // A timer records no event. The changes then become one, which counts as the cause of what the node did in this turn.
+        // A timer records no event. So the changes get their own event, as the cause of what the node did in this turn.
         var change = TraceEvent.Of(TimeSpan.FromTicks(time), node, EventKind.State, "") with
         {
             Id = _events.TakeNumber(),

@@ -3,12 +3,14 @@ namespace Labs.Simulation;
 /// <summary>The list of the events that a run has recorded for a report. It drops events if there are too many.</summary>
 /// <remarks>
 /// <para>When the list reaches its limit, it first drops a long series of equal messages, since a stuck run makes thousands of them. If
-/// there is no such series, it drops its older half, because the events before the run's failure matter most. Wherever events are missing,
-/// the reader gets a note, called a <i>gap</i>.</para>
+/// there is no such series, it drops its older half, because the events before the run's failure matter most. A note, called a <i>gap</i>,
+/// takes the place of dropped events. <see cref="FinalTrace"/> adds the gap at the beginning, and repairs references to dropped
+/// events.</para>
 /// <para>The list is in the order in which things happened. Each event takes the next number when it is recorded, and keeps it. So numbers
-/// rise along the list, except that an event which is inserted afterwards may have a higher number than its successors. A search for the
-/// <i>last</i> event below some number isn't misled by that, so search in that way.</para>
-/// <para>A change must keep that order. And whoever inserts or removes events before <c>_turnStart</c> must move that index along.</para>
+/// mostly rise along the list. But gaps and <see cref="InsertAsCauseOfTurn"/> put a new number between older ones, as in 1, 2, 9, 3, 4. So
+/// to find the place of a number, search from the end for the first lower one.</para>
+/// <para>A change must keep the events in the order in which they happened. It must also keep <c>_turnStart</c> at the first event of the
+/// current <i>turn</i>, which is one iteration of the event loop.</para>
 /// </remarks>
 /// <param name="limit">The number of events at which <see cref="Add"/> makes room. Insertions may exceed it.</param>
 internal sealed class TraceList(int limit)
@@ -21,7 +23,6 @@ internal sealed class TraceList(int limit)
 
     private readonly List<TraceEvent> _events = [];
 
-    // The index of the first event of the current turn, which is one iteration of the kernel's loop.
     private int _turnStart;
 
     /// <summary>The events. Only this class may change the list.</summary>
@@ -99,7 +100,7 @@ internal sealed class TraceList(int limit)
     // Returns the length of the list if the node has done nothing in this turn.
     private int IndexOfFirstInTurn(string node)
     {
-        // Events that only concern a node, such as the loss of its message, name no incarnation (life) of it.
+        // Incarnation is 0 in an event that the node didn't do itself, such as the loss of its message.
         int index = _events.FindIndex(_turnStart, happened => happened.Node == node && happened.Incarnation > 0);
         return index < 0 ? _events.Count : index;
     }

@@ -94,7 +94,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (!Rules.ProvesBug(end))
             return;
         StepBudget.Limit(StepsAfterFailure);
-        kernel.Loops.LimitAfterFailure();
+        kernel.LoopLimits.LimitAfterFailure();
     }
 
     /// <summary>Ends the run with a failure, and adds it to the trace.</summary>
@@ -130,7 +130,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     }
 
     /// <summary>Ends a run whose thread will never return from the submission's code.</summary>
-    public void FailInEndlessLoop(string text, string frames) => StopInTurn(text, frames, kernel.Loops.FirstEventOfTurn);
+    public void FailInEndlessLoop(string text, string frames) => StopInTurn(text, frames, kernel.LoopLimits.FirstEventOfTurn);
 
     /// <summary>Ends a run whose thread was stopped because code has done too much between two awaits.</summary>
     public void FailAtLimitOfTurn(Overrun overrun) => StopInTurn(overrun.Text, overrun.Frames, overrun.FirstEvent);
@@ -139,7 +139,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     public void FailInLoopOfEvents(string text)
     {
         if (_end is null)
-            StopAtLoop(text, kernel.Loops.Finder.DescribeAcrossEvents(), kernel.Loops.FirstEventOfStandstill);
+            StopAtLoop(text, kernel.LoopLimits.Finder.DescribeAcrossEvents(), kernel.LoopLimits.FirstEventOfStandstill);
     }
 
     /// <summary>Runs the final checks of a run that has ended, so that no early end can hide a wrong answer.</summary>
@@ -163,7 +163,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     {
         _end = null;
         StepBudget.Grant(kernel, options.StepLimitPerInstant);
-        kernel.Loops.BeginTurn();
+        kernel.LoopLimits.BeginTurn();
         check();
         return _end ?? new RunEnd.Completed();
     }
@@ -179,7 +179,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 
     private void StopAtLoop(string text, string frames, int firstEvent)
     {
-        kernel.Trace.CutLoop(firstEvent, kernel.Loops.HashBeforeStandstill);
+        kernel.Trace.CutLoop(firstEvent, kernel.LoopLimits.HashBeforeStandstill);
         var failure = NoteFailure(FailureKind.BusyLoop, new Violation(text), frames);
         Stop(new RunEnd.Looped(failure));
     }

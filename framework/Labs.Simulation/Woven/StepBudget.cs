@@ -82,7 +82,7 @@ public static class StepBudget
     internal static void WatchLoops() => _watchedBelow = long.MaxValue;
 
     /// <summary>Counts the end of an await. A task that is already completed doesn't end the turn.</summary>
-    internal static void CountAwait() => _kernel?.Loops.CountRead();
+    internal static void CountAwait() => _kernel?.LoopLimits.CountRead();
 
     /// <summary>Reduces the number of remaining steps.</summary>
     /// <remarks>The next step parks the thread if none are left.</remarks>
@@ -105,7 +105,7 @@ public static class StepBudget
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void TickNearLimit(string file, int line)
     {
-        _kernel?.Loops.Finder.AddRound(file, line);
+        _kernel?.LoopLimits.Finder.AddRound(file, line);
         if (_left < 0)
             UsedUp(isInLoop: true);
     }

@@ -105,7 +105,7 @@ public abstract class PlanSearch
     {
         var kernel = World.Kernel;
         // The nodes' constructors run before the first step, and have no points.
-        kernel.RunUntil(kernel.Now);
+        kernel.EventLoop.RunUntil(kernel.Now);
         kernel.Interceptor = _interceptor;
         if (kernel.Checks.IsProbed)
             World.Search = new() { Situations = _situations };

@@ -159,7 +159,7 @@ public sealed class SearchTime
         kernel.ExtraTime += lent;
         long left = Math.Max(0, (kernel.TimeLimit / 2) - start);
         bool hasHappened = false;
-        kernel.RunUntil(start + Math.Min(wanted, left), MayEnd);
+        kernel.EventLoop.RunUntil(start + Math.Min(wanted, left), MayEnd);
         long missed = wanted - (kernel.Now - start);
         kernel.ExtraTime -= Math.Min(lent, 2 * missed);
         if (missed > 0 && !hasHappened)

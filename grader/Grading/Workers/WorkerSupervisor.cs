@@ -10,11 +10,11 @@ namespace Labs.Grader.Grading;
 /// <para>A worker starts with its first trial, and is reused for later ones. If it dies, is killed at a limit of time or memory, or has a
 /// thread left over from its trial, the next trial gets a new process. The callers decide which trials run, and which are retried.</para>
 /// <para>Runs are charged to a <i>time budget</i> that all trials share. Once it is spent, trials fail without running. <i>Large</i>
-/// trials, which try the submission on much data, have a separate budget. They are also told how long they may take, and then stop
-/// themselves and count as inconclusive. Once their budget is spent, that time is zero.</para>
+/// trials, which try the submission on much data, have a separate budget. A large trial that runs out of time stops itself, and is
+/// inconclusive.</para>
 /// <para>A change must preserve this: apart from the budgets, nothing that a trial does to its process may affect a later trial. And a
-/// <i>crash</i> must cost nothing, so its trial starts over. A crash is a death of the worker that is not the submission's doing: the
-/// process fails to start, or the .NET runtime itself fails.</para>
+/// <i>crash</i> must cost neither points nor budget, so its trial starts over. A crash is a death of the worker that is not the
+/// submission's doing: the process fails to start, or the .NET runtime itself fails.</para>
 /// <para>Threads: there is no lock. Several threads may run trials if each has its own worker index, because all that they share is
 /// updated atomically. Call <see cref="RenewBudget"/> and <see cref="ReleaseWorkers"/> only while no trial runs.</para>
 /// </remarks>
@@ -26,7 +26,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     // The number of crashes in one trial at which the supervisor gives up, and throws.
     private const int CrashesMax = 3;
 
-    // This has all bits set, so the first bitwise AND leaves exactly the features of the first worker.
+    // The start value of _commonSandbox. It has all bits set, and each worker's answer clears the protections that the worker lacks.
     private const int NoWorkerHasAnswered = -1;
 
     // An entry is null until a trial needs it, and again after its process was released.

@@ -38,7 +38,7 @@ internal sealed class TimerEnds(Kernel kernel)
 
     // Only the queue knows all timers, such as those of a cancellation or of a call. A pause and a stopped clock keep them elsewhere.
     private bool IsIdle(Incarnation node) =>
-        node is { IsAlive: true, Node: { IsHalted: false, Clock.Stopped: null } } && !kernel.HasWorkOf(node);
+        node is { IsAlive: true, Node: { IsHalted: false, Clock.Stopped: null } } && !kernel.EventLoop.HasWorkOf(node);
 
     private void Add(SourceLine key, SourceLine? line, EventVariant variant, string text)
     {

@@ -137,7 +137,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     {
         var (outer, depth, before) = (Point, _depth, _recorded);
         (Point, _depth) = (point, 0);
-        var code = _kernel.Enter(_tester, _context);
+        var code = _kernel.EventLoop.Enter(_tester, _context);
         try
         {
             Look(point);
@@ -149,7 +149,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             world.SuiteCode.EndRunBy(error);
         }
 
-        _kernel.Leave(code);
+        _kernel.EventLoop.Leave(code);
         (Point, _depth) = (outer, depth);
         return _recorded > before;
     }

@@ -52,7 +52,7 @@ internal sealed class AnswerWatch(SearchParts search)
         if (_unansweredSince is null)
             return;
 
-        long steps = _kernel.Limits.SampledSteps - _stepsBeforeWait;
+        long steps = _kernel.WorkLimits.SampledSteps - _stepsBeforeWait;
         if (search.Run.HasBadLinks)
         {
             if (work - WorkBeforeWait > BadLinksWorkMax || steps > BadLinksStepsMax)
@@ -118,7 +118,7 @@ internal sealed class AnswerWatch(SearchParts search)
         WorkBeforeWait = work;
         _eventsBeforeWait = _kernel.Events;
         _startOfWait = search.World.Now;
-        _stepsBeforeWait = _kernel.Limits.Steps;
+        _stepsBeforeWait = _kernel.WorkLimits.Steps;
     }
 
     private void RepairLinksEarly()

@@ -55,7 +55,7 @@ public sealed class SearchScale
     public void Allow(Dimensions dimensions, int percent)
     {
         _steps = new LargeSteps(_search, this, _cap);
-        _search.World.Kernel.Limits.SlowSteps = WorkCap.GrowthStepsMax;
+        _search.World.Kernel.WorkLimits.SlowSteps = WorkCap.GrowthStepsMax;
         Dimensions[] weighted =
             [Dimensions.Repetitions, Dimensions.Repetitions, Dimensions.Losses, Dimensions.Lengths, Dimensions.Durations];
         if (_dice.Chance(percent) && Array.FindAll(weighted, one => dimensions.HasFlag(one)) is { Length: > 0 } allowed)
