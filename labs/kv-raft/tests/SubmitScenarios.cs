@@ -153,7 +153,7 @@ public sealed class SubmitScenarios
     /// checks regularly whether it leads, but not whether the term is the same; it replaces a caller when the index is promised again, and
     /// the old caller gets no answer; the old caller removes the new one when it leaves; the server answers a caller whenever it leads and
     /// applies an entry at the caller's index.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.8.0")]
+    [Scenario(Part = "A", ChangedIn = "1.18.0")]
     public async Task A_deposed_leader_answers_its_waiting_callers(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
@@ -174,6 +174,8 @@ public sealed class SubmitScenarios
         foreach (var (i, indexes) in fates.Concat(fates).Index())
             await LeadAgainAsync(cluster, indexes, round: 3 + i);
         await cluster.AgreeAsync(cluster.Servers);
+        if (cluster.Model is { } model)
+            await LeadAgainAtOnceAsync(cluster, model);
     }
 
     /// <summary>After a restart of all servers, each machine has its old state, because Raft applies every command again.</summary>
@@ -228,7 +230,7 @@ public sealed class SubmitScenarios
         first.Node.Pause();
         await cluster.PassAsync(Rules.Release.Limit);
         var second = await cluster.LeaderAsync(others);
-        await cluster.AnsweredAsync(cluster.Submit(second), "an answer without faults");
+        await cluster.AnsweredAsync(cluster.Submit(second), "an answer while the old leader is cut off");
         first.Node.Resume();
         await cluster.PassAsync(1.Milliseconds());
         cluster.EndFaults();
@@ -255,6 +257,34 @@ public sealed class SubmitScenarios
         CheckUnanswered(lost);
         cluster.EndFaults();
         await cluster.OverAsync(later, Rules.Agreement, $"the new callers of {next}");
+    }
+
+    // A real Raft needs an election timeout to lead again, so a service that checks more often has released its callers by then. But the
+    // contract promises no such time. On the model, the first leader is deposed, loses its entries, leads again, and promises their
+    // indexes to new callers, all at one instant. So no regular check comes in between, however frequent it is.
+    private static async Task LeadAgainAtOnceAsync(MachineCluster cluster, ModelLog model)
+    {
+        const int Callers = 3;
+        var first = await cluster.LeaderAsync();
+        var others = cluster.Except(first);
+        using var story = cluster.World.Announce("a leader with waiting callers is cut off and replaced");
+        cluster.ConnectOnly(others);
+        await cluster.PassAsync(Limits.InFlight);
+        var lost = cluster.Submit(first, Callers);
+        var second = await cluster.LeaderAsync(others);
+
+        cluster.World.Announce("a deposed leader hears of its successor, leads again at once, and gets new commands");
+        // The second leader's entry replaces those of the first. No message says that it is committed, so the service doesn't get it yet.
+        cluster.ConnectOnly(cluster.Except(second));
+        cluster.Network.Join(second.Node, first.Node);
+        var election = model.On(first.Node)!.LeadAfterNextOfferAsync();
+        cluster.Submit(second);
+        await Task.WhenAny(election, cluster.PassAsync(Rules.Election.Limit));
+        var later = cluster.Submit(first, Callers);
+        cluster.EndFaults();
+        await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
+        await cluster.OverAsync(later, Rules.Agreement, $"the new callers of {first}");
+        await cluster.AgreeAsync(cluster.Servers);
     }
 
     private static void CheckUnanswered(IReadOnlyList<Command> commands)

@@ -83,4 +83,19 @@ public sealed class ModelTests
         var failure = results.FirstOrDefault(result => result.Verdict != Verdict.Passed)?.Run.Failure;
         Assert.That(failure?.Kind, Is.EqualTo(Simulation.FailureKind.Safety));
     }
+
+    // The reference Raft elects too slowly to show this bug in a service that checks its leadership so often.
+    [Test]
+    public void A_caller_that_is_overwritten_is_found_even_if_the_service_checks_its_leadership_every_millisecond()
+    {
+        var suite = Catalog.Open("kv-raft");
+        var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
+        var mutant = bank.Find(Path.GetFullPath("../checks/caller-overwritten-between-quick-checks.mutant", bank.Folder));
+        var subject = new MutantCompiler(suite, Catalog, hasRules: false, ["raft"]).Load(mutant);
+        var scenario = suite.Suite.Find("A_deposed_leader_answers_its_waiting_callers")!;
+
+        var rules = Enumerable.Range(1, 3).Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed).Run.Failure?.Rule);
+
+        Assert.That(rules, Is.All.EqualTo("release"));
+    }
 }

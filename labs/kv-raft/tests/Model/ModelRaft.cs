@@ -24,6 +24,7 @@ internal class ModelRaft : IRaft
     private readonly Random _random;
     private readonly int _life;
     private bool _isSnapshotDue;
+    private TaskCompletionSource? _quickElection;
 
     /// <summary>Starts a server of a group.</summary>
     public ModelRaft(ModelLog log, INode node, IRaftHost host)
@@ -71,6 +72,15 @@ internal class ModelRaft : IRaft
     {
         if (index > Copy.SnapshotIndex && index <= Applied)
             Save(Copy.After(index), snapshot.ToArray());
+    }
+
+    /// <summary>Lets this server win an election that takes no time, as soon as it has got an offer while the group has no leader that
+    /// reaches a majority.</summary>
+    /// <returns>A task that completes at the instant of that election.</returns>
+    public Task LeadAfterNextOfferAsync()
+    {
+        _quickElection = new TaskCompletionSource();
+        return _quickElection.Task;
     }
 
     /// <summary>Offers this server's copy to the others, if it still believes that it leads.</summary>
@@ -132,6 +142,12 @@ internal class ModelRaft : IRaft
         if (IsAlive)
             Node.World.Network.Carry(Node, offer.Leader.Node, isReply: true, () => offer.Leader.Hear(offer, term));
         Apply();
+        if (_quickElection is { } election && IsAlive && !_log.IsLed && _log.CanLead(this))
+        {
+            _quickElection = null;
+            Lead();
+            election.SetResult();
+        }
     }
 
     private void Take(Offer offer)
