@@ -300,7 +300,7 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync(load);
     }
 
-    /// <summary>A new clerk finds the leader although its messages to two followers are slow. It may wait for each of them, but doesn't
+    /// <summary>A new clerk finds the leader although the replies of two followers are slow. It may wait for each of them, but doesn't
     /// go back to one.</summary>
     /// <remarks>Usual bug: after a failure, the clerk asks a random server, and so may wait for the same one again.</remarks>
     [Scenario(Part = "B", Servers = 5, AddedIn = "1.4.0")]

@@ -77,8 +77,8 @@ public sealed class SubmitFaultScenarios
         }
     }
 
-    /// <summary>Five clients get right answers to most of their commands on an unreliable network, and in the end all machines are
-    /// equal.</summary>
+    /// <summary>Five clients get only right answers on an unreliable network. Once it is reliable again, their commands are answered,
+    /// and all machines become equal.</summary>
     [Scenario(Part = "A", Servers = 5)]
     public async Task Commands_are_answered_on_an_unreliable_network(MachineCluster cluster)
     {
@@ -123,7 +123,7 @@ public sealed class SubmitFaultScenarios
         });
     }
 
-    /// <summary>All commands are answered within seconds after a random mix of cut links, one-way cuts, crashes, pauses, drifting clocks
+    /// <summary>New commands are answered within seconds after a random mix of cut links, one-way cuts, crashes, pauses, drifting clocks
     /// and a bad network.</summary>
     [Scenario(Part = "A", Servers = 5)]
     public async Task Answers_survive_a_storm(MachineCluster cluster)

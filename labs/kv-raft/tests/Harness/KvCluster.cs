@@ -47,7 +47,7 @@ public sealed class KvCluster : ServiceCluster
         return _clients;
     }
 
-    /// <summary>Waits for operations that were under way at the end of the faults.</summary>
+    /// <summary>Waits for operations that were under way at the end of the faults. Call it only after all faults have ended.</summary>
     internal Task ReturnAsync(string of, Task operations) =>
         WithinAsync(Rules.AfterFaults, "the pending operations after the end of all faults", of, operations);
 

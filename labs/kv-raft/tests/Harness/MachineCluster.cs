@@ -92,12 +92,12 @@ public sealed class MachineCluster : ServiceCluster
         throw timeout;
     }
 
-    /// <summary>Waits for the answer to a command that was submitted to the leader without faults.</summary>
+    /// <summary>Waits for the answer to a command that was submitted to a leader with working links to a majority.</summary>
     public async Task AnsweredAsync(Command command, string what)
     {
         await UntilAsync(Rules.Answer, what, "the leader", () => AreOver([command]));
         if (command.Answer is null)
-            throw RefusedWithoutFaults(command);
+            throw RefusedByLeader(command);
     }
 
     /// <summary>Waits until the machines of these servers have executed all commands that any machine has executed.</summary>
@@ -206,9 +206,9 @@ public sealed class MachineCluster : ServiceCluster
             World.NoteLate(call);
     }
 
-    private FailureException RefusedWithoutFaults(Command command)
+    private FailureException RefusedByLeader(Command command)
     {
-        var seen = $"{command.Server} was the leader and there were no faults, but it returned null to {Command.Show(command.Text)}";
+        var seen = $"{command.Server} was the leader and could reach a majority, but it returned null to {Command.Show(command.Text)}";
         NoteWrongResult(command);
         // A server that has lost its leadership for no reason may return null, but then the answer is late.
         var rule = command.Server.Leads ? Rules.KeepsCallers : Rules.Answer;

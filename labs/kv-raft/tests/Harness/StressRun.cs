@@ -49,7 +49,8 @@ internal sealed class StressRun(KvCluster cluster)
         if (Opening is not null)
             await Opening(cluster);
         using var story = cluster.World.Announce(Story(), line: 0);
-        if (IsUnreliable || HasPartitions || HasRestarts || Strike is not null)
+        bool hasFaults = IsUnreliable || HasPartitions || HasRestarts || Strike is not null;
+        if (hasFaults)
             cluster.Patience = null;
         if (IsUnreliable)
             cluster.Profile = cluster.Unreliable;
@@ -58,7 +59,8 @@ internal sealed class StressRun(KvCluster cluster)
         var start = cluster.World.Now;
         for (var round = 1; GoesOn(load, start); round++)
             await RoundAsync(cluster.RandomFor(round), LongerBy(cluster.World.Now - start));
-        Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, "operations completed during the faults");
+        string counted = hasFaults ? "operations completed during the faults" : "operations completed without faults";
+        Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, counted);
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Limits.Faults);
         await cluster.ConcludeAsync(load);
     }

@@ -47,7 +47,7 @@ public sealed class ReadIndexScenarios
             await cluster.PassAsync(4.Seconds());
             foreach (var server in cluster.Servers)
                 server.ApplyDelay = TimeSpan.Zero;
-            await cluster.ReturnAsync("one client", get);
+            await cluster.WithinAsync(Rules.AfterFaults, "a get while the old leader is down", "one client", get);
             leader.Restart();
         }
 

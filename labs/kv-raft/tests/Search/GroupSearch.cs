@@ -1,8 +1,8 @@
 namespace Labs.KvRaftLab.Tests;
 
 /// <summary>The faults of this lab's searches. <see cref="MachineSearch"/> and <see cref="ServiceSearch"/> add the work.</summary>
-/// <remarks>The clocks run, and keep their bound on drift, so a solution may rely on it. Progress is demanded only at the end of
-/// the run.</remarks>
+/// <remarks>The clocks run, and keep their bound on drift, so a solution may rely on it. Answers are demanded only at the end of
+/// the run, but <see cref="MachineSearch"/> checks all the time that a deposed leader releases its callers.</remarks>
 internal abstract class GroupSearch : PlanSearch
 {
     // No link is slower, because its messages are still under way when all faults end.
