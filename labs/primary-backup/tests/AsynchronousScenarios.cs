@@ -218,7 +218,8 @@ public sealed class AsynchronousScenarios
             var all = string.Concat(Enumerable.Range(first, count).Select(n => Appends.Text(client.Id, n)));
             Rules.OnlyLatestLost.Check(
                 all.StartsWith(told, StringComparison.Ordinal),
-                $"a failover lost an append of {client}, but kept later ones: \"{key}\" is {TraceText.Difference(told, all)}");
+                $"after a failover, the appends of {client} have a gap, a repetition or a wrong order: "
+                + $"\"{key}\" is {TraceText.Difference(told, all)}");
         }
 
         if (!isShown)

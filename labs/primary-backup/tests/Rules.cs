@@ -39,7 +39,7 @@ internal static class Rules
         + "since. No server is both primary and backup.",
         "empty-primary") with
     {
-        LoosenedIn = "1.11.0",
+        LoosenedIn = "1.18.0",
     };
 
     public static readonly Rule Acknowledged = Rule.Safety(
@@ -77,7 +77,10 @@ internal static class Rules
         "B",
         "Only the primary answers clients. If it has a backup, it answers only after the backup has confirmed the operation. This "
         + "applies to gets, too. If both servers that have the data are dead, no server answers.",
-        "answer-without-backup");
+        "answer-without-backup") with
+    {
+        LoosenedIn = "1.18.0",
+    };
 
     public static readonly Rule NoDisk = Rule.Safety("no-disk", "B", "A server doesn't use `node.Persister`.");
 
@@ -214,7 +217,8 @@ internal static class Rules
         "C",
         "When a primary is replaced, the operations that it hasn't sent to its backup are lost, and must never reappear. If one "
         + "operation is lost, so are all later operations of that primary. While nothing is wrong, the backup has each operation within "
-        + "1 s after the primary has answered it. After faults have ended, the backup has all operations within 15 s.",
+        + "1 s after the primary has answered it. After faults have ended, the backup has all operations within 15 s. If the "
+        + "primary dies before a new backup has got its data, no server answers.",
         "hole");
 
     public static readonly Rule SamePrimary = Rule.Safety(

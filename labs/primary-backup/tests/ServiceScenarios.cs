@@ -1,6 +1,6 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: the service without crashes, on reliable and unreliable networks.</summary>
+/// <summary>Part B: the basic operations of the service, on reliable and unreliable networks.</summary>
 /// <remarks>Every scenario also checks that the operations of all clients together are linearizable. Most of them crash a primary at the
 /// end, whose backup must have everything that the clients were told.</remarks>
 public sealed class ServiceScenarios

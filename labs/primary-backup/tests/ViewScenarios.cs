@@ -49,7 +49,7 @@ public sealed class ViewScenarios
         await cluster.StaysAsync(2.Seconds(), "primary and backup ping", Rules.Reason);
     }
 
-    /// <summary>When the primary crashes, the backup takes its place after half a second and no sooner.</summary>
+    /// <summary>When the primary crashes, the backup takes its place, but not right after the first missing ping.</summary>
     /// <remarks>Usual bugs: the service doesn't notice a crash; the backup takes over after a single missing ping.</remarks>
     [Scenario(Part = "A")]
     public async Task The_backup_takes_over_when_the_primary_dies(ViewCluster cluster)
@@ -259,7 +259,7 @@ public sealed class ViewScenarios
         cluster.Servers[2].IsPinging = true;
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
         cluster.Servers[3].IsPinging = true;
-        await cluster.StaysAsync(3.Seconds(), "no running server has the data", Rules.PrimaryHasData, mayAddBackup: true);
+        await cluster.StaysAsync(3.Seconds(), "the servers that have the data don't ping", Rules.NextServers, mayAddBackup: true);
         cluster.World.Announce("one of the two silent servers, which still has the data, pings again");
         last.IsPinging = true;
         await cluster.UntilAsync(
@@ -274,7 +274,7 @@ public sealed class ViewScenarios
         foreach (var server in cluster.Servers)
             server.Node.Start();
         await cluster.StaysAsync(
-            3.Seconds(), "all servers crashed, and those that came back have no data", Rules.PrimaryHasData, mayAddBackup: true);
+            3.Seconds(), "all servers crashed, and those that came back have no data", Rules.NextServers, mayAddBackup: true);
         // Time doesn't change that.
         await cluster.PassAsync(70.Seconds());
     }

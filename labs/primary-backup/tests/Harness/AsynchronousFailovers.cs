@@ -64,7 +64,8 @@ internal static class AsynchronousFailovers
         var due = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
         Rules.OnlyLatestLost.Check(
             told.StartsWith(due, StringComparison.Ordinal),
-            $"the new primary has only \"{told}\", although the appends {due} were answered over a second before the crash");
+            $"the first five appends were answered over a second before the crash, so the value must begin with {due}, "
+            + $"but the new primary has {TraceText.Excerpt(told, 0)}");
 
         cluster.World.Announce("the crashed primary restarts, and can become the backup");
         cluster.EndFaults();

@@ -190,7 +190,15 @@ public sealed partial class Service
     public async Task StaysOpenAsync(Task operation, string why, params IReadOnlyList<KvClient> clients)
     {
         await Cluster.PassAsync(Durations.NoAnswer);
-        Rules.Consent.Check(!operation.IsCompleted, $"an operation returned, although {why}: {History.LastAnswer(clients)}");
+        CheckOpen(operation, why, clients);
+    }
+
+    /// <summary>Checks that an operation has not returned, because no answer could have been right.</summary>
+    internal void CheckOpen(Task operation, string why, params IReadOnlyList<KvClient> clients)
+    {
+        // An asynchronous primary needs no consent, so its answer is wrong only because the data are lost.
+        var rule = _mode == ReplicationMode.Synchronous ? Rules.Consent : Rules.OnlyLatestLost.WithHints("lost");
+        rule.Check(!operation.IsCompleted, $"an operation returned, although {why}: {History.LastAnswer(clients)}");
     }
 
     /// <summary>Ends all faults, and crashes two primaries, one after the other. Each backup must have everything that the clients were

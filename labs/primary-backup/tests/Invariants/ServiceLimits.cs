@@ -107,7 +107,9 @@ internal static class ServiceLimits
         await cluster.PassAsync(Rules.NextView.Limit);
         var after = await service.ViewAsync();
         Rules.Pings.Check(
-            after == before, $"the service moved to {ViewWatch.Name(after)}, although all pings of {primary.Address} arrived in time");
+            after == before,
+            $"the service moved to {ViewWatch.Name(after)}, although the only fault was that the replies to the pings of "
+            + $"{primary.Address} were slow; check that a server pings without waiting for the last reply");
         cluster.EndFaults();
         await cluster.PassAsync(late);
     }
