@@ -318,7 +318,7 @@ public sealed class AsynchronousScenarios
     /// <remarks>Usual bugs: the backup executes a repeated message again; it is not brought up to date; operations during the transfer
     /// never reach a new backup; the primary keeps waiting for a dead backup; it drops operations if too many of them wait for its backup;
     /// a server doesn't wait long enough for the answer to a ping.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.13.0")]
+    [Scenario(Part = "C", ChangedIn = "1.18.0")]
     public async Task Nothing_is_lost_while_the_primary_stays_the_same(PbCluster cluster)
     {
         var isShown = false;
@@ -356,12 +356,13 @@ public sealed class AsynchronousScenarios
             cluster.EndFaults();
             await load.FinishAsync();
             await appends.FinishAsync();
+            // After faults, the primary has this long to send all that its backup lacks.
+            await cluster.PassAsync(Rules.Settled.Limit);
 
             // If the view service missed five pings in a row, the primary was replaced, and some operations may be lost.
             if ((await service.ViewAsync()).Primary != view.Primary)
                 continue;
             isShown = true;
-            // Without new operations, the backup can catch up.
             await service.ConcludeAsync();
         }
 

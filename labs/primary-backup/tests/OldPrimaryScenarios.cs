@@ -84,7 +84,9 @@ public sealed class OldPrimaryScenarios
             await writer.PutAsync("k", $"old {round}");
             using var story = cluster.World.Announce("a get takes seconds to reach the primary, which loses the view service meanwhile");
             // The clerk's first request takes two or three seconds, and the clerk can reach no other server.
-            cluster.Network.SetLatency(asker.Node, old, 2.Seconds(), 3.Seconds());
+            var delayMin = 2.Seconds();
+            var earliestArrival = cluster.World.Now + delayMin;
+            cluster.Network.SetLatency(asker.Node, old, delayMin, 3.Seconds());
             service.Cut(asker.Node, successor, service.ViewService);
             cluster.Patience = null;
             var get = asker.GetAsync("k");
@@ -98,7 +100,7 @@ public sealed class OldPrimaryScenarios
             cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", $"new {round}");
             cluster.Patience = null;
-            await service.StaysOpenAsync(get, "its client could reach only an old primary", asker);
+            await WatchDelayedGetAsync(service, asker, get, earliestArrival);
             cluster.World.Announce("all links are repaired while a get waits for the replaced primary");
             cluster.EndFaults();
             await service.FinishAsync(get);
@@ -107,6 +109,16 @@ public sealed class OldPrimaryScenarios
 
         await AskDuringAConfirmationAsync(cluster, service, clients);
         await service.ConcludeAsync();
+    }
+
+    // The new primary has just answered, so it refuses its consent from now on. If the failover was slow, the get may have arrived earlier,
+    // and the old primary may rightly answer it.
+    private static async Task WatchDelayedGetAsync(Service service, KvClient asker, Task get, TimeSpan earliestArrival)
+    {
+        var arrivesAfterFailover = service.Cluster.World.Now <= earliestArrival;
+        await service.Cluster.PassAsync(Durations.NoAnswer);
+        if (arrivesAfterFailover)
+            service.CheckOpen(get, "its client could reach only an old primary", asker);
     }
 
     // The former backup's last confirmation reaches the old primary only after the next write. It says nothing about a get that begins

@@ -80,6 +80,49 @@ public sealed class AllowedDesignTests
         Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
     }
 
+    // The queue grows while the clients work, and the primary needs a few seconds after the faults to empty it.
+    [Test]
+    public void An_asynchronous_primary_that_sends_slowly_gets_time_to_catch_up()
+    {
+        const string SendsSlowly = """
+            file: src/Server.Primary.cs
+            <<<<<<<
+                                _behind.TryDequeue(out _);
+                            else
+                                await _node.Delay(Pause);
+            =======
+                                _behind.TryDequeue(out _);
+                            if (_view.Backup is not null)
+                                await _node.Delay(Pause);
+            >>>>>>>
+            """;
+
+        AssertEditedReferencePasses("primary-backup", SendsSlowly, "Nothing_is_lost_while_the_primary_stays_the_same", seeds: [1, 2]);
+    }
+
+    // The get takes over two seconds, but its clerk still waits for it, and the backup doesn't know of a new view yet.
+    [Test]
+    public void A_late_get_may_be_answered_by_a_primary_that_has_not_been_replaced_yet()
+    {
+        const string WaitsLong = """
+            file: src/ViewService.cs
+            <<<<<<<
+            >= Pace.Death
+            =======
+            >= Pace.Death + 2200.Milliseconds()
+            >>>>>>>
+
+            file: src/Clerk.cs
+            <<<<<<<
+            Patience = 1.Seconds()
+            =======
+            Patience = 2450.Milliseconds()
+            >>>>>>>
+            """;
+
+        AssertEditedReferencePasses("primary-backup", WaitsLong, "A_late_get_at_an_old_primary_returns_no_old_value", seeds: [1, 2, 3]);
+    }
+
     // With these seeds, a bad network withholds the pings of one server just as the other crashes. That stops even a correct service.
     [TestCase("Pings_from_before_a_restart_do_no_harm", 0x143cc0bcc5276bbcUL)]
     [TestCase("The_service_survives_crashes_on_an_unreliable_network", 0x7171440a122f124dUL)]
@@ -119,5 +162,17 @@ public sealed class AllowedDesignTests
         Assert.That(verified.Output, Does.Contain("the trials of 1 of these scenarios"));
 
         LabsProcess.Outcome Run(params string[] arguments) => LabsProcess.RunWith([("LABS_ROOT", Catalog.Root)], folder.Path, arguments);
+    }
+
+    private static void AssertEditedReferencePasses(string lab, string edits, string scenario, ulong[] seeds)
+    {
+        var sources = EditFile.Parse("edits", edits).Change(MutantBank.Open(Catalog, Catalog.LabOf(lab)).Reference, lab);
+        var subject = LowerLabTests.LoadOn(lab, lab, sources);
+
+        foreach (ulong seed in seeds)
+        {
+            var result = TrialRunner.Run(Catalog.Open(lab).Suite.Find(scenario)!, subject, seed);
+            Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
+        }
     }
 }
