@@ -141,7 +141,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
                 + "Which one of these faults must be removed for the run to pass?",
             Options = [.. options.Select(row => $"row {row}: {rows[row - 1].Text}")],
             Right = [Array.IndexOf(options, right)],
-            Explanation = $"Without row {right}, the run passes. Without any of the others, it fails in the same way."
+            Explanation = $"Without row {right}, the run passes. Without the row of any other option, it fails in the same way."
                 + (first?.IsShown(runner.Code) == true ? $" This is where the change first shows: {first.Tell(wording)}" : ""),
             PlanNote = $"To see the run pass, delete step {faults[0].Step.Number} (row {right}) from the plan that is named below.",
             Lines = bug.Change is { } change ? [CodeLines.Of(change.Member, change.Line)] : [],

@@ -61,7 +61,7 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             Prompt = "Which results may the get in the last row return, if the service is linearizable? Mark all that are possible.",
             Options = [.. options.Select(history.Describe)],
             Right = [.. Enumerable.Range(0, options.Length).Where(i => states[true].Contains(options[i]))],
-            Explanation = "No other result is consistent with the table. "
+            Explanation = "No other option is consistent with the table. "
                 + $"In the replay, the get returns {history.Describe(seen)}.",
             Lines = runner.Code.All.HandlerOf(answer?.Type ?? ""),
             Run = run.Until(end),

@@ -86,6 +86,14 @@ public sealed class QuestionTests : IDisposable
     }
 
     [Test]
+    public void The_key_of_a_read_denies_only_options_because_other_results_may_be_possible()
+    {
+        var question = new ReadQuestions(_runner, _runs, new DeterministicRandom(1)).Make(30)!;
+
+        Assert.That(question.Explanation, Does.Contain("No other option is consistent with the table."));
+    }
+
+    [Test]
     public void A_result_has_an_order_exactly_if_the_checker_allows_it()
     {
         var verdicts = _runs.SelectMany(KeyHistory.In)
