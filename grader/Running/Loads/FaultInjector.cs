@@ -64,10 +64,11 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
         // This comes first, because a refused fault is drawn again at once. Otherwise each wait would end in a kill of all servers.
         if (working.Length <= WorkingMin || (kind == FaultKind.Cut && isCut)) return null;
         bool isAll = kind == FaultKind.Kill && deployment.Recovery is null && _random.Next(KillsPerKillOfAll) == 0;
-        if (isAll) return new InjectedFault(kind, [.. service.Servers.Except(service.Down)], leaders.Length > 0, record.Elapsed);
+        if (isAll)
+            return new InjectedFault(kind, [.. service.Servers.Except(service.Down)], leaders.Length > 0, record.Elapsed) { HitAll = true };
         int[] from = leaders.Length > 0 && _random.Next(2) == 0 ? leaders : working;
         int server = from[_random.Next(from.Length)];
-        return new InjectedFault(kind, [server], leaders.Contains(server), record.Elapsed);
+        return new InjectedFault(kind, [server], leaders.Contains(server), record.Elapsed) { HitAll = service.Servers.Count == 1 };
     }
 
     private void Begin(InjectedFault fault)

@@ -188,6 +188,9 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 /// <param name="At">The time since the start of the load.</param>
 internal sealed record InjectedFault(FaultKind Kind, IReadOnlyList<int> Servers, bool HitLeader, TimeSpan At)
 {
+    /// <summary>Whether the fault was aimed at all servers. Those that were down already are not among <see cref="Servers"/>.</summary>
+    public bool HitAll { get; init; }
+
     /// <summary>The time until the first return of an operation that began after the fault; null if there is none.</summary>
     public TimeSpan? Outage { get; set; }
 }

@@ -51,7 +51,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
     /// <summary>Prints a fault and its effect on the service.</summary>
     public void PrintLine(InjectedFault fault)
     {
-        string servers = fault.Servers.Count >= request.Servers && request.Servers > 1
+        string servers = fault is { HitAll: true, Servers.Count: > 1 }
             ? "all servers"
             : string.Join(", ", fault.Servers.Select(server => $"server {server}"));
         string verb = fault.Kind switch
@@ -115,6 +115,18 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         ? "no answers until the end"
         : $"outage of {Seconds(MedianOf(outages))} (median), at most {Seconds(outages[^1])}";
 
+    /// <summary>Names the line of the summary in which a fault is counted.</summary>
+    public static string Group(InjectedFault fault)
+    {
+        string target = fault switch
+        {
+            { HitAll: true } => "all servers",
+            { HitLeader: true } => "the leader",
+            _ => "another server",
+        };
+        return $"{SimulatedFaults.Name(fault.Kind)} {target}";
+    }
+
     private static TimeSpan MedianOf(TimeSpan[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
     private static string Group(MemberChange change) =>
@@ -128,12 +140,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         TimeSpan[] outages = [.. faults.Select(fault => fault.Outage).OfType<TimeSpan>().Order()];
         int endless = outages.Length == 0 ? 0 : faults.Count - outages.Length;
         PrintLine($"  {faults.Count:N0} x {name}: {Times(outages)}{(endless == 0 ? "" : $"; {endless:N0} of them until the end")}");
-    }
-
-    private string Group(InjectedFault fault)
-    {
-        string target = fault.Servers.Count >= request.Servers ? "all servers" : fault.HitLeader ? "the leader" : "another server";
-        return $"{SimulatedFaults.Name(fault.Kind)} {target}";
     }
 
     private string Kinds() => plan.Faults.Count == 0 ? "none" : string.Join(", ", plan.Faults.Select(SimulatedFaults.Name));

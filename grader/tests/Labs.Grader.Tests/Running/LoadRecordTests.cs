@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Labs.Checking;
 using Labs.Grader.Running;
+using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
@@ -10,6 +11,17 @@ public sealed class LoadRecordTests
     [TestCase("2.00", 1, 2, 9)]
     public void The_median_outage_is_the_usual_median(string median, params int[] seconds) => Assert.That(
         LoadReport.Times([.. seconds.Select(one => TimeSpan.FromSeconds(one))]), Does.StartWith($"outage of {median} s (median)"));
+
+    [TestCase(true, true, "kill all servers")]
+    [TestCase(true, false, "kill all servers")]
+    [TestCase(false, true, "kill the leader")]
+    [TestCase(false, false, "kill another server")]
+    public void A_kill_is_counted_by_its_aim_even_if_only_one_server_was_running(bool hitAll, bool hitLeader, string line)
+    {
+        var fault = new InjectedFault(FaultKind.Kill, [2], hitLeader, TimeSpan.Zero) { HitAll = hitAll };
+
+        Assert.That(LoadReport.Group(fault), Is.EqualTo(line));
+    }
 
     [Test]
     public void A_full_disk_is_reported_even_if_more_operations_follow()
