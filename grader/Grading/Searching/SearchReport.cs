@@ -43,10 +43,14 @@ internal sealed partial class SearchReport(IAnsiConsole console)
         if (search.InGrade == 0) return;
         PrintUnwritten(search.Unwritten);
         if (search.NotChecked > 0) Print($"{Count(search.NotChecked, "trial")} could not be checked.");
-        Print(found is null && search.Passed == 0 ? $"No trial has finished in {Elapsed}, so nothing was checked; give more --time."
-            : found is null
-            ? $"No failure in {search.Passed:N0} trials and {Elapsed}. A grade has {search.InGrade:N0} trials of these scenarios."
-            : $"Found a failure after {Elapsed}; {search.Passed:N0} {(search.Passed == 1 ? "trial" : "trials")} had passed.");
+        string passed = $"{search.Passed:N0} {(search.Passed == 1 ? "trial" : "trials")} had passed";
+        Print(found?.Result.Verdict switch
+        {
+            null when search.Passed == 0 => $"No trial has finished in {Elapsed}, so nothing was checked; give more --time.",
+            null => $"No failure in {search.Passed:N0} trials and {Elapsed}. A grade has {search.InGrade:N0} trials of these scenarios.",
+            Verdict.Inconclusive => $"Stopped after {Elapsed}, at a trial that could not be checked; {passed}.",
+            _ => $"Found a failure after {Elapsed}; {passed}.",
+        });
     }
 
     /// <summary>Prints what an exhaustive search has covered.</summary>
@@ -84,7 +88,9 @@ internal sealed partial class SearchReport(IAnsiConsole console)
             : $"In these plans, with this seed's timeouts, none of the {runs:N0} runs with at most {search.Faults - 1} of these faults "
                 + "breaks a rule. ";
         string next = Count(search.Faults, "fault");
-        if (found is not null) return $"{covered}A run with {next} does.";
+        string run = search.Faults == 0 ? "A run without faults" : $"A run with {next}";
+        if (found is { Result.Verdict: Verdict.Inconclusive }) return $"{covered}{run} could not be checked, so the search has stopped.";
+        if (found is not null) return $"{covered}{run} fails.";
         if (search.IsComplete) return $"{covered}That took {Elapsed}, and is not a proof.";
         return search.Runs > ExhaustiveSearch.RunsMax
             ? $"{covered}There are {search.Runs:N0} runs with {next}, but the limit is {ExhaustiveSearch.RunsMax:N0}; choose one --scenario."

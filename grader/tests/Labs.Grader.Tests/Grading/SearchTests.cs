@@ -1,5 +1,7 @@
 using System.CommandLine.Parsing;
 using Labs.Grader.Grading;
+using Labs.Grader.Submissions;
+using Labs.Testing;
 using Spectre.Console;
 
 namespace Labs.Grader.Tests;
@@ -55,7 +57,42 @@ public sealed class SearchTests
         var outcome = Run(folder, "search", "--exhaustive", "2");
 
         Assert.That(outcome.Status, Is.EqualTo(1));
-        Assert.That(outcome.Output, Does.Contain("A run with 1 fault does.").And.Contain("Start here"));
+        Assert.That(outcome.Output, Does.Contain("A run with 1 fault fails.").And.Contain("Start here"));
+    }
+
+    [Test]
+    public void An_exhaustive_search_that_fails_without_faults_says_so()
+    {
+        using var folder = Forgetful("_ = _node; if (value is not null) throw new InvalidOperationException();");
+
+        var outcome = Run(folder, "search", "--exhaustive", "1");
+
+        Assert.That(outcome.Status, Is.EqualTo(1));
+        Assert.That(outcome.Output, Does.Contain("\nA run without faults fails.\n"));
+    }
+
+    [Test]
+    public void A_search_that_stops_at_an_unchecked_run_does_not_call_it_a_failure()
+    {
+        var catalog = new LabCatalog(LabsProcess.Root);
+        var suite = catalog.Open("keeper");
+        var job = LoadedSubmission.Load(suite, new SubmissionChoice(catalog, Reference, []), default).Job;
+        Scenario[] scenarios = [suite.Suite.Scenarios.First(scenario => scenario.IsSearch)];
+        using var workers = new SearchWorkers(job, jobs: 1, isLong: false, default);
+        var exhaustive = new ExhaustiveSearch(scenarios, faultsMax: 0, seed: 1);
+        exhaustive.Run(workers, () => { });
+        var attempt = exhaustive.Starts[0].With([], listsChoices: false);
+        var result = workers.Run([attempt], one => TrialRequest.For(scenarios[0], one), isFine: (_, _) => false)!.Value.Result;
+        var found = new FoundFailure(scenarios[0], attempt, result with { Verdict = Verdict.Inconclusive });
+        using var screen = new StringWriter();
+        var report = new SearchReport(TestConsole.On(new AnsiConsoleOutput(screen)));
+
+        report.Print(exhaustive, found);
+        report.Print(new RandomSearch(scenarios, baseSeed: 1), found);
+
+        string text = screen.ToString().ReplaceLineEndings(" ");
+        Assert.That(text, Does.Match(@"with\s+1\s+fault\s+could\s+not\s+be\s+checked").And.Contain("at a trial that could not be checked"));
+        Assert.That(text, Does.Not.Contain("fail"));
     }
 
     [Test]
