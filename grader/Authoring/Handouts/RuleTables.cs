@@ -15,27 +15,33 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     private string[] Pages => Folders.FilesIn(folder, "*.md");
 
-    private IEnumerable<TableMark> Marks => Pages.SelectMany(page => MarksIn(File.ReadAllText(page)));
+    private IEnumerable<TableMark> Marks => Pages.SelectMany(page => MarksIn(TextOf(page)));
 
     private HashSet<string?> Anchors =>
-        [.. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile).SelectMany(File.ReadLines).Select(Handout.AnchorOf)];
+    [
+        .. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile)
+            .SelectMany(page => TextOf(page).ReplaceLineEndings("\n").Split('\n')).Select(Handout.AnchorOf),
+    ];
 
     /// <summary>Returns the name of the table that a line marks; <see langword="null"/> for any other line.</summary>
     public static string? NameIn(string line) => MarksIn(line.Trim() + "\n").FirstOrDefault()?.Name;
 
     /// <summary>Writes the tables again, and adds the general hints of a declared service that the lab has not replaced.</summary>
+    /// <exception cref="InputException">A page can't be written, or its encoding can't hold the new text.</exception>
     public void Write()
     {
         foreach (var rule in suite.Rules.Where(rule => rule.GeneralHints is not null && !Anchors.Contains(rule.Hints)))
         {
             string heading = char.ToUpperInvariant(rule.Hints[0]) + rule.Hints[1..].Replace('-', ' ');
-            File.AppendAllText(Path.Combine(folder, Rule.HintsFile), $"\n## {heading}\n\n{rule.GeneralHints}\n");
+            var hints = EditedText.Read(Path.Combine(folder, Rule.HintsFile));
+            string section = $"\n## {heading}\n\n{rule.GeneralHints}\n";
+            hints.Write(hints.Text + section.ReplaceLineEndings(EditedText.LineBreakOf(hints.Text)));
         }
 
-        foreach (string page in Pages)
+        foreach (string path in Pages)
         {
-            string text = File.ReadAllText(page);
-            if (WithTables(text) is var written && written != text) File.WriteAllText(page, written);
+            var page = EditedText.Read(path);
+            page.Write(WithTables(page.Text));
         }
     }
 
@@ -62,15 +68,15 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     /// <summary>Lists the ways in which the pages differ from the rules that are checked.</summary>
     public IEnumerable<string> Problems()
     {
-        var texts = Pages.ToDictionary(page => Name(page), File.ReadAllText);
+        var texts = Pages.ToDictionary(Name, TextOf);
         foreach (string problem in Missing()) yield return problem;
         foreach (var (page, text) in texts)
         {
             foreach (string problem in MarksIn(text).SelectMany(ProblemsOf)) yield return $"{page}: {problem}";
             if (WithTables(text) != text)
                 yield return $"{page} differs from the suite's rules; run 'labs rules {suite.Lab.Name} --write'";
-            foreach (var table in Table().Matches(text).Where(table => IsFolded(text[..table.Index])))
-                yield return $"{page}: the rules of '{table.Groups["name"].Value}' are inside a <details> block; move them out, so that every student sees them";
+            foreach (string name in FoldedTables(text))
+                yield return $"{page}: the rules of '{name}' are inside a <details> block; move them out, so that every student sees them";
         }
 
         var anchors = Anchors;
@@ -78,8 +84,16 @@ internal sealed partial class RuleTables(string folder, Suite suite)
             yield return $"the rule {rule.Id} links to {rule.See}, but there is no such heading; add it, with the usual causes";
     }
 
-    private static bool IsFolded(string before) =>
-        before.LastIndexOf("<details>", StringComparison.Ordinal) > before.LastIndexOf("</details>", StringComparison.Ordinal);
+    private static string TextOf(string page) => InputFile.ReadText(page);
+
+    // Lists the names of the tables that a handout without hints would lack.
+    private static IEnumerable<string> FoldedTables(string text)
+    {
+        var withoutHints = new MarkdownText(text);
+        withoutHints.RemoveFolds(isKept: _ => false);
+        var kept = MarksIn($"{withoutHints}\n").Select(mark => mark.Line);
+        return MarksIn(text).ExceptBy(kept, mark => mark.Line).Select(mark => mark.Name).Distinct();
+    }
 
     private static IEnumerable<TableMark> MarksIn(string text) => Table().Matches(text).Select(MarkOf);
 
@@ -111,7 +125,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         var mark = MarkOf(table);
         var rows = RulesBelow(mark, text).Select(rule =>
             $"| [{rule.Id}]({Rule.HintsFile}#{rule.Hints}) | {rule.Sentence.Replace("|", "\\|", StringComparison.Ordinal)}{Note(rule)} |");
-        string end = text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
+        string end = EditedText.LineBreakOf(text);
         return string.Join(end, [mark.Line, Header, "|---|---|", .. rows]) + end;
     });
 

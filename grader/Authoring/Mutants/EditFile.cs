@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Authoring;
 
@@ -68,7 +69,8 @@ internal sealed class EditFile
     /// <exception cref="InputException">An edit does not match the solution.</exception>
     public IReadOnlyList<SourceFile> Change(IReadOnlyList<SourceFile> solution, string lab)
     {
-        var texts = solution.ToDictionary(source => source.Path, source => source.Text().ReplaceLineEndings("\n"));
+        var encoding = new SourceEncoding(solution);
+        var texts = solution.ToDictionary(source => source.Path, source => encoding.TextOf(source).ToString().ReplaceLineEndings("\n"));
         foreach (var edit in _edits)
         {
             if (edit.Search is not null)

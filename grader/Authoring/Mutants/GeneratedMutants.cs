@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Submissions;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Labs.Grader.Authoring;
@@ -13,9 +14,10 @@ internal static class GeneratedMutants
     {
         var names = new Dictionary<string, int>();
         var mutants = new List<Mutant>();
+        var encoding = new SourceEncoding(solution);
         foreach (var source in solution)
         {
-            string text = source.Text().ReplaceLineEndings("\n");
+            string text = encoding.TextOf(source).ToString().ReplaceLineEndings("\n");
             foreach (var mutation in MutationWalker.Find(CSharpSyntaxTree.ParseText(text)))
             {
                 string changed = text[..mutation.Span.Start] + mutation.Replacement + text[mutation.Span.End..];

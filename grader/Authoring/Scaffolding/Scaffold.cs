@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -30,11 +31,14 @@ internal sealed partial class Scaffold(LabCatalog catalog)
             if (Path.Exists(FullPath(folder))) throw new InputException($"{folder} already exists; choose another name, or delete it first");
         }
 
+        // A page that can't be changed is refused before any file is written.
+        string readme = Path.Combine(catalog.LabsFolder, "README.md");
+        byte[]? newReadme = WithEntry(EditedText.Read(readme), name);
         return InputException.OnFileError<IReadOnlyList<string>>("the lab can't be written", () =>
         {
             List<string> students = [.. Fill($"{kind}/lab", lab, name), .. Fill("lab", lab, name)];
             List<string> own = [.. Fill($"{kind}/solution", solution, name), .. Fill("solution", solution, name)];
-            AddToReadme(name);
+            if (newReadme is not null) OutputFile.Write(readme, newReadme);
             if (CourseLayout.VersionIn(catalog.Root) is not null) own.AddRange(Fill("course", "", name));
             AddToSolution(lab, students);
             AddToSolution(solution, own);
@@ -67,21 +71,19 @@ internal sealed partial class Scaffold(LabCatalog catalog)
             throw new InputException($"{error}; add {string.Join(", ", projects)} to {CourseLayout.Solution} with dotnet sln");
     }
 
-    // The new lab comes after the last entry, which may span several lines.
-    private void AddToReadme(LabName name)
+    // The new lab comes after the last entry, which may span several lines. The result is null if the page has no list of labs.
+    private static byte[]? WithEntry(EditedText page, LabName name)
     {
-        string path = Path.Combine(catalog.LabsFolder, "README.md");
-        if (!File.Exists(path)) return;
-        string text = File.ReadAllText(path);
-        if (Entries().Matches(text) is not [.., var last]) return;
+        if (Entries().Matches(page.Text) is not [.., var last]) return null;
         int number = int.Parse(last.Groups["number"].ValueSpan, System.Globalization.CultureInfo.InvariantCulture) + 1;
-        File.WriteAllText(path, text.Insert(last.Index + last.Length, $"{number}. [`{name.Folder}`]({name.Folder}/README.md): {name.Title}.\n"));
+        string entry = $"{number}. [`{name.Folder}`]({name.Folder}/README.md): {name.Title}.{EditedText.LineBreakOf(page.Text)}";
+        return page.Encode(page.Text.Insert(last.Index + last.Length, entry));
     }
 
     private string FullPath(string path) => Path.Combine(catalog.Root, path);
 
     [GeneratedRegex(
-        "^(?<number>[0-9]{1,3})\\. \\[.*\\n([^\\n]+\\n)*?(?=\\n|\\z|[0-9]{1,3}\\. )",
+        "^(?<number>[0-9]{1,3})\\. \\[.*\\n([^\\n]+\\n)*?(?=\\r?\\n|\\z|[0-9]{1,3}\\. )",
         RegexOptions.Multiline | RegexOptions.ExplicitCapture,
         60_000)]
     private static partial Regex Entries();

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Labs.Grader.Files;
 
 namespace Labs.Grader.Authoring;
 
@@ -14,8 +15,9 @@ internal static partial class PageLinks
     public static SourceFile Without(SourceFile file, Func<string, bool> isLeftOut)
     {
         if (!file.Path.EndsWith(".md", StringComparison.Ordinal)) return file;
-        string text = AsText(file.Text(), link => link.Groups["path"].Length > 0 && isLeftOut(Resolve(file.Path, link)));
-        return text == file.Text() ? file : SourceFile.OfText(file.Path, text);
+        string original = TextDecoder.Decode(file.Content).Text;
+        string text = AsText(original, link => link.Groups["path"].Length > 0 && isLeftOut(Resolve(file.Path, link)));
+        return text == original ? file : SourceFile.OfText(file.Path, text);
     }
 
     /// <summary>Returns a page without its links to sections and pages that were cut.</summary>
@@ -38,8 +40,9 @@ internal static partial class PageLinks
     }
 
     /// <summary>Lists the paths to which a page links; none for any other file.</summary>
-    public static IEnumerable<string> TargetsOf(SourceFile file) =>
-        Path.GetExtension(file.Path) == ".md" ? Link().Matches(file.Text()).Select(link => Resolve(file.Path, link)) : [];
+    public static IEnumerable<string> TargetsOf(SourceFile file) => Path.GetExtension(file.Path) == ".md"
+        ? Link().Matches(TextDecoder.Decode(file.Content).Text).Select(link => Resolve(file.Path, link))
+        : [];
 
     private static string AsText(string text, Func<Match, bool> isDead) =>
         Link().Replace(text, link => isDead(link) ? link.Groups["text"].Value : link.Value);

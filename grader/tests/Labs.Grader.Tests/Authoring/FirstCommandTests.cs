@@ -1,3 +1,4 @@
+using System.Text;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 
@@ -25,6 +26,15 @@ public sealed class FirstCommandTests
         var template = Kit.Files.ContentOf(Kit.Students).Single(file => file.Path == "README.md");
 
         Assert.That(CommandFor("kv-raft,raft").WriteInto(template).Text(), Does.Contain("    ./lab grade raft --part A --trials 1"));
+    }
+
+    [Test]
+    public void A_page_that_is_not_in_UTF_8_keeps_its_letters_when_a_command_or_a_link_is_changed()
+    {
+        var page = new SourceFile("README.md", Encoding.Latin1.GetBytes("[Caf\u00e9](gone.md): ./lab grade gone --part A --trials 1\n"));
+
+        Assert.That(CommandFor("raft").WriteInto(page).Text(), Does.StartWith("[Caf\u00e9](gone.md): ./lab grade raft "));
+        Assert.That(PageLinks.Without(page, isLeftOut: _ => true).Text(), Does.StartWith("Caf\u00e9: "));
     }
 
     [Test]

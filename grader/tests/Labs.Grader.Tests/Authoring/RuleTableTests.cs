@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
+using Labs.Grader.Files;
 using Labs.Testing;
 
 namespace Labs.Grader.Tests;
@@ -83,6 +85,9 @@ public sealed class RuleTableTests
     [TestCase("1.5 s", "2 s", "labs/toy/README.md differs from the suite's rules")]
     [TestCase("<!-- rules: A -->", "", "no page of labs/toy states the rules of 'A'")]
     [TestCase("# Toy", "<details>", "the rules of 'A' are inside a <details> block")]
+    [TestCase("# Toy", "<details open>", "the rules of 'A' are inside a <details> block")]
+    [TestCase("# Toy", "<DETAILS>", "the rules of 'A' are inside a <details> block")]
+    [TestCase("# Toy", "<details>\n<details>\n</details>", "the rules of 'A' are inside a <details> block")]
     [TestCase("More text.", "<!-- rules: B -->", "no rule belongs to the table 'B'")]
     public void A_page_that_differs_is_named(string before, string after, string problem)
     {
@@ -91,6 +96,48 @@ public sealed class RuleTableTests
         File.WriteAllText(Readme, File.ReadAllText(Readme).Replace(before, after, StringComparison.Ordinal));
 
         Assert.That(Tables().Problems(), Has.Some.Contains(problem));
+    }
+
+    [TestCase("Hints are in `<details>` blocks.")]
+    [TestCase("<details open>\nA hint.\n</details>")]
+    public void A_table_that_a_handout_without_hints_keeps_is_accepted(string above)
+    {
+        File.WriteAllText(Readme, $"{above}\n\n{Page}");
+        Tables().Write();
+
+        Assert.That(Tables().Problems(), Is.Empty);
+    }
+
+    [TestCase("windows-1252", "Caf\u00e9 hours")]
+    [TestCase("shift-jis", "\u8ab2\u984c\u306e\u8aac\u660e")]
+    [TestCase("utf-8", "Caf\u00e9 hours")]
+    [TestCase("utf-16", "Caf\u00e9 hours")]
+    public void A_page_keeps_its_encoding_and_its_byte_order_mark(string name, string words)
+    {
+        var encoding = Encodings.Named(name);
+        string hints = Path.Combine(_folder, Rule.HintsFile);
+        byte[] start = [.. encoding.GetPreamble(), .. encoding.GetBytes($"{words}\r\n\r\n")];
+        File.WriteAllBytes(Readme, [.. start, .. encoding.GetBytes(Page)]);
+        File.WriteAllBytes(hints, start);
+        var tables = TablesOf(Rules[0] with { GeneralHints = "Save first." });
+
+        tables.Write();
+
+        Assert.That(File.ReadAllBytes(Readme)[..start.Length], Is.EqualTo(start));
+        Assert.That(File.ReadAllBytes(hints), Is.EqualTo(start.Concat(encoding.GetBytes("\r\n## Kept\r\n\r\nSave first.\r\n"))));
+        Assert.That(tables.Problems(), Is.Empty);
+    }
+
+    [TestCase(new byte[] { 0x43, 0x61, 0x66, 0xE9 }, "lacks a character of the new text")]
+    [TestCase(new byte[] { 0xEF, 0xBB, 0xBF, 0xE9 }, "some of its bytes are not valid UTF-8")]
+    public void A_page_that_would_be_damaged_is_refused(byte[] start, string reason)
+    {
+        byte[] content = [.. start, .. Encoding.ASCII.GetBytes($"\n{Page}")];
+        File.WriteAllBytes(Readme, content);
+        var tables = TablesOf(Rule.Safety("kept", "A", "The \u503c is kept.", path: Source));
+
+        Assert.That(tables.Write, Throws.TypeOf<InputException>().With.Message.StartsWith(Readme).And.Message.Contains(reason));
+        Assert.That(File.ReadAllBytes(Readme), Is.EqualTo(content));
     }
 
     [Test]
@@ -111,6 +158,9 @@ public sealed class RuleTableTests
 
         Assert.That(File.ReadAllText(Readme), Does.Not.Contain("advice"));
     }
+
+    private RuleTables TablesOf(Rule rule) =>
+        new(_folder, new Suite(new Lab("toy", "Toy", "Labs.Toy", [], [], [], []), []) { Rules = [rule] });
 
     private RuleTables Tables(params string[] demands) =>
         new(_folder, new Suite(new Lab("toy", "Toy", "Labs.Toy", [], [], [], []) { Demands = demands }, []) { Rules = Rules });

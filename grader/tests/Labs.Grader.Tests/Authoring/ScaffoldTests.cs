@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 
@@ -95,6 +96,21 @@ internal sealed class ScaffoldTests
         Assert.That((outcome.Status, outcome.Output), Is.EqualTo((2, "")));
         Assert.That(outcome.Error, Does.StartWith($"labs: '{name}' can't be a lab's name; "));
         Assert.That(Directory.EnumerateDirectories(Path.Combine(root.Path, "labs")), Is.Empty);
+    }
+
+    [Test]
+    [Category("Thorough")]
+    public void The_README_keeps_its_encoding_and_its_line_breaks()
+    {
+        using var root = MakeRoot();
+        string readme = Path.Combine(root.Path, "labs", "README.md");
+        File.WriteAllBytes(readme, SavedOnWindows(Ladder("")));
+
+        New(root, Name);
+
+        Assert.That(File.ReadAllBytes(readme), Is.EqualTo(SavedOnWindows(Ladder("3. [`keeper`](keeper/README.md): Keeper.\n"))));
+
+        static byte[] SavedOnWindows(string text) => Encoding.Latin1.GetBytes($"Caf\u00e9 hours\n{text}".ReplaceLineEndings("\r\n"));
     }
 
     [Test]
