@@ -83,13 +83,10 @@ internal sealed class CourseFiles(LabCatalog catalog)
             .. SettingsFiles(labs),
         ];
         foreach (var hidden in suites.Values.Select(suite => suite.Withheld))
-        {
-            // Another lab may have a visible scenario with the same name.
-            string[] others = [.. labs.Where(lab => hidden.Any(one => suites[lab].Built.Suite.Find(one.Name) is { IsHidden: false }))];
-            Warnings.UnionWith(HiddenLeak.Refuse(files.Where(file => !file.Path.Split('/').Intersect(others).Any()), hidden));
-        }
-
+            Warnings.UnionWith(HiddenLeak.Refuse(files, hidden, LabsShowing));
         return files;
+
+        IEnumerable<string> LabsShowing(string name) => labs.Where(lab => suites[lab].Built.Suite.Find(name) is { IsHidden: false });
     }
 
     /// <summary>Compiles the examples in <c>my-tests</c> with the students' suites, which no other command of an instructor does.</summary>

@@ -11,12 +11,28 @@ internal static class HiddenLeak
     private const int TitleWordsMin = 3;
 
     /// <summary>Refuses files that name a hidden scenario as Labs spells it: with underscores, or with spaces as in a report.</summary>
+    /// <param name="files">The handout's files.</param>
+    /// <param name="hidden">The scenarios that students don't get.</param>
+    /// <param name="labsShowing">Lists the labs that have a visible scenario with some name. Their files may contain that name.</param>
     /// <returns>A warning for each name that appears in another spelling, which may be a coincidence.</returns>
     /// <exception cref="InputException">A file has such a name in its path, its text or its compiled code.</exception>
-    public static IReadOnlyList<string> Refuse(IEnumerable<SourceFile> files, IReadOnlyList<Scenario> hidden)
+    public static IReadOnlyList<string> Refuse(
+        IReadOnlyList<SourceFile> files, IReadOnlyList<Scenario> hidden, Func<string, IEnumerable<string>> labsShowing)
+    {
+        List<string> warnings = [];
+        foreach (var scenario in hidden)
+        {
+            string[] others = [.. labsShowing(scenario.Name)];
+            warnings.AddRange(Refuse([.. files.Where(file => !file.Path.Split('/').Intersect(others).Any())], scenario));
+        }
+
+        return warnings;
+    }
+
+    private static List<string> Refuse(IReadOnlyList<SourceFile> files, Scenario hidden)
     {
         // A plan may be named by a word such as 'crash', which any text can have.
-        string[] names = [.. hidden.SelectMany(one => one.Names.Where(name => one.Plan is null || !name.All(char.IsLetter)))];
+        var names = hidden.Names.Where(name => hidden.Plan is null || !name.All(char.IsLetter));
         List<string> warnings = [];
         foreach (string name in names)
         {

@@ -81,8 +81,21 @@ public sealed class HiddenHandoutTests
         var hidden = new SuiteCopy(Course, "vault", isForStudents: true).Withheld;
 
         Assert.That(
-            () => HiddenLeak.Refuse([new SourceFile(path, Encoding.UTF8.GetBytes(text))], hidden),
+            () => HiddenLeak.Refuse([new SourceFile(path, Encoding.UTF8.GetBytes(text))], hidden, labsShowing: _ => []),
             Throws.TypeOf<InputException>().With.Message.StartsWith($"{place}students would see"));
+    }
+
+    [Test]
+    public void A_lab_that_shows_a_scenario_with_one_hidden_name_may_contain_only_that_name()
+    {
+        const string Shared = "Thirteen_is_doubled_too";
+        var hidden = new SuiteCopy(Course, "vault", isForStudents: true).Withheld;
+
+        IReadOnlyList<string> HandOut(string text) =>
+            HiddenLeak.Refuse([SourceFile.OfText("labs/other/README.md", text)], hidden, name => name == Shared ? ["other"] : []);
+
+        Assert.That(HandOut(Shared), Is.Empty);
+        Assert.That(() => HandOut("seventy-seven"), Throws.TypeOf<InputException>().With.Message.Contains("would see 'seventy-seven'"));
     }
 
     private static IEnumerable<SourceFile> Unpack(SourceFile file)
