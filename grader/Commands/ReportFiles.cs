@@ -36,8 +36,7 @@ internal sealed class ReportFiles(CommandContext context)
         _withholdsHidden = parsed.GetValue(_gradescope) is not null && CourseSettings.Load(LabCatalog.Find(context).Course).WithholdHidden;
         UserPath[] paths = [.. Options.Select(parsed.GetValue).Select(context.PathOf).OfType<UserPath>()];
         foreach (var path in paths) OutputFile.Check(path);
-        // Several reports may go to the same terminal or pipe.
-        var files = paths.Where(path => !File.Exists(path) || new FileInfo(path).Length > 0).GroupBy(path => Path.GetFullPath(path));
+        var files = paths.GroupBy(path => RealPath.Of(path)).Where(same => !IsStream(same.Key));
         if (files.FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw new InputException($"{twice.First()} is given for several reports; name a different file for each");
     }
@@ -69,6 +68,10 @@ internal sealed class ReportFiles(CommandContext context)
             }
         }
     }
+
+    // Several reports may go to the same terminal or pipe, as with /dev/stdout. They look like empty files, so the folder decides.
+    private static bool IsStream(string realPath) =>
+        Path.GetDirectoryName(realPath) is "/dev" or "/dev/fd" or "/dev/pts" || realPath.StartsWith("/proc/", StringComparison.Ordinal);
 
     private ClassroomSubmission Submission(LabResult result) =>
         ClassroomSubmission.Read(context.Variable, result.Lab, result.Submission, DateTimeOffset.UtcNow);

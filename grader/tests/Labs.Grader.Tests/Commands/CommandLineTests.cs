@@ -101,6 +101,27 @@ public sealed class CommandLineTests
     }
 
     [Test]
+    public void Two_reports_are_not_written_to_one_empty_file()
+    {
+        using var folder = new ScratchFolder();
+        folder.Write("report", "");
+
+        var outcome = LabsProcess.RunIn(folder.Path, "grade", "echo", "--json", "report", "--junit", "report");
+
+        Assert.That(outcome.Error, Is.EqualTo("labs: report is given for several reports; name a different file for each\n"));
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public void Two_reports_may_go_to_one_device()
+    {
+        var outcome = LabsProcess.Run("grade", "echo", "--trials", "1", "--json", "/dev/null", "--junit", "/dev/null");
+
+        Assert.That(outcome.Error, Is.Empty);
+        Assert.That(outcome.Output, Does.Contain(" points"));
+    }
+
+    [Test]
     public void The_command_list_shows_all_labs_or_the_scenarios_of_one_lab()
     {
         var labs = LabsProcess.Run("list");
