@@ -92,7 +92,7 @@ internal sealed partial class LabFile
             Text(root, "", "name"),
             Text(root, "", "title"),
             Text(root, "", "assembly"),
-            Has(root, "owns") ? Items(root, "", "owns", TextOf) : [OwnedByDefault],
+            Has(root, "owns") ? Owned(root) : [OwnedByDefault],
             below,
             Items(root, "", "parts", (item, at) => Part(item, at, parts, below)),
             WithRetiredNames(root, Items(root, "", "scenarios", Scenario)))
@@ -110,6 +110,10 @@ internal sealed partial class LabFile
             RetiredNameError = _retiredNameError,
         };
     }
+
+    private string[] Owned(JsonElement root) => Items(root, "", "owns", TextOf) is [_, ..] patterns
+        ? patterns
+        : throw Wrong(root.GetProperty("owns"), "owns", "is an empty list", $"write a pattern such as \"{OwnedByDefault}\", or remove it");
 
     private string HiddenRelease(JsonElement value) =>
         value.ValueKind == JsonValueKind.String && value.GetString() is ("reports" or "all") and var text

@@ -83,7 +83,7 @@ internal static class Submissions
         string scenarios = string.Join(',', listed.Select(name => $$"""{ "name": "{{name}}", "points": 1, "trials": 20 }"""));
         File.WriteAllText(path, $$"""
             {
-              "name": "toy", "title": "A toy", "assembly": "Labs.Toy", "owns": [], "demands": [{{demands}}],
+              "name": "toy", "title": "A toy", "assembly": "Labs.Toy", "demands": [{{demands}}],
               "parts": [{ "name": "A", "title": "A" }], "scenarios": [{{scenarios}}]
             }
             """);

@@ -26,7 +26,7 @@ public sealed class LabPropertyTests
         var text = JsonDamage.Text;
         var scenarios = Gen.Select(text, Gen.Int[0, 1000], Gen.Int[1, 100_000], Gen.Int[0, 99], Gen.Int[0, 2]).Array[0, 5];
 
-        JsonDamage.Check(Gen.Select(text.Array[3], text.Array[0, 2], scenarios, Gen.Int[1, 30_000]), 300, drawn =>
+        JsonDamage.Check(Gen.Select(text.Array[3], text.Array[1, 2], scenarios, Gen.Int[1, 30_000]), 300, drawn =>
         {
             var (names, owns, listed, cost) = drawn;
             var written = listed.Select((one, i) => new

@@ -39,6 +39,7 @@ public sealed class LabTests
         "line 3: label is not known; "
             + "members are name, title, assembly, parts, scenarios, owns, buildsOn, models, withModel, trialMilliseconds, retiredNames, "
             + "demands, searchesSince, releaseHidden, optIn.")]
+    [TestCase("[\"src/**/*.cs\"]", "[]", "line 3: owns is an empty list; write a pattern such as \"src/**/*.cs\", or remove it.")]
     [TestCase("[\"raft\"]", "\"raft\"", "line 3: buildsOn is a string; write a list.")]
     [TestCase("[\"raft\"]", "[\"raft\", null]", "line 3: buildsOn[1] is null; write a string that is not empty.")]
     [TestCase("{ \"name\": \"B\"", "{ \"name\": \"b\"", "line 4: parts[1].name is \"b\"; write one capital letter.")]
