@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Labs.Grader.Updating;
 
 /// <summary>The files of a student's repository before an update.</summary>
@@ -34,7 +32,7 @@ internal sealed class WorkTree(string root)
 
     private LocalFile? Find(string folder, string[] rest)
     {
-        foreach (var entry in Entries(folder)[Key(rest[0])]
+        foreach (var entry in Entries(folder)[rest[0]]
             .OrderBy(entry => entry.Name != rest[0]).ThenBy(entry => entry.Name, StringComparer.Ordinal))
         {
             string path = folder + entry.Name;
@@ -56,11 +54,8 @@ internal sealed class WorkTree(string root)
         if (_folders.TryGetValue(folder, out var entries)) return entries;
         var directory = new DirectoryInfo(Path.Combine(root, folder));
         return _folders[folder] = (directory.Exists ? directory.GetFileSystemInfos() : [])
-            .ToLookup(entry => Key(entry.Name), HandoutPath.Comparer);
+            .ToLookup(entry => entry.Name, HandoutPath.Comparer);
     }
-
-    // macOS may store an accent apart from its letter.
-    private static string Key(string name) => Ascii.IsValid(name) || name.Any(char.IsSurrogate) ? name : name.Normalize();
 }
 
 /// <summary>The thing that a repository has at a path of a handout.</summary>
