@@ -6,7 +6,7 @@ public sealed record HostOptions
 {
     /// <summary>The port of every node's process, by the node's address ("raft/2").</summary>
     /// <remarks>All processes of a run get the same map. Several nodes can share a process and its port, as clients usually do.
-    /// <see cref="LoopbackPorts"/> finds free ports.</remarks>
+    /// <see cref="LoopbackPorts"/> finds free ports. The nodes of the group "client" can't be called.</remarks>
     public required IReadOnlyDictionary<string, int> Ports { get; init; }
 
     /// <summary>The port of this process, on 127.0.0.1.</summary>

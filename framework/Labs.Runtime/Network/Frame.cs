@@ -14,11 +14,13 @@ namespace Labs.Runtime;
 internal sealed record Frame(long Call, string Source, string Target, string Type, byte[] Payload)
 {
     private const int PayloadMax = 64 << 20;
-    private const int SizeMax = PayloadMax + 1024;
+    private const int TextsSizeMax = 1 << 20;
+    private const int SizeMax = PayloadMax + TextsSizeMax;
     private const int HeaderSize = sizeof(int) + sizeof(long);
+    private const int TextLengthsSize = 3 * sizeof(int);
 
     /// <summary>The largest size that the encoded frame can have, in bytes.</summary>
-    public int Size => HeaderSize + 3 + (3 * (Source.Length + Target.Length + Type.Length)) + Payload.Length;
+    public int Size => HeaderSize + TextLengthsSize + (3 * (Source.Length + Target.Length + Type.Length)) + Payload.Length;
 
     /// <summary>Checks the size of an encoded message before it is sent.</summary>
     /// <exception cref="MessageException">The message is too large.</exception>
@@ -36,9 +38,9 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
         BinaryPrimitives.WriteInt64LittleEndian(span[sizeof(int)..], Call);
         foreach (string text in (ReadOnlySpan<string>)[Source, Target, Type])
         {
-            int length = Encoding.UTF8.GetBytes(text, span[(end + 1)..]);
-            span[end] = checked((byte)length);
-            end += 1 + length;
+            int length = Encoding.UTF8.GetBytes(text, span[(end + sizeof(int))..]);
+            BinaryPrimitives.WriteInt32LittleEndian(span[end..], length);
+            end += sizeof(int) + length;
         }
 
         Payload.CopyTo(span[end..]);
@@ -55,7 +57,7 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
         var reader = new SequenceReader<byte>(input);
         if (!reader.TryReadLittleEndian(out int length))
             return false;
-        if (length is < sizeof(long) + 3 or > SizeMax)
+        if (length is < sizeof(long) + TextLengthsSize or > SizeMax)
             throw new InvalidDataException($"A frame has {(uint)length} bytes, but at most {SizeMax} are allowed.");
         if (reader.Remaining < length)
             return false;
@@ -69,7 +71,7 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
     }
 
     private static string ReadText(ref SequenceReader<byte> reader) =>
-        reader.TryRead(out byte length) && reader.TryReadExact(length, out var text)
+        reader.TryReadLittleEndian(out int length) && length >= 0 && reader.TryReadExact(length, out var text)
             ? Encoding.UTF8.GetString(text)
             : throw new InvalidDataException("A text in a frame is longer than the frame.");
 }

@@ -8,12 +8,17 @@ internal sealed class Peer(RealNode owner, string address) : IPeer
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly bool _isClient = NodeAddress.IsOfClient(address);
+
     public int Id { get; } = NodeAddress.NumberOf(address);
 
     public Task<TReply?> CallAsync<TReply>(IRequest<TReply> request, TimeSpan? timeout = null)
         where TReply : class
     {
         ArgumentNullException.ThrowIfNull(request);
+        if (_isClient)
+            throw new InvalidOperationException(
+                $"{address} can't be called, because it is not a server; call the addresses that your constructor gets.");
         var timeLimit = timeout ?? DefaultTimeout;
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeLimit, TimeSpan.Zero, nameof(timeout));
         owner.CheckCaller();

@@ -221,6 +221,8 @@ internal static class NodeAddress
 {
     public static string GroupOf(string address) => address[..address.LastIndexOf('/')];
 
+    public static bool IsOfClient(string address) => GroupOf(address) == "client";
+
     public static int NumberOf(string address) =>
         int.Parse(address.AsSpan(address.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture);
 }

@@ -1,4 +1,6 @@
 using Labs.Framework;
+using Nested = System.Collections.Generic.Dictionary<
+    string, System.Collections.Generic.Dictionary<string, System.Collections.Generic.List<System.Collections.Generic.List<string[]>>>>;
 
 namespace Labs.Runtime.Tests;
 
@@ -45,6 +47,45 @@ internal sealed class MessageTests
         var pong = await client.InvokeAsync(() => client.Connect("server/0").CallAsync(lookup));
 
         Assert.That(pong?.Text, Is.EqualTo("1"));
+    }
+
+    [Test]
+    public async Task A_request_whose_type_has_a_name_of_hundreds_of_bytes_arrives()
+    {
+        await using var run = new TestRun("server/0", "client/0");
+        run.Start("server/0", node => node.Handle((Lookup<Lookup<Nested>> asked) => new Pong($"{asked.Words.Words.Count}")));
+        var client = run.Start("client/0");
+        var lookup = new Lookup<Lookup<Nested>>(new(new() { ["a"] = [] }));
+
+        var pong = await client.InvokeAsync(() => client.Connect("server/0").CallAsync(lookup));
+
+        Assert.That(lookup.GetType().ToString(), Has.Length.GreaterThan(byte.MaxValue));
+        Assert.That(pong?.Text, Is.EqualTo("1"));
+    }
+
+    [Test]
+    public async Task A_call_of_a_client_is_refused_as_in_the_simulation()
+    {
+        await using var run = new TestRun("server/0", "client/0");
+        var server = run.StartEcho("server/0");
+        run.StartEcho("client/0");
+
+        var refusal = await server.InvokeAsync(() => Task.FromResult(CallClient()));
+
+        Assert.That(refusal, Does.StartWith("client/0 can't be called, because it is not a server; "));
+
+        string CallClient()
+        {
+            try
+            {
+                _ = server.Connect("client/0").CallAsync(new Ping("hello"));
+                return "The call was sent.";
+            }
+            catch (InvalidOperationException error)
+            {
+                return error.Message;
+            }
+        }
     }
 
     [Test]
