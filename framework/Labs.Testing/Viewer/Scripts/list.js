@@ -26,6 +26,12 @@ class List {
     return event === undefined ? -1 : event >= 0 ? event : this.folds[-event - 1].last;
   }
 
+  // Returns the row of an event. If a filter hides the event, it returns the row above its place; -1 if there is none.
+  rowAtOrAbove(i) {
+    while (i > 0 && this.rowOf[i] < 0) i--;
+    return this.rowOf[i];
+  }
+
   isVisible(i) {
     const { run, hidden } = this;
     if (this.only) return this.only[i] > 0;
@@ -76,7 +82,7 @@ class List {
   }
 
   scrollTo(i, isCentered) {
-    const at = this.rowOf[i] * this.rowHeight;
+    const at = this.rowAtOrAbove(i) * this.rowHeight;
     // What follows a clue matters as much as what led to it.
     const isInChain = this.run.isStall && this.run.evidence.some(clue => clue.event === i);
     if (isCentered) this.box.scrollTop = at - this.height * (isInChain ? 0.4 : 0.7);

@@ -210,7 +210,9 @@ class Page {
   }
 
   step(by) {
-    let row = this.list.rowOf[this.selected] + by;
+    const isFilteredOut = this.list.rowOf[this.selected] < 0;
+    let row = this.list.rowAtOrAbove(this.selected);
+    if (by > 0 || !isFilteredOut) row += by;
     row = Math.max(0, Math.min(row, this.list.rows.length - 1));
     const event = this.list.rows[row];
     this.select(event >= 0 ? event : this.list.folds[-event - 1][by > 0 ? 'first' : 'last']);
@@ -272,14 +274,18 @@ class Page {
       ? `${this.hits.length} found` : `${list.rows.length} of ${run.count} events`;
   }
 
-  // Returns the chain of causes. The latest step on each server also has that server's earlier turning points.
+  // Returns the selected event's chain of causes. The latest step on each server also has that server's earlier turning points.
   chain() {
     const { run } = this;
     const known = new Set();
-    return this.list.pathEvents.filter((event, at) => at === 0 || !run.hidden[event]).map(event => {
+    // While the list shows only related events, it keeps the chain of an earlier selection.
+    const events = [this.selected, ...run.causesOf(this.selected)];
+    const isInChain = new Uint8Array(run.count);
+    for (const event of events) isInChain[event] = 1;
+    return events.filter((event, at) => at === 0 || !run.hidden[event]).map(event => {
       const node = run.node[event];
       const isServer = run.stretches.has(node);
-      const points = isServer && !known.has(node) ? run.turningPoints(node, event, 5, this.list.path) : [];
+      const points = isServer && !known.has(node) ? run.turningPoints(node, event, 5, isInChain) : [];
       known.add(node);
       return { event, points };
     });

@@ -1,4 +1,4 @@
-// A run: the columns of its events, and look-ups in them. RunData.cs says what each column means.
+// A run: the columns of its events, and look-ups in them. RunData.cs computes the columns.
 
 class Run {
   constructor(data) {

@@ -107,6 +107,41 @@ public sealed class ControlTests
         await Expect(server).ToBeCheckedAsync();
     }
 
+    [TestCase("ArrowDown", 1)]
+    [TestCase("ArrowUp", -1)]
+    public async Task A_filter_that_hides_the_selected_event_keeps_the_readers_place(string key, int direction)
+    {
+        await Search.FillAsync("server 1 receive");
+        await Search.PressAsync("Shift+Enter");
+        await Search.PressAsync("Shift+Enter");
+        int before = await _page.EvaluateAsync<int>("page.selected");
+        await _page.GetByText("Filter").ClickAsync();
+
+        await _page.GetByLabel("receive", new() { Exact = true }).UncheckAsync();
+        await Expect(Selected).ToHaveCountAsync(0);
+        double scrolled = await _page.EvaluateAsync<double>("page.box.scrollTop");
+        await _page.Locator(".list").PressAsync(key);
+
+        Assert.That(scrolled, Is.Positive);
+        Assert.That((await _page.EvaluateAsync<int>("page.selected") - before) * direction, Is.InRange(1, 3));
+    }
+
+    [Test]
+    public async Task Among_the_related_events_each_shows_its_own_causes()
+    {
+        var causes = _page.Locator("h2:has-text('Why: the causes') + ol li");
+        await Search.FillAsync("server 1 reply");
+        await Search.PressAsync("Shift+Enter");
+        await _page.Locator(".list").PressAsync("w");
+
+        await _page.Keyboard.PressAsync("ArrowUp");
+        var amongRelated = await causes.AllTextContentsAsync();
+        await _page.Keyboard.PressAsync("w");
+        await _page.EvaluateAsync("page.showDetails()");
+
+        Assert.That(amongRelated, Is.Not.Empty.And.EqualTo(await causes.AllTextContentsAsync()));
+    }
+
     [Test]
     public async Task The_menu_fits_the_window_and_a_click_outside_closes_it()
     {
