@@ -77,6 +77,28 @@ public sealed class FeedbackTests
         Assert.That(Bash(folder, "git -C origin.git show report:report.md && git -C class/lab-ana status --short"), Is.EqualTo("report\n"));
     }
 
+    [TestCase("true", 0)]
+    [TestCase("git -C class/ana remote set-url origin nowhere", 1)]
+    [TestCase("mv class/ana class/other", 1)]
+    [Category("Thorough")]
+    [Platform(Exclude = "Win")]
+    public void The_exit_status_says_whether_all_reports_were_pushed(string mishap, int status)
+    {
+        using var folder = new ScratchFolder();
+
+        string output = Bash(folder, $"""
+            for name in ana bo; do
+              git init -q --bare $name.git && git clone -q $name.git class/$name
+              mkdir -p feedback/$name && echo report > feedback/$name/report.md
+            done
+            {mishap}
+            '{LabsProcess.Root}/../recipes/push-feedback.sh' feedback class
+            echo "status $?"
+            """);
+
+        Assert.That(output, Does.EndWith($"bo: pushed\nstatus {status}\n"));
+    }
+
     [Test]
     [Category("Thorough")]
     [Platform(Exclude = "Win")]
