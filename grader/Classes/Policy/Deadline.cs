@@ -5,7 +5,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>A lab's deadline, with the penalty for late submissions.</summary>
 /// <param name="Due">The last minute that is on time.</param>
-internal sealed partial record Deadline(Moment Due)
+internal sealed record Deadline(Moment Due)
 {
     /// <summary>The penalty for each <see cref="Period"/> that has begun.</summary>
     public Penalty Cost { get; init; } = new(0, IsPercent: true);
@@ -36,6 +36,16 @@ internal sealed partial record Deadline(Moment Due)
 
     /// <summary>Whether a late submission can lose points.</summary>
     public bool HasPenalty => Cost.Amount > 0 || DaysMax is not null;
+
+    /// <summary>Parses a deadline.</summary>
+    /// <param name="given">The deadline, or a file that contains it. Lines that begin with <c>#</c> are comments.</param>
+    /// <exception cref="InputException">The text is not a deadline.</exception>
+    public static Deadline Read(UserPath given)
+    {
+        bool isFile = File.Exists(given);
+        string text = isFile ? InputFile.ReadText(given) : given.Shown;
+        return InputException.OnFormatError($"{(isFile ? given.Shown : "--deadline")}: ", () => DeadlineParser.Parse(text));
+    }
 
     /// <summary>Returns the deadline of students with extensions, of which the longest counts.</summary>
     public Deadline With(IEnumerable<Extension> extensions) => extensions.Select(ExtendedBy).Prepend(this).MaxBy(deadline => deadline.End)!;

@@ -72,6 +72,10 @@ public sealed class DeadlineTests
     [TestCase("2026-10-15 23:59,10% a day", "2026-10-15 23:59", 10)]
     [TestCase("2026-10-15 23:59，10％ a day", "2026-10-15 23:59", 10)]
     [TestCase("2026-10-15 23:59, 10% a day, Asia/Shanghai", "2026-10-15 23:59 +08:00", 10)]
+    [TestCase("2026-10-15 23:59 UTC, -2,5% a day", "2026-10-15 23:59 +00:00", 2.5)]
+    [TestCase("-0,5 points a day; 2026-10-15 23:59", "2026-10-15 23:59", 0.5)]
+    [TestCase("2026-10-15 23:59 UTC-5,10% a day, at most 12,5%", "2026-10-15 23:59 -05:00", 10)]
+    [TestCase("2026-10-15 23:59, -05, 10% a day", "2026-10-15 23:59 -05:00", 10)]
     public void Commas_may_be_part_of_the_date_or_of_a_number(string text, string due, double percent) =>
         Assert.That((Deadline.Read(text).Due.ToString(), (double)Deadline.Read(text).Cost.Amount), Is.EqualTo((due, percent)));
 
@@ -162,6 +166,10 @@ public sealed class DeadlineTests
     [TestCase(Due + ", 110% a day", "a penalty can't be 110 %; ")]
     [TestCase(Due + ", at most 50%", "'at most' limits a penalty; ")]
     [TestCase("2026年10月15日 晚上12点 Asia/Shanghai", "'晚上12点' may be in the night before or after that day; ")]
+    [TestCase("2026-10-15 23:59 -2,5% a day", "the comma in '-2,5' may be a decimal comma; ")]
+    [TestCase("2026-10-15 23:59, ,5% a day", "the comma in ',5' may be a decimal comma; ")]
+    [TestCase("2026-10-15 23:59 UTC, -10", "'-10' may be a penalty or a part of the time; ")]
+    [TestCase("2026-10-15, 0.25", "'0.25' may be a penalty or a part of the time; ")]
     public void An_ambiguous_date_or_rule_is_refused(string rule, string message) =>
         Assert.That(() => Deadline.Read(rule), Throws.TypeOf<InputException>().With.Message.StartsWith($"--deadline: {message}"));
 }

@@ -4,12 +4,18 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <content>Parses a deadline.</content>
-internal sealed partial record Deadline
+/// <summary>Parses a deadline such as '2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days'.</summary>
+/// <remarks>The text is split into terms at its commas. A term such as '10% a day' is a rule. All other terms together must be the time,
+/// because a date may contain commas, too. A number that could belong to a rule as well as to the time is refused.</remarks>
+internal static partial class DeadlineParser
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
     private const string Example = "'2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days'";
     private const string Amount = @"(?<amount>[0-9]{1,3}(\.[0-9]{1,2})?) ?((?<percent>%|percent)|points?|pts?)";
+    private const string Limit = @"at most|up to|max\.?|maximum|cap|capped at";
+
+    // An offset may have a leading zero, but a penalty has none.
+    private const string Negative = "-(0|[1-9][0-9]?)";
     private const int LengthMax = 10_000;
 
     private static readonly (Regex Form, Func<Deadline, Match, Deadline> Apply)[] Rules =
@@ -21,24 +27,12 @@ internal sealed partial record Deadline
         (Grace(), (deadline, rule) => deadline with { GraceMinutes = (int)AmountOf(rule) * (rule.Groups["hour"].Success ? 60 : 1) }),
     ];
 
-    /// <summary>Parses a deadline.</summary>
-    /// <param name="given">The deadline, or a file that contains it. Lines that begin with <c>#</c> are comments.</param>
-    /// <exception cref="InputException">The text is not a deadline.</exception>
-    public static Deadline Read(UserPath given)
-    {
-        bool isFile = File.Exists(given);
-        string text = isFile ? InputFile.ReadText(given) : given.Shown;
-        return InputException.OnFormatError($"{(isFile ? given.Shown : "--deadline")}: ", () => Parse(text));
-    }
-
-    // A date may contain commas, too, so it consists of all terms that are not rules.
-    private static Deadline Parse(string text)
+    /// <summary>Parses the text of a deadline.</summary>
+    /// <exception cref="FormatException">The text is wrong or ambiguous. The message names the term, and the fix.</exception>
+    public static Deadline Parse(string text)
     {
         if (text.Length > LengthMax) throw new FormatException($"this is too long for a deadline; write one such as {Example}");
-        string lines = string.Join('\n', MomentParser.Plain(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
-        var terms = DecimalComma().Replace(lines, ".")
-            .Split([',', ';', '\n', '、'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .ToLookup(term => Rules.Any(rule => rule.Form.IsMatch(term)));
+        var terms = TermsOf(text).ToLookup(term => Rules.Any(rule => rule.Form.IsMatch(term)));
         var due = DueOf([.. terms[false]]);
         var deadline = new Deadline(due with { Clock = due.Clock.PlusSeconds(-due.Clock.Second) });
         foreach (var (form, apply) in Rules)
@@ -54,8 +48,23 @@ internal sealed partial record Deadline
             : deadline;
     }
 
+    private static string[] TermsOf(string text)
+    {
+        string lines = string.Join('\n', MomentParser.Plain(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
+        if (UnclearComma().Match(lines) is { Success: true } unclear)
+        {
+            throw new FormatException(
+                $"the comma in '{unclear.Value}' may be a decimal comma; write a decimal point, and a comma and a space before each rule, as in '23:59 UTC-5, 2.5% a day'");
+        }
+
+        return DecimalComma().Replace(lines, ".")
+            .Split([',', ';', '\n', '、'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    }
+
     private static Moment DueOf(string[] terms)
     {
+        if (Array.Find(terms, PenaltyWithoutUnit().IsMatch) is { } number)
+            throw new FormatException($"'{number}' may be a penalty or a part of the time; write a penalty as in '5% a day', and a time as in '00:30 UTC-5'");
         if (terms.Length == 0) throw new FormatException($"the date is missing; write a deadline such as {Example}");
         if (Moment.TryParse(string.Join(", ", terms)) is { } due) return due;
         int dated = Enumerable.Range(1, Math.Min(terms.Length - 1, 5))
@@ -75,9 +84,21 @@ internal sealed partial record Deadline
     private static PenaltyPeriod PeriodOf(Match rule) =>
         rule.Groups["hour"].Success ? PenaltyPeriod.Hour : rule.Groups["day"].Success ? PenaltyPeriod.Day : PenaltyPeriod.Once;
 
-    // The comma of '12,5% a day', but not that of '23:59,10% a day'.
-    [GeneratedRegex(@"(?<=[,;\n] *[0-9]{1,2}),(?=[0-9]{1,2} ?(%|p))", Options, matchTimeoutMilliseconds: 60_000)]
+    // The commas of '12,5% a day' and 'at most -7,5 points', but not that of '23:59,10% a day'.
+    [GeneratedRegex(
+        $@"(?<=(^|[,;\n、]) *(({Limit}|flat) )?({Negative}|[0-9]{{1,2}})),(?=[0-9]{{1,2}} ?(%|p))",
+        Options,
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalComma();
+
+    // '23:59 -2,5%' and '23:59,-2,5%' may have the offset -2 and a penalty of 5%. In '23:59, ,5%', a zero may be missing.
+    [GeneratedRegex(
+        $@"(?<=,|[^,;\n、 ] +)(?<!({Limit}|flat) ){Negative},[0-9]+|(?<=[,;\n、] +-?),[0-9]+", Options, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex UnclearComma();
+
+    // As a part of the time, '-5' would be an offset, and '0.25' a time of day.
+    [GeneratedRegex($@"^({Negative}|0\.[0-9]+)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex PenaltyWithoutUnit();
 
     [GeneratedRegex(@"[0-9]:[0-9]|^\p{L}+/\p{L}", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeOrZone();
@@ -89,8 +110,7 @@ internal sealed partial record Deadline
     private static partial Regex CostRule();
 
     [GeneratedRegex(
-        $@"^((at most|up to|max\.?|maximum|cap|capped at) -?{Amount}( off| in all| in total)?|{Amount} (at most|max))\.?$", Options,
-            matchTimeoutMilliseconds: 60_000)]
+        $@"^(({Limit}) -?{Amount}( off| in all| in total)?|{Amount} (at most|max))\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CapRule();
 
     [GeneratedRegex(@"^(?<amount>[0-9]{1,3}) (free( days?)?|days? free)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
