@@ -6,7 +6,8 @@ using NodaTime;
 namespace Labs.Grader.Classes;
 
 /// <summary>Parses a time by taking its parts out of the text: the time of day, the date, and the zone.</summary>
-/// <remarks>So the parts may have any order, and a message can name the one that is wrong.</remarks>
+/// <remarks>So the parts may have any order, and a message can name the one that is wrong. No word is skipped: what is left of
+/// 'Thu 15 Oct 2026 at 23:59 CEST' must be the date's weekday, a link such as 'at', or the zone.</remarks>
 /// <param name="text">The text.</param>
 /// <param name="order">The order of day and month, for a date that doesn't show it.</param>
 internal sealed partial class MomentParser(string text, DateOrder order)
@@ -15,6 +16,7 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     private const int LengthMax = 200;
     private const string Before = "((?<half>上午|下午|晚上|午前|午後) ?)?";
     private const string After = @"( ?(?<half>[ap])\.? ?m\b\.?)";
+    private const string Uhr = @"( ?Uhr\b)";
 
     private string _rest = Plain(text);
 
@@ -38,15 +40,25 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         if (_rest.Length > LengthMax) throw NoDate();
         if (SpreadsheetDays().IsMatch(_rest)) return OfSpreadsheet(double.Parse(_rest.Replace(',', '.'), CultureInfo.InvariantCulture));
         _rest = AllDashes().Replace(_rest, "${date} ${hour}:${minute}:${second}");
+        CheckIsNoRange();
         var time = Take(TimeWithColon());
         var date = TakeDate();
         time ??= Take(TimeWithoutColon());
         var clock = date.AtMidnight().PlusSeconds(time is null ? ((23 * 60) + 59) * 60 : SecondsOf(time));
-        string zone = string.Join(' ', _rest.Split([' ', ',', '(', ')', '\n']).Select(word => word.Trim('.'))
-            .Where(word => word.Length > 0 && !DateWords.IsFiller(word)));
-        if (zone.Equals("midnight", StringComparison.OrdinalIgnoreCase))
-            throw new FormatException("'midnight' may be the start or the end of the day; write 00:00 or 23:59");
-        return new Moment(clock, zone.Length == 0 ? null : Zones.Find(PlainText.Line(zone), clock)) { IsDateOnly = time is null };
+
+        string[] words = [.. _rest.Split([' ', ',', '(', ')', '\n']).Select(word => word.Trim('.')).Where(word => word.Length > 0)];
+        string name = string.Join(' ', words.Where(word => !DateWords.IsLink(word) && DateWords.WeekdaysOf(word) is []));
+        var zone = name.Length == 0 ? null : ZoneOf(PlainText.Line(name), clock, hasTime: time is not null);
+        CheckWeekdays(words, date);
+        return new Moment(clock, zone) { IsDateOnly = time is null };
+    }
+
+    private static void CheckWeekdays(string[] words, LocalDate date)
+    {
+        string? wrong = Array.Find(words, word => DateWords.WeekdaysOf(word) is [_, ..] days && !days.Contains(date.DayOfWeek));
+        if (wrong is null) return;
+        string day = date.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        throw new FormatException($"{day} is a {date.DayOfWeek}, but '{wrong}' is another weekday; correct the date or the weekday");
     }
 
     private static Moment OfSpreadsheet(double days) => double.IsInteger(days)
@@ -62,8 +74,27 @@ internal sealed partial class MomentParser(string text, DateOrder order)
             throw new FormatException($"'{time.Value.Trim()}' is not a time of day; write one such as 23:59 or 11:59 PM");
         if (time.Groups["half"].Value == "晚上" && hour is 12 or < 5)
             throw new FormatException($"'{time.Value.Trim()}' may be in the night before or after that day; write 23:59, or a time such as 00:30");
+        if (time.Groups["half"].Value is "上午" or "午前" or "午後" && hour == 12 && !time.Value.Contains(':', StringComparison.Ordinal))
+            throw new FormatException($"'{time.Value.Trim()}' may be noon or midnight; write 12:00, 00:00 or 23:59");
         if (isAfterNoon is { } after && hour <= 12) hour = (hour % 12) + (after ? 12 : 0);
         return (((hour * 60) + minute) * 60) + second;
+    }
+
+    // In '9:00-11:00', the second part may be a later time or an offset.
+    private void CheckIsNoRange()
+    {
+        var range = TimeRange().Match(_rest);
+        if (!range.Success || Number(range, "end") <= Number(range, "start")) return;
+        throw new FormatException($"'{range.Value}' may be a range of times; write one time, and a zone as in 09:00 UTC-05:00");
+    }
+
+    private DateTimeZone ZoneOf(string name, LocalDateTime clock, bool hasTime)
+    {
+        if (name.Equals("midnight", StringComparison.OrdinalIgnoreCase))
+            throw new FormatException("'midnight' may be the start or the end of the day; write 00:00 or 23:59");
+        if (!hasTime && name[0] is '+' or '-' && UnclearOffset().IsMatch(Plain(text)))
+            throw new FormatException($"'{name}' after a date may be days, a time of day or a time zone; write them as in 2026-10-15 23:59 UTC+2");
+        return Zones.Find(name, clock);
     }
 
     private LocalDate TakeDate()
@@ -122,17 +153,27 @@ internal sealed partial class MomentParser(string text, DateOrder order)
 
     // After a sign, the same digits are an offset.
     [GeneratedRegex(
-        Before + "(?<![0-9:+-])(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,][0-9]+)?)?(?![0-9:])" + After + "?",
+        Before + "(?<![0-9:+-]|(UTC|GMT) ?- )(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,][0-9]+)?)?(?![0-9:])"
+        + $"({After}|{Uhr})?",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeWithColon();
 
     [GeneratedRegex(
         @"(?<![0-9:+-])((?<hour>[0-9]{1,2}?)\.?(?<minute>[0-9]{2})?" + After + "|(?<hour>[0-9]{1,2})[.h](?<minute>[0-9]{2})(?![0-9])"
-        + "|" + Before + @"(?<hour>[0-9]{1,2})[点點时時]((?<minute>[0-9]{1,2})分?)?|(?<hour>[0-9]{1,2}) Uhr|\b(?<noon>noon)\b)",
+        + Uhr + "?|" + Before + @"(?<hour>[0-9]{1,2})[点點时時]((?<minute>[0-9]{1,2})分?)?|(?<hour>[0-9]{1,2}) Uhr|\b(?<noon>noon)\b)",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeWithoutColon();
+
+    // Programs write an offset after a time with a 'T' before it, or with seconds.
+    [GeneratedRegex(
+        "(?<![0-9:T])(?<start>[0-9]{1,2}):[0-9]{2}-(?<end>[0-9]{1,2})(:[0-9]{2})?(?![0-9])", Options, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex TimeRange();
+
+    // The ends of '2026-10-15 +2' and '2026-10-15-12:00', but not those of '2026-10-15 +02' and '2026-10-15 -12:00'.
+    [GeneratedRegex(@"([+-] ?[1-9][0-9]?|[0-9]-[0-9:]+)\)?$", Options, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex UnclearOffset();
 
     [GeneratedRegex(
         "(?<![0-9])(?<year>[0-9]{4}) ?[-/.年년] ?(?<month>[0-9]{1,2}) ?[-/.月월] ?(?<day>[0-9]{1,2})(?![0-9])( ?[日号일])?",

@@ -45,6 +45,8 @@ public sealed class MomentTests
     [TestCase("2026-10-15 23:59 GMT+5:30", "2026-10-15 23:59 +05:30")]
     [TestCase("2026-10-15 23:59 +08", "2026-10-15 23:59 +08:00")]
     [TestCase("2026-10-15 +08:00", "2026-10-15 23:59 +08:00")]
+    [TestCase("2026-10-15T02:00-05:00", "2026-10-15 02:00 -05:00")]
+    [TestCase("Do, 15.10.26, 24:00 Uhr", "2026-10-16 00:00")]
     public void Times_are_read_as_people_and_exports_write_them(string text, string moment) =>
         Assert.That(Moment.Parse(text).ToString(), Is.EqualTo(moment));
 
@@ -57,6 +59,12 @@ public sealed class MomentTests
     [TestCase("2026-10-15 23:59 EST", "'EST' is not in force on that day, when America/New_York has EDT; ")]
     [TestCase("2026-10-15 23:59 Europe/Berln", "'Europe/Berln' is not a time of day or a time zone; did you mean 'Europe/Berlin'?")]
     [TestCase("2026-10-15 23:59 +25", "no time zone has the offset '+25'; ")]
+    [TestCase("Friday, 15 October 2026", "2026-10-15 is a Thursday, but 'Friday' is another weekday; ")]
+    [TestCase("2026年10月15日 周四晚8点", "'周四晚' is not a time of day or a time zone; ")]
+    [TestCase("2026年10月15日 上午12点", "'上午12点' may be noon or midnight; ")]
+    [TestCase("2026-10-15 9:00-11:00", "'9:00-11:00' may be a range of times; ")]
+    [TestCase("2026-10-15-12:00", "'-12:00' after a date may be days, a time of day or a time zone; ")]
+    [TestCase("2026-10-15 UTC - 05:00", "'UTC 05:00' is not a time of day or a time zone; ")]
     public void A_message_names_the_part_that_is_wrong(string text, string message) =>
         Assert.That(() => Moment.Parse(text), Throws.TypeOf<FormatException>().With.Message.StartsWith(message));
 
