@@ -44,6 +44,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         // Other columns may have remarks, but numbers in one may be the weights.
         if (columns.IndexOf("weight", "weights") is null && columns.Head.Cells.Index().FirstOrDefault(IsUnknown).Item is { } unknown)
             throw new InputException($"{path} has numbers in the column '{PlainText.Line(unknown)}'; if they are the weights, call it 'weight', or else add that column");
+        bool hasPercentages = rows.Any(row => columns.Cell(row, "weight", "weights").EndsWith('%'));
         var labs = new List<CourseLab>();
         foreach (var row in rows)
         {
@@ -56,6 +57,8 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             if (columns.IndexOf("weight", "weights") is not null
                 && (given is not >= 0 || row.Cells.Skip(columns.Head.Cells.Count).Any(cell => cell.Length > 0)))
                 throw Wrong($"the weight '{PlainText.Line(weight)}' is not one number; write one such as 20 or 12.5");
+            if (hasPercentages && given is > 0 and < 1 && !weight.EndsWith('%'))
+                throw Wrong($"the weight '{PlainText.Line(weight)}' may be a share or a percentage, because other weights have a %; write all weights in the same way");
             var lab = Read(results, PlainText.Line(columns.Cell(row, "name")) is [_, ..] name ? name : results.Batches[0].Lab, given);
             if (labs.Any(other => other.Name == lab.Name)) throw Wrong($"{lab.Name} is listed twice; if that is right, add a column 'name' with different names");
             bool isRepeatMeant = columns.Cell(row, RepeatedParts.Column).Equals("yes", StringComparison.OrdinalIgnoreCase);

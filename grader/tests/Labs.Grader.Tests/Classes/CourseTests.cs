@@ -226,6 +226,7 @@ public sealed class CourseTests
 
     [TestCase("results,weight\none,", "course.csv, line 2: the weight '' is not one number; ")]
     [TestCase("results,weight\none,12,5", "course.csv, line 2: the weight '12' is not one number; ")]
+    [TestCase("results,weight\none,0.3\ntwo,70%", "course.csv, line 2: the weight '0.3' may be a share or a percentage, ")]
     [TestCase("results,wieght\none,1", "course.csv has numbers in the column 'wieght'; ")]
     [TestCase("results\none\none", "course.csv, line 3: one is listed twice; ")]
     [TestCase("results\nnowhere", "course.csv, line 2: 'nowhere' has no results; ")]
