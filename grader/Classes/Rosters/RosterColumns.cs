@@ -132,9 +132,18 @@ internal sealed partial class RosterColumns
         ? []
         : Array.FindAll(Spare(RosterField.ExtraDays), column => Options.Labs.NamesOther(row[column]));
 
+    /// <summary>Lists the columns that may have the unit of an extension: the next one, and a 'Unit' beside no extension.</summary>
+    public IEnumerable<int> UnitColumnsOf(int extension)
+    {
+        var named = Where(column => RosterWords.IsOfUnits(Header[column]) && !FollowsExtension(column));
+        return named.Prepend(extension + 1).Except(Used);
+
+        bool FollowsExtension(int column) => column > 0 && RosterWords.SuggestsExtension(Header[column - 1], cell: "");
+    }
+
     /// <summary>Returns the name of the zone in a column's heading; empty if it has none.</summary>
-    public string ZoneOf(int column) => ZoneName().Matches(Header[column])
-        .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Value))?.Value ?? "";
+    public string ZoneOf(int column) => ZoneName().Matches(MomentParser.Plain(Header[column]))
+        .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Groups["short"].Value))?.Value ?? "";
 
     /// <summary>Gives a time without a zone the one in its column's heading, as in 'Submitted (UTC)'.</summary>
     /// <exception cref="FormatException">The zone is unknown or ambiguous.</exception>
@@ -158,8 +167,10 @@ internal sealed partial class RosterColumns
     /// <summary>Returns a column's heading in quotation marks.</summary>
     public string Heading(int column) => $"'{PlainText.Line(Header[column].Trim(), most: 60)}'";
 
+    // A name is taken with all of its offset, so that a zone such as 'UTC+5.5' is refused, and not cut short.
     [GeneratedRegex(
-        @"(?<![A-Za-z])(?i:UTC|GMT)( ?[+-][0-9:]+)?(?![A-Za-z])|[A-Z][a-z]+/[A-Z][A-Za-z_]+|(?<=\()(?<short>[A-Z]{2,4})(?=\))",
+        @"(?<![A-Za-z])((?i:UTC|GMT)|(?<short>[A-Z]{3,4}|AoE|北京时间|(?<=[(\[])[A-Z]{2}(?=[)\]])))(?![A-Za-z])"
+        + @"( ?[+-] ?[0-9]+([:.,h][0-9]+)*)?|[A-Z][a-z]+(/[A-Z][A-Za-z_]+)+([+-][0-9]+)?|(?<=[(\[])[+-][0-9]{1,2}:?[0-9]{2}(?=[)\]])",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ZoneName();
@@ -168,7 +179,8 @@ internal sealed partial class RosterColumns
     // lowest rank. A remark may change the meaning of a time, so such a column is not used for one, and raises questions instead.
     private IEnumerable<(string Heading, int Column, int Rank, Func<RosterField, bool> Fits)> ReadingsOf(int column, LabNames labs)
     {
-        string[] words = labs.WordsBesideOwn(ZoneOf(column) is [_, ..] zone ? Header[column].Replace(zone, " ") : Header[column]);
+        string heading = MomentParser.Plain(Header[column]);
+        string[] words = labs.WordsBesideOwn(ZoneOf(column) is [_, ..] zone ? heading.Replace(zone, " ") : Header[column]);
         int rank = labs.NamesOwn(Header[column]) ? 0 : 2;
         if (labs.NamesOwnParts(Header[column]))
         {
@@ -189,7 +201,7 @@ internal sealed partial class RosterColumns
     {
         bool isPlainlyDays = ((string[])["(d)", "[d]", " in d"]).Any(form => heading.Contains(form, StringComparison.Ordinal));
         bool mayBeOtherPart = word == "d" && !parts.IsWhole && !parts.IsWordForThem(word) && !isPlainlyDays;
-        return Extension.IsUnit(word) && !mayBeOtherPart;
+        return TimeUnit.Of(word) is not null && !mayBeOtherPart;
     }
 
     // Whatever its heading, a column has the sections if nearly all teams lie within one of its values, and their names repeat.
@@ -206,9 +218,18 @@ internal sealed partial class RosterColumns
     {
         string heading = Heading(column);
         if (!Used.Contains(column)) return $"{heading} for Moodle's extensions";
-        string name = NameOf(_columns.First(field => field.Value.Contains(column)).Key);
-        return Names.Letters(heading) == Names.Letters(name) ? heading : $"{heading} as {name}";
+        var field = _columns.First(one => one.Value.Contains(column)).Key;
+        string use = Names.Letters(heading) == Names.Letters(NameOf(field)) ? heading : $"{heading} as {NameOf(field)}";
+        return AssumptionAbout(field, column) is { } assumption ? $"{use} ({assumption})" : use;
     }
+
+    // A heading may name a unit or a zone in words that are unknown here, so the instructor is told what applies.
+    private string? AssumptionAbout(RosterField field, int column) => field switch
+    {
+        RosterField.ExtraDays when ExtensionHeading.Read(Header[column]).Unit is { } unit => $"plain numbers count as {unit.Name}",
+        RosterField.Submitted when Options.Columns.ContainsKey(field) && ZoneOf(column) == "" => "plain times are in the deadline's zone",
+        _ => null,
+    };
 
     private IEnumerable<int> MoodlesExtensionColumns() =>
         Sheet is MoodleSheet { DueColumn: { } due } ? Sheet.StatusColumns.Append(due) : Sheet?.StatusColumns ?? [];

@@ -27,8 +27,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     public string this[RosterField field] => All(field) is [var first, ..] ? first : "";
 
     /// <summary>Whether the cell in a column has something else than a form of 'none'.</summary>
-    public bool HasValue(int column) =>
-        Names.Letters(Text(row[column])).Trim('0') is not ("" or "n" or "no" or "none" or "false" or "nein" or "keine" or "non" or "无");
+    public bool HasValue(int column) => !RosterWords.IsNone(Written(column));
 
     /// <summary>Whether the cell in an assignment's column excuses the student.</summary>
     public bool IsExcusedIn(int column) => GradeSheet.IsExcused(row[column]);
@@ -38,7 +37,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     public IEnumerable<int> PossibleExtensions(int[] sparse) =>
         from column in columns.Spare(RosterField.ExtraDays).Except(columns.Sheet?.StatusColumns ?? [])
         where HasValue(column)
-        let isLoneNumber = sparse.Contains(column) && ReadAsExtension(column) is not null
+        let isLoneNumber = sparse.Contains(column) && Extension.Resembles(row[column])
         where isLoneNumber || RosterWords.SuggestsExtension(columns.Header[column], row[column])
         select column;
 
@@ -125,8 +124,8 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
 
     private IEnumerable<UnreadCell<Moment>> UnreadTimes()
     {
-        if (this[RosterField.Submitted].Length > 0)
-            return [new(null, $"{Describe(columns[RosterField.Submitted][0])}, which can't be read", InEnglish)];
+        if (TimeColumn() is { } filled)
+            return [new(null, $"{Describe(filled)}, which can't be read", InEnglish)];
         if (columns.Sheet is MoodleSheet && columns.Has(RosterField.Submitted))
             return [new(null, $"{Place} may be older than the submission", "export the worksheet again")];
         // A gradebook's other columns have the times of other things.
@@ -150,7 +149,10 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
             yield return new(Extension.TryParse(part), $"{Place} has '{part}', which can't be read", InEnglish);
     }
 
-    private string Describe(int column) => $"{Place} has '{Text(row[column])}' in the column {columns.Heading(column)}";
+    private string Describe(int column) => $"{Place} has '{Written(column)}' in the column {columns.Heading(column)}";
+
+    // A question mark is no name, id or time, but it may stand for an extension whose length is still open.
+    private string Written(int column) => row[column].Trim() == "?" ? "?" : Text(row[column]);
 
     private PersonId[] IdsOf() =>
     [
@@ -227,51 +229,69 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     // An empty cell falls back to the next column, but '0' or 'none' doesn't.
     private int? ExtensionColumn()
     {
-        int[] filled = Array.FindAll(columns[RosterField.ExtraDays], column => Text(row[column]).Length > 0);
+        int[] filled = Array.FindAll(columns[RosterField.ExtraDays], column => Written(column).Length > 0);
         return filled is [var first, ..] && HasValue(first) ? first : null;
     }
 
     private Extension? OwnExtension(int column, string login, DateOrder order, List<UnreadCell<Extension>> unread)
     {
-        const string Forms = "write days as in 2 or 1.5, hours as in 48h, or a date as in 2026-10-18 23:59";
-        string text = Text(row[column]);
-        // An unknown column beside it may have the unit. A single letter there may be anything.
-        string next = Names.Letters(row[column + 1]);
-        string unit = next.Length > 1 && Extension.IsUnit(next) && !columns.Used.Contains(column + 1) ? next : "";
         try
         {
-            var own = Extension.Parse(text, $"{columns.Header[column]} {unit}", order);
+            var own = Extension.Parse(WithUnit(column), columns.Header[column], order);
             if (own.Until is { } until) return own with { Until = columns.InZoneOf(column, until) };
             return own.Duration > TimeSpan.Zero ? own : null;
         }
-        catch (FormatException) when (columns.Extensions.Levels[0].Contains(column))
+        catch (FormatException error) when (columns.Extensions.Levels[0].Contains(column))
         {
-            bool isDate = Moment.TryParse(text, DateOrder.DayFirst) is not null;
-            string advice = isDate ? Moment.SpreadsheetAdvice : "or rename the column if it has no extensions";
-            throw Wrong($"the extension of {login} can't be read: '{text}'; {Forms}; {advice}");
+            throw Wrong($"the extension of {login} can't be read: {error.Message}");
         }
         catch (FormatException)
         {
             // Beside a lab's own column, a general one may have remarks. They matter only for a late student.
             string first = columns.Heading(columns[RosterField.ExtraDays][0]);
-            unread.Add(new(null, Describe(column), $"{Forms}; or write 0 in the column {first}"));
+            unread.Add(new(null, Describe(column), $"{Extension.Forms}; or write 0 in the column {first}"));
             return null;
         }
     }
 
+    // The unit of a plain number may have a cell of its own: '48' in one column, and 'hours' in the next.
+    private string WithUnit(int column)
+    {
+        string text = Written(column);
+        if (WrittenDuration.Read(text) is not { Unit: null }) return text;
+        string? unit = columns.UnitColumnsOf(column).Select(other => UnitIn(other, isNext: other == column + 1))
+            .FirstOrDefault(word => word is not null);
+        return unit is null ? text : $"{text} {unit}";
+    }
+
+    // A single letter may be anything under another heading. An unknown word in the next column 'Unit' is taken, and so is refused.
+    private string? UnitIn(int column, bool isNext)
+    {
+        string cell = Text(row[column]);
+        string letters = Names.Letters(cell);
+        bool isOfUnits = RosterWords.IsOfUnits(columns.Header[column]);
+        bool hasOtherHeading = !isOfUnits && columns.Header[column].Trim().Length > 0;
+        if (TimeUnit.Of(letters) is not null) return letters.Length == 1 && hasOtherHeading ? null : letters;
+
+        bool isLikeUnit = (isNext && cell.All(char.IsLetter)) || Names.Words(cell).Any(word => TimeUnit.Of(word) is not null);
+        return isOfUnits && isLikeUnit && HasValue(column) ? cell : null;
+    }
+
+    private int? TimeColumn() =>
+        Array.FindAll(columns[RosterField.Submitted], column => !RosterWords.IsNone(Text(row[column]))) is [var first, ..] ? first : null;
+
     private Moment? Time(string login, DateOrder order)
     {
+        if (TimeColumn() is not { } column) return null;
         try
         {
-            return this[RosterField.Submitted] is { Length: > 0 } time
-                ? columns.InZoneOf(columns[RosterField.Submitted].First(HasValue), Moment.Parse(time, order))
-                : null;
+            return columns.InZoneOf(column, Moment.Parse(Text(row[column]), order));
         }
         catch (FormatException error)
         {
             // A platform writes dates in more languages than are known here, and without a deadline they don't matter.
             return columns.Sheet is MoodleSheet ? null
-                : throw Wrong($"the time of {login} in the column {columns.Heading(columns[RosterField.Submitted][0])} can't be read: {error.Message}");
+                : throw Wrong($"the time of {login} in the column {columns.Heading(column)} can't be read: {error.Message}");
         }
     }
 

@@ -36,6 +36,10 @@ internal static class RosterWords
 
     private static readonly string[] Remarks = Split("note notes remark remarks comment comments bemerkung bemerkungen anmerkung 备注 備註");
 
+    private static readonly string[] Nones = Split("n no none false nein keine non 无 ☐ ∅");
+
+    private static readonly string[] Units = Split("unit units einheit unité unidad 单位 單位");
+
     private static readonly string[] Drafts = Split("draft entwurf brouillon borrador bozza rascunho concept 草稿");
 
     /// <summary>The headings of each field. If a roster has several, the first is preferred.</summary>
@@ -89,6 +93,16 @@ internal static class RosterWords
 
     /// <summary>Whether a role is known to be that of a student.</summary>
     public static bool IsStudent(string role) => role.Length == 0 || HasAny(role, Students);
+
+    /// <summary>Whether a cell says 'none', with a word, a zero or dashes. Any other symbol, such as ✓, may say something else.</summary>
+    public static bool IsNone(string cell)
+    {
+        string text = MomentParser.Plain(cell).Trim('(', ')', '[', ']', '<', '>', '.').ToLowerInvariant();
+        return Nones.Contains(text) || text.All(letter => "0.,:-—―_/ ".Contains(letter, StringComparison.Ordinal));
+    }
+
+    /// <summary>Whether a heading is that of a column of units.</summary>
+    public static bool IsOfUnits(string heading) => Names.Words(heading).Any(Units.Contains);
 
     /// <summary>Whether a cell says that a student has no group.</summary>
     public static bool IsNoGroup(string cell) => NoGroup.Contains(Names.Letters(cell));

@@ -28,9 +28,10 @@ internal static partial class PointsText
     [GeneratedRegex("^[+-]?[0-9]([.,][0-9]{1,15})?[Ee][+-]?0{0,2}[0-5]$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Exponent();
 
-    // Exactly three digits after the only mark may be thousands or thousandths.
+    // Exactly three digits after the only mark may be thousands or thousandths. One mark can't separate both thousands and decimals.
     [GeneratedRegex(
-        "^(?<sign>[+-]?) ?((?<whole>[0-9]{1,9})([.,](?<part>[0-9]{1,2})(00{2,3})?)?|(?<whole>[0-9]{1,3}([., '][0-9]{3}){1,2})[.,](?<part>[0-9]{1,2}))$",
+        "^(?<sign>[+-]?) ?((?<whole>[0-9]{1,9})([.,](?<part>[0-9]{1,2})(00{2,3})?)?"
+        + @"|(?<whole>[0-9]{1,3}((?<mark>[., '])[0-9]{3}){1,2})(?!\k<mark>)[.,](?<part>[0-9]{1,2}))$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();

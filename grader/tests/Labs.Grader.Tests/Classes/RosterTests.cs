@@ -118,7 +118,8 @@ public sealed class RosterTests
 
         Assert.That(
             roster.Members.Select(member => (member.Login, member.Group, member.Extensions.Single().Duration.Days)), Is.EqualTo(new[] { ("ana", "", 2) }));
-        Assert.That(roster.Facts.Single(), Does.EndWith("Columns used: 'kürzel' as login, 'User' as extra days. Ignored: 'Group', 'Remarks'."));
+        Assert.That(roster.Facts.Single(), Does.EndWith(
+            "Columns used: 'kürzel' as login, 'User' as extra days (plain numbers count as days). Ignored: 'Group', 'Remarks'."));
     }
 
     [TestCase("name,points\nAna,3", " has no column with logins, e-mail addresses or student numbers; line 1 has 'name', 'points'. Name the column")]
