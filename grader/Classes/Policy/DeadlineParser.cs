@@ -15,7 +15,7 @@ internal static partial class DeadlineParser
     private const string Limit = @"at most|up to|max\.?|maximum|cap|capped at";
 
     // An offset may have a leading zero, but a penalty has none.
-    private const string Negative = "-(0|[1-9][0-9]?)";
+    private const string Negative = "-(0|[1-9][0-9]?|100)";
     private const int LengthMax = 10_000;
 
     private static readonly (Regex Form, Func<Deadline, Match, Deadline> Apply)[] Rules =

@@ -118,8 +118,8 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     private static partial Regex Remark();
 
     [GeneratedRegex(
-        @"\b(working|work|business|school|class|teaching|half) ?(day|hour)s?\b|\bweek ?days|weekends|(werk|arbeits|schul|halb|halbe )tag"
-        + "|ouvr(é|able)|hábil|laborable|lectivo|工作 ?[日天]|半 天",
+        @"\b(working|work|business|school|class|teaching|half) ?(day|hour)s?\b|\bweek ?days|(werk|wochen|arbeits|schul|halb|halbe )tag"
+        + @"|\b(excl\w*|without|w/o|no|ohne)\.? (weekend|wochenend)|ouvr(é|able)|hábil|laborable|lectivo|工作 ?[日天]|半 天",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex OtherDays();
