@@ -30,7 +30,7 @@ public sealed class AgreementScenarios
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 10), Rules.Commit, cluster.Servers);
     }
 
-    /// <summary>The leader sends a command to each follower only once (5.3).</summary>
+    /// <summary>The bytes that replicate commands stay within a small multiple of the commands' size (5.3).</summary>
     /// <remarks>6.5840: TestRPCBytes3B, which allows four times the commands' size, of which two followers need two. Usual bug: the
     /// leader sends the whole log each time.</remarks>
     [Scenario(Part = "B")]
@@ -42,8 +42,8 @@ public sealed class AgreementScenarios
         var before = cluster.Network.Bytes;
         for (var i = 0; i < commands; i++)
         {
-            var proposal = await leader.ProposeAsync(cluster.NextCommand(size));
-            await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
+            var proposal = await leader.ProposeAsync(cluster.NextCommand(size)) ?? throw cluster.NotTaken(leader);
+            await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Servers);
         }
 
         Rules.CommandBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes to replicate 10 commands of 5,000 bytes on 3 servers");
@@ -371,7 +371,9 @@ public sealed class AgreementScenarios
         Proposal? last = null;
         for (var i = 0; i < commands; i++)
             last = await leader.ProposeAsync(cluster.NextCommand(size));
-        await cluster.CommittedAsync(last!, Rules.CatchUp, among, $"all servers to apply commands of {size} bytes");
+        if (last is null)
+            throw cluster.NotTaken(leader);
+        await cluster.CommittedAsync(last, Rules.CatchUp, among, $"all servers to apply commands of {size} bytes");
     }
 
     // A follower misses a command, and others follow. Although the leader still waits for a reply, the follower must soon hear from it.

@@ -58,7 +58,8 @@ public sealed partial class RaftCluster
     /// snapshot may not count it as committed.</remarks>
     internal int LastOwed(RaftServer leader) => Math.Max(leader.Applied?.LastEntry ?? 0, _committedLog.LastPromised(leader, leader.Term));
 
-    /// <summary>Returns a new, unique command.</summary>
+    /// <summary>Returns a command that this method has not returned before.</summary>
+    /// <remarks>The plans of searches number their commands separately, so a plan may have proposed an equal one.</remarks>
     /// <param name="bytes">The command's minimum length.</param>
     public string NextCommand(int bytes = 0) => $"c{++_commands}".PadRight(bytes, '.');
 
@@ -268,6 +269,10 @@ public sealed partial class RaftCluster
         return AgreeAsync(Rules.Agreement, Servers, by: null, "all faults have ended, and all servers must apply a new command");
     }
 
+    /// <summary>Creates the failure for a leader that has refused a command, although nothing should have deposed it.</summary>
+    internal FailureException NotTaken(RaftServer leader) =>
+        Unexpected(Rules.KeepsTerm, $"{leader} was the leader, but refused a command");
+
     // The words don't depend on the number of servers, so that a report groups the failures of one bug.
     private static string WhoHasApplied(IReadOnlyList<RaftServer> among, int index)
     {
@@ -276,9 +281,6 @@ public sealed partial class RaftCluster
             return among.Count == 1 ? $"it has not applied index {index}" : $"none of them has applied index {index}";
         return $"servers that have applied index {index}: {RaftServer.Numbers(done)}; that have not: {RaftServer.Numbers([.. among.Except(done)])}";
     }
-
-    private FailureException NotTaken(RaftServer leader) =>
-        Unexpected(Rules.KeepsTerm, $"{leader} was the leader, but refused a command");
 
     private async Task<(string Command, Proposal? Proposal)> ProposeOnceAsync(IReadOnlyList<RaftServer> among, int first)
     {
@@ -296,7 +298,8 @@ public sealed partial class RaftCluster
         return ("", null);
     }
 
-    // An attempt fails if another command takes its index, or if the command is not applied for a while.
+    // An attempt fails if a different command takes its index, or if the command is not applied for a while. An equal command of a
+    // search's plan at that index counts as success.
     private async Task<bool> IsAgreedAsync(
         string command, Proposal proposal, IReadOnlyList<RaftServer> among, int by, TimeRule rule, TimeSpan start)
     {

@@ -2,14 +2,12 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The log that the group has agreed on, as seen by the services: the first entry that any server applied at each index. It is
 /// never reset, so it reveals entries that are lost or changed after any number of restarts.</summary>
-/// <remarks>A command can be proposed several times, and may be applied as often, but only at the places that were promised.</remarks>
+/// <remarks>A command can be proposed several times, and may be applied as often, but only at the places that were promised. While
+/// the answer to one of its proposals is unknown, for example because the server has crashed, any place is accepted.</remarks>
 internal sealed class CommittedLog
 {
     private readonly List<Entry> _entries = [];
-
-    // For each proposal of a command, the promised place; null if the server has not answered.
-    private readonly Dictionary<string, List<Proposal?>> _proposed = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, List<int>> _appliedAt = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CommandHistory> _proposed = new(StringComparer.Ordinal);
     private readonly Dictionary<(int Index, int Term), string> _promised = [];
     private readonly Dictionary<(RaftServer Server, int Incarnation, int Term), int> _lastPromised = [];
     private (RaftServer Server, int Incarnation, Action Check)? _inner;
@@ -35,13 +33,18 @@ internal sealed class CommittedLog
     {
         Offers++;
         Copies?.Offer(command);
-        if (_proposed.TryGetValue(command, out var promises))
-            promises.Add(null);
-        else
-            (_proposed[command], _appliedAt[command]) = ([null], []);
+        _proposed.TryAdd(command, new CommandHistory());
+        _proposed[command].Proposals++;
     }
 
-    /// <summary>Checks a server's answer to a proposal. This runs in the same event as the proposal.</summary>
+    /// <summary>Records that a server has refused one proposal of a command. Other proposals of an equal command still count.</summary>
+    public void Refuse(string command)
+    {
+        _proposed[command].Refusals++;
+        CheckPlaces(command);
+    }
+
+    /// <summary>Checks a server's answer to a proposal. Call it at most once for each call of <see cref="Offer"/>.</summary>
     /// <param name="server">The server.</param>
     /// <param name="command">The command.</param>
     /// <param name="answer">The server's answer.</param>
@@ -52,6 +55,7 @@ internal sealed class CommittedLog
         if (answer is not { } promise)
         {
             Rules.Proposals.Check(!status.IsLeader || mayRefuse, $"{server} leads in term {status.Term}, but its Propose returned null");
+            Refuse(command);
             return;
         }
 
@@ -63,11 +67,10 @@ internal sealed class CommittedLog
         Rules.Proposals.Check(
             _promised.TryAdd((index, term), command),
             $"index {index} of term {term} was promised to {Commands.Contrast(_promised[(index, term)], command)}, but {server} also promised it to {Commands.Contrast(command, _promised[(index, term)])}");
-        _proposed[command][_proposed[command].IndexOf(null)] = promise;
+        _proposed[command].Promises.Add(promise);
         CheckNext(server, promise);
         CheckComplete(server, promise);
-        foreach (var place in _appliedAt[command])
-            CheckPlace(this[place].By, command, place, this[place].Term);
+        CheckPlaces(command);
     }
 
     /// <summary>Notes the answer to a proposal from inside Apply. That may run inside an earlier proposal, whose answer is checked
@@ -183,22 +186,32 @@ internal sealed class CommittedLog
         Rules.OnlyProposed.Check(
             _proposed.ContainsKey(command),
             $"{server} applied {Commands.Show(command)} at index {index} (term {term}), which no client proposed, perhaps an entry that Raft itself added");
+        var history = _proposed[command];
         Rules.OnlyProposed.Check(
-            _appliedAt[command].Count < _proposed[command].Count,
-            $"{Commands.Show(command)} was applied more often than it was proposed: at index {string.Join(", ", _appliedAt[command])}, and by {server} at index {index}");
-        _appliedAt[command].Add(index);
+            history.AppliedAt.Count < history.Proposals,
+            $"{Commands.Show(command)} was applied more often than it was proposed: at index {string.Join(", ", history.AppliedAt)}, and by {server} at index {index}");
+        history.AppliedAt.Add(index);
         Rules.OnlyProposed.Check(
             !_promised.TryGetValue((index, term), out var promised) || string.Equals(promised, command, StringComparison.Ordinal),
             $"index {index} of term {term} was promised to {Commands.Contrast(promised!, command)}, but {server} applied {Commands.Contrast(command, promised!)} there");
         CheckPlace(server, command, index, term);
     }
 
+    // A command may be applied before the answer to its proposal is known.
+    private void CheckPlaces(string command)
+    {
+        foreach (int index in _proposed[command].AppliedAt)
+            CheckPlace(this[index].By, command, index, this[index].Term);
+    }
+
     private void CheckPlace(RaftServer server, string command, int index, int term)
     {
-        var promises = _proposed[command];
-        Rules.OnlyProposed.Check(
-            promises.Contains(null) || promises.Contains(new Proposal(index, term)),
-            $"Propose promised index {promises[^1]?.Index} of term {promises[^1]?.Term} to {Commands.Show(command)}, but {server} applied it at index {index} (term {term})");
+        var history = _proposed[command];
+        if (history.HasUnknownAnswer || history.Promises.Contains(new Proposal(index, term)))
+            return;
+        if (history.Promises is not [.., var last])
+            throw Rules.OnlyProposed.Broken($"{server} applied {Commands.Show(command)} at index {index} (term {term}), but each proposal of that command was refused with null");
+        throw Rules.OnlyProposed.Broken($"Propose promised index {last.Index} of term {last.Term} to {Commands.Show(command)}, but {server} applied it at index {index} (term {term})");
     }
 
     /// <summary>The entry that was applied first at an index.</summary>
@@ -215,5 +228,21 @@ internal sealed class CommittedLog
 
         /// <summary>Lets the report of a failure show how the entry was applied, and what became of its command.</summary>
         public void Cite() => By.Node.Cite(Event, Command);
+    }
+
+    /// <summary>What became of all proposals of one command. Equal commands can't be told apart, so their proposals are counted.</summary>
+    private sealed class CommandHistory
+    {
+        public int Proposals { get; set; }
+
+        public int Refusals { get; set; }
+
+        public List<Proposal> Promises { get; } = [];
+
+        /// <summary>The indexes at which the command was applied.</summary>
+        public List<int> AppliedAt { get; } = [];
+
+        /// <summary>Whether a proposal is still under way, or its server has crashed before it answered.</summary>
+        public bool HasUnknownAnswer => Proposals > Refusals + Promises.Count;
     }
 }

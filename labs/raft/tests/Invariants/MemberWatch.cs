@@ -35,6 +35,7 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
         if (answer is null)
         {
             _changes.RemoveAt(_changes.Count - 1);
+            committedLog.Refuse(command);
             return null;
         }
 
