@@ -92,6 +92,24 @@ public sealed class ProbeHabitTests
     }
 
     [Test]
+    public void The_report_of_a_wrong_Raft_is_the_same_with_minus_one_for_none()
+    {
+        var scenario = Catalog.Open("raft").Suite.Find("An_entry_of_an_old_term_is_not_committed_by_counting_its_copies")!;
+        Edit onlyEntriesHaveTerms = new(".TermAt(int index) => _log.TermAt(index);", ".TermAt(int index) => _log[index].Term;");
+
+        Assert.That(Report([onlyEntriesHaveTerms, .. RaftWithMinusOne]), Does.Contain("as leader in term").And.EqualTo(Report([])));
+
+        string Report(Edit[] edits)
+        {
+            var subject = Load("raft", "commits-old-terms-by-counting", edits);
+            var runs = Enumerable.Range(1, 10).Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed));
+            ulong seed = runs.First(run => run.Verdict == Verdict.Failed).Seed;
+            var traced = TrialRunner.Run(scenario, subject, seed, new TrialOptions { KeepTrace = true, KeepFields = true });
+            return FailureReport.Of(scenario, traced).ToString();
+        }
+    }
+
+    [Test]
     public void Two_long_decisions_show_where_they_differ()
     {
         var subject = Load("paxos", "decision-is-cut-at-700-letters", []);

@@ -32,10 +32,14 @@ internal static class ShownState
         return null;
     }
 
+    /// <summary>Converts an index that a probe has returned. Many solutions write -1 for 'no index', where the tests use 0.</summary>
+    public static int IndexOrZero(int index) => Math.Max(0, index);
+
     private static List<StateValue> Look(IRaftProbe probe, Func<ReadOnlyMemory<byte>, string>? textOf)
     {
-        var first = Math.Max(probe.LastIncludedIndex, probe.LastLogIndex - EntriesMax);
-        var log = Enumerable.Range(first + 1, probe.LastLogIndex - first)
+        int last = IndexOrZero(probe.LastLogIndex);
+        int first = Math.Max(IndexOrZero(probe.LastIncludedIndex), last - EntriesMax);
+        var log = Enumerable.Range(first + 1, Math.Max(0, last - first))
             .Select(index => $"{probe.TermAt(index)}:{textOf?.Invoke(probe.CommandAt(index)) ?? $"{index}"}");
         return
         [
@@ -43,8 +47,8 @@ internal static class ShownState
             Term(probe.CurrentTerm),
             new("vote", probe.VotedFor is >= 0 and var vote ? $"for {vote}" : ""),
             new("log", string.Join(' ', first > 0 ? log.Prepend($"{first}") : log), StateRole.Log),
-            new("commit", $"{probe.CommitIndex}", StateRole.Commit),
-            new("applied", $"{probe.LastApplied}"),
+            new("commit", $"{IndexOrZero(probe.CommitIndex)}", StateRole.Commit),
+            new("applied", $"{IndexOrZero(probe.LastApplied)}"),
         ];
     }
 
