@@ -2,7 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Part A: elections while links, servers and clocks fail, one kind of fault at a time (5.1, 5.2, 5.4, 5.6).</summary>
 /// <remarks>After every event, every scenario also checks that no term has two leaders, that each leader was elected, and that no server's
-/// term goes back.</remarks>
+/// term goes back while that server stays up.</remarks>
 public sealed class ElectionFaultScenarios
 {
     /// <summary>A leader that receives messages but can't send any is replaced and steps down (5.1).</summary>
@@ -236,11 +236,17 @@ public sealed class ElectionFaultScenarios
         await cluster.PassUntilAsync(Rules.Election.Limit, () => others.Any(server => server.Term > term));
         await cluster.PassAsync(5.Milliseconds());
         cluster.Isolate(mute);
-        var end = cluster.World.Now + Waits.InFlight;
-        await cluster.UntilAsync(Rules.StepDown, "a candidate's request", $"{mute}", () => !mute.LeadsIn(term) || cluster.World.Now >= end);
+        await LetRequestArriveAsync(cluster, mute, term);
         cluster.EndFaults();
         if (mute.LeadsIn(term))
             await cluster.StepsDownAsync(mute, term);
+    }
+
+    private static async Task LetRequestArriveAsync(RaftCluster cluster, RaftServer leader, int term)
+    {
+        var end = cluster.World.Now + Waits.InFlight;
+        while (leader.LeadsIn(term) && cluster.World.Now < end)
+            await cluster.PassAsync(10.Milliseconds());
     }
 
     private static async Task HearNextLeaderAsync(RaftCluster cluster)

@@ -2,7 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Part A: servers elect a leader when they need one, and only then (the paper's section 5.2).</summary>
 /// <remarks>After every event, every scenario also checks that no term has two leaders, that each leader was elected, and that no server's
-/// term goes back.</remarks>
+/// term goes back while that server stays up.</remarks>
 public sealed class ElectionScenarios
 {
     /// <summary>A group elects a leader, and keeps it as long as there are no faults (5.2).</summary>

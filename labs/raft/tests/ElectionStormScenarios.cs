@@ -2,7 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Part A: elections on bad networks, and while many kinds of faults occur together (5.1, 5.2, 5.4).</summary>
 /// <remarks>After every event, every scenario also checks that no term has two leaders, that each leader was elected, and that no server's
-/// term goes back.</remarks>
+/// term goes back while that server stays up.</remarks>
 public sealed class ElectionStormScenarios
 {
     /// <summary>Servers elect one leader after the other although one message in ten is lost in each direction (5.1: 'servers

@@ -1,7 +1,7 @@
 namespace Labs.RaftLab.Tests;
 
 /// <summary>Part D: snapshots keep the logs short, and a server that is too far behind gets one (the paper's section 7).</summary>
-/// <remarks>Services create a snapshot every ten commands, immediately or a little later. Every scenario also checks each applied command
+/// <remarks>Services create a snapshot every few commands, immediately or a little later. Every scenario also checks each applied command
 /// and snapshot: no command is skipped, no server goes back to an older state, and a snapshot contains the state at its index. A probe
 /// explains failures by figure 3.</remarks>
 public sealed class SnapshotScenarios

@@ -125,8 +125,10 @@ public sealed partial class RaftCluster
     public async Task TakesOverAsync(RaftServer target, int term)
     {
         await UntilAsync(Rules.Transfer, "the target of a transfer to lead", $"{target}", () => LastLedTerm > term);
-        if (!target.Leads)
-            throw Unexpected(Rules.Transfer, $"the leader of term {term} began a transfer to {target}, but another server leads next");
+        if (target.Leads)
+            return;
+        string outcome = _elections.LastTermOf(target) > term ? "which was elected, but no longer leads" : "but another server leads next";
+        throw Unexpected(Rules.Transfer, $"the leader of term {term} began a transfer to {target}, {outcome}");
     }
 
     /// <summary>Ends the trial as inconclusive if there are too few servers, which happens only while a failure is shrunk.</summary>

@@ -123,6 +123,7 @@ public sealed class TransferScenarios
                     $"{leader} accepted a command during its transfer to {target}, after it had refused a transfer to server {impossible}");
             }
 
+            // This scenario is not about speed, so the transfer over the slow link gets twice the usual time.
             await cluster.PassAsync(Rules.Transfer.Limit);
             await cluster.TakesOverAsync(target, term);
         }
