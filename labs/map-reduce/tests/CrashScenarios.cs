@@ -107,7 +107,9 @@ public sealed class CrashScenarios
 
         await cluster.FinishAsync(Rules.JobWithFaults);
         // After ten seconds, an idle worker gets the task, even if the first one is busy with it.
-        int starts = isMap ? cluster.Watch.Maps[file] : cluster.Watch.Reduces[key];
+        int starts = isMap ? cluster.Watch.Maps.GetValueOrDefault(file) : cluster.Watch.Reduces.GetValueOrDefault(key);
+        if (starts == 0)
+            throw JobCluster.NeverCalled(isMap ? $"the map function for '{file}'" : $"the reduce function for \"{key}\"");
         int least = isRestarted ? 3 : 2;
         if (starts < least)
         {

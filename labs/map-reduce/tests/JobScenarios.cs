@@ -103,7 +103,7 @@ public sealed class JobScenarios
         });
         await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
-        long requests = cluster.Workers.Max(worker => worker.Node.Calls) / (long)cluster.World.Now.TotalSeconds;
+        long requests = cluster.Workers.Max(worker => worker.Node.Calls) / Math.Max(1, (long)cluster.World.Now.TotalSeconds);
         Rules.Requests.Check(cluster.World, requests, "requests from one worker in a second");
     }
 }

@@ -168,6 +168,8 @@ public sealed class JobCluster : Cluster
     /// <param name="why">The reason why this is enough, for the message.</param>
     internal void CheckMaps(int most, string why)
     {
+        if (Watch.Maps.Count == 0)
+            throw NeverCalled("the map function");
         var (file, maps) = Watch.Maps.MaxBy(map => map.Value);
         Rules.OneWorker.Times(most).Check(World, maps, $"maps of one file, although {why}", Search($"map {file}"));
     }
@@ -176,9 +178,16 @@ public sealed class JobCluster : Cluster
     /// <param name="why">The reason why this is enough, for the message.</param>
     internal void CheckReduces(string why)
     {
+        if (Watch.Reduces.Count == 0)
+            throw NeverCalled("the reduce function");
         var (key, reduces) = Watch.Reduces.MaxBy(reduce => reduce.Value);
         Rules.OneWorker.Check(World, reduces, $"reduces of one key, although {why}", Search(Watch.ReduceOf(key)));
     }
+
+    /// <summary>Creates the failure for a finished job whose workers have calculated a result without the application.</summary>
+    /// <param name="function">The missing call, as in "the map function".</param>
+    internal static Exception NeverCalled(string function) =>
+        Rules.RightCalls.Broken($"the job is done, but no worker has called {function}");
 
     /// <summary>Says how to find the workers that did a task, for the end of a message.</summary>
     internal static string Search(string task) => $"search the run for 'begins {task}'";

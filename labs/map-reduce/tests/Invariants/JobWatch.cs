@@ -174,16 +174,29 @@ internal sealed class JobWatch
             return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {right.Count}");
         }
 
-        string difference = TraceText.Difference(string.Join(", ", values), string.Join(", ", right));
+        // The values may come in any order, so the message contrasts only the first wrong one with the first missing one.
+        string difference = TraceText.Difference(Without(values, right)[0] ?? "", Without(right, values)[0]);
         return Refuse(Rules.RightCalls, worker, $"reduces \"{key}\" with values that differ from the maps' output: {difference}");
     }
 
-    // Says what became of the task that writes a missing file. One without keys calls no function.
+    // Returns sorted values, without one copy for each of the removed ones.
+    private static List<string> Without(IEnumerable<string> values, IEnumerable<string> removed)
+    {
+        var rest = values.Order(StringComparer.Ordinal).ToList();
+        foreach (string value in removed)
+            rest.Remove(value);
+        return rest;
+    }
+
+    // Says what is known of the task that writes a missing file. The suite sees only its calls, and a task without keys makes none.
     private string Loss(string output)
     {
+        if (_right.Outputs[output].Length == 0)
+            return $"{output} is missing";
         string task = $"reduce {Enumerable.Range(0, _plan.Reduces).First(number => Job.OutputOf(number) == output)}";
-        string fate = _right.Outputs[output].Length == 0 ? "" : _begun.Contains(task) ? $": {task} has not ended" : $": {task} has not begun";
-        return $"{output} is missing{fate}";
+        return _begun.Contains(task)
+            ? $"{output} is missing: {task} has begun, but no worker has created a file with that name"
+            : $"{output} is missing: no worker has called the reduce function for {task}";
     }
 
     private void CheckOutput(SimulatedNode worker, string name)
