@@ -61,24 +61,22 @@ public sealed class LockFaultScenarios
         var holder = cluster.Draw(random);
         await cluster.GetsLockAsync(holder, "l");
         cluster.World.Announce("a lock's holder crashes and restarts, and all clients wait five minutes for that lock");
-        var waiting = clients.Where(client => client != holder).Select(client => cluster.RunAsync(() => client.AcquireAsync("l"))).ToList();
+        // The cluster fails the trial as soon as one of the waiting clients acquires the lock.
+        foreach (var client in clients.Where(client => client != holder))
+            _ = cluster.RunAsync(() => client.AcquireAsync("l"));
         await cluster.PassAsync(random.Between(0.Milliseconds(), 500.Milliseconds()));
         holder.Node.Crash();
         await cluster.PassAsync(random.Between(0.Milliseconds(), 500.Milliseconds()));
         holder.Restart();
-        waiting.Add(cluster.RunAsync(() => holder.AcquireAsync("l")));
+        _ = cluster.RunAsync(() => holder.AcquireAsync("l"));
         // A lease of some minutes is wrong, too. On slow links, waiting for them costs few requests.
         foreach (var client in clients)
             client.SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         await cluster.PassAsync(300.Seconds());
         cluster.Network.Heal();
-        Rules.OneHolder.Check(
-            waiting.TrueForAll(task => !task.IsCompleted), "a client acquired \"l\" although its holder crashed without releasing it");
         cluster.World.Announce("each client acquires a new lock while it still waits for that of the crashed holder");
         foreach (var client in clients)
             await cluster.GetsLockAsync(client, $"another {client.Id}");
-
-        cluster.CheckHistory();
     }
 
     /// <summary>When the holder releases a lock, a living client gets it, even if other clients have crashed while they waited.</summary>
@@ -116,8 +114,6 @@ public sealed class LockFaultScenarios
             await cluster.WithinAsync(Rules.EverybodysTurn, "every client to get the lock", $"\"{name}\"", Task.WhenAll(waiting));
             dead[1].Restart();
         }
-
-        cluster.CheckHistory();
     }
 
     /// <summary>A lock has only one holder during a random mix of cut links, crashes, pauses and bad networks, and afterwards each client
@@ -157,9 +153,13 @@ public sealed class LockFaultScenarios
         holder.CutRequests();
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("kept"));
         await cluster.PassAsync(cluster.RandomFor(60).Between(3.Seconds(), 15.Seconds()));
-        Rules.Released.Check(
-            !releasing.IsCompleted,
-            $"{holder} can't reach the server, but its release of \"kept\" returned at {cluster.Locks.MarkRelease("kept")}, although the lock is still taken");
+        if (releasing.IsCompleted)
+        {
+            string returned = cluster.Locks.MarkRelease(cluster.Locks.LastRelease("kept", holder), "the lock is still taken");
+            throw Rules.Released.Broken(
+                $"{holder} can't reach the server, but its release of \"kept\" returned at {returned}, although the lock is still taken");
+        }
+
         holder.Reconnect();
         await cluster.FinishAsync(releasing);
         cluster.World.Announce("a client acquires a lock after a release whose first requests were lost");

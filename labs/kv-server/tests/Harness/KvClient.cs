@@ -18,7 +18,7 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     public Task<PutResult> PutByNewClerkAsync(string key, string value, long version) =>
         PutAsync(key, value, version, (ClientProgram client) => client.NewClerk().PutAsync(key, value, version));
 
-    // Only one network of this lab delivers requests twice, and there the first reply always arrives first: see Networks.Twice.
+    // Where this lab's tests deliver a request twice, the reply to the copy never overtakes the first reply: see Networks.Twice.
     protected override bool IsMismatchSure => true;
 
     // ---- Locks ---------------------------------------------------------------------------------------------------------------
@@ -56,7 +56,7 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
         _cluster.Locks.Released(call);
         Rules.Released.Check(
             Node.CallsAnswered > answered || _cluster.IsReal,
-            $"the release of \"{name}\" returned at {_cluster.Locks.MarkRelease(name)}, before any reply had reached {this}");
+            $"the release of \"{name}\" returned at {_cluster.Locks.MarkRelease(call, "no reply has come")}, before any reply had reached {this}");
     }
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------

@@ -2,7 +2,8 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>Clients that acquire a lock, stay in the critical section for a while, and release the lock, until they are stopped.</summary>
 /// <remarks>In the critical section, each holder also checks that a key which the lock guards is empty, puts its mark there, and removes it
-/// again, as in 6.5840. So both the tester and the service itself detect a second holder.</remarks>
+/// again, as in 6.5840. <see cref="LockWatch"/> ends the trial before a second holder can enter. So a wrong value in that key is a fault of
+/// the server or the clerk, and not of the lock.</remarks>
 internal sealed class LockUsers(KvCluster cluster, string name)
 {
     private readonly List<Task> _loops = [];
@@ -71,15 +72,16 @@ internal sealed class LockUsers(KvCluster cluster, string name)
     {
         var (guarded, mark) = ($"guarded by {name}", $"{client.Id}/{holder}, section {Sections}");
         var found = await client.GetAsync(guarded);
-        Inside(found.Value.Length == 0, found, client, "entered");
+        CheckGuardedValue(client, guarded, found, "");
         // The result is Ok or Maybe, because only the lock's holder puts here.
         await client.PutAsync(guarded, mark, found.Version);
         await cluster.PassAsync(random.Between(TimeSpan.Zero, StayMax));
         found = await client.GetAsync(guarded);
-        Inside(found.Value == mark, found, client, "was still in");
+        CheckGuardedValue(client, guarded, found, mark);
         await client.PutAsync(guarded, "", found.Version);
     }
 
-    private void Inside(bool isAlone, GetReply found, KvClient client, string when) => Rules.OneHolder.Check(
-        isAlone, $"{client} {when} the critical section of \"{name}\" and found \"{found.Value}\" in it");
+    private static void CheckGuardedValue(KvClient client, string key, GetReply found, string expected) => Rules.RightAnswer.Check(
+        found.Value == expected,
+        $"{client} gets \"{key}\" and is told \"{found.Value}\" instead of \"{expected}\", although only the lock's holder puts this key");
 }

@@ -6,11 +6,11 @@ internal static class Networks
     /// <summary>The reliable network, except that a caller learns immediately that the server is unreachable.</summary>
     public static readonly NetworkProfile Prompt = NetworkProfile.Labrpc with { NoRouteDelay = new(TimeSpan.Zero, 1.Milliseconds()) };
 
-    /// <summary>A network on which requests and replies can arrive twice.</summary>
+    /// <summary>The unreliable network, on which requests and replies can also arrive twice.</summary>
     /// <remarks>The second copy of a request arrives only after the reply to the first, because a server must reply within a second.
     /// Otherwise, the answer to the second copy could arrive first. A clerk that sent only one request would then get a mismatch although
-    /// its put was executed, and would have to treat every first mismatch as Maybe. For the same reason, this network has no other
-    /// faults.</remarks>
+    /// its put was executed, and would have to treat every first mismatch as Maybe. For the same reason, a caller is told of each
+    /// message that this network loses, and no message is late.</remarks>
     public static readonly NetworkProfile Twice = NetworkProfile.LabrpcUnreliable with
     {
         DuplicateRequestPerMille = 400,

@@ -1,6 +1,6 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The meaning of the clerk's answers, for all suites that use this contract.</summary>
+/// <summary>The meaning of the clerk's answers, for the history of the clients' operations.</summary>
 internal static class Contract
 {
     /// <summary>Translates a clerk's answers into those of a history.</summary>

@@ -40,12 +40,16 @@ internal sealed class LockWatch(World world)
     /// <summary>Records that Release has returned.</summary>
     public void Released(LockCall call) => End(call);
 
-    /// <summary>Marks a lock's last release in the picture of the run, because it should not have returned.</summary>
+    /// <summary>Returns the last call in which a client has released a lock.</summary>
+    public LockCall LastRelease(string name, KvClient client) => _releases.Last(call => call.Name == name && call.Client == client);
+
+    /// <summary>Marks a release in the picture of the run, because it should not have returned.</summary>
+    /// <param name="release">The call.</param>
+    /// <param name="why">The reason why it is too early.</param>
     /// <returns>The time at which it returned.</returns>
-    public string MarkRelease(string name)
+    public string MarkRelease(LockCall release, string why)
     {
-        var release = _releases.Last(call => call.Name == name);
-        Mark(release, "the lock is still taken");
+        Mark(release, why);
         return TraceText.Time(release.Returned);
     }
 
