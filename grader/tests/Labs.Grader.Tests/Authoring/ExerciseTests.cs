@@ -39,6 +39,29 @@ public sealed class ExerciseTests
     }
 
     [Test]
+    public void The_networks_that_the_guide_names_for_the_first_lab_are_fair([Values("Networks.Twice", "Networks.Late")] string network)
+    {
+        string[] results = RunMine("kv-server", $$"""
+            using Labs.KvServerLab.Tests;
+            public sealed class Guide
+            {
+                [Scenario(Part = "B")]
+                public async Task One_client_puts_many_values(KvCluster cluster)
+                {
+                    var client = (await cluster.StartAsync(clients: 1))[0];
+                    cluster.ExpectFaults();
+                    cluster.Profile = {{network}};
+                    for (int version = 0; version < 50; version++)
+                        await client.PutAsync("k", $"value {version}", version);
+                }
+            }
+            """);
+
+        Assert.That(File.ReadAllText(Guide), Does.Contain($"`{network}`"));
+        Assert.That(results, Is.EqualTo([Passed, Passed]));
+    }
+
+    [Test]
     public void Each_call_in_the_tables_of_the_guide_compiles()
     {
         string[] calls =
