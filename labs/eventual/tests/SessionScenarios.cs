@@ -10,7 +10,8 @@ public sealed class SessionScenarios
         Brief,
     }
 
-    /// <summary>A client that puts a key on one server can immediately read it on every other server.</summary>
+    /// <summary>A client that puts a key on one server never reads an older value on another server. That server may say that it is
+    /// behind, but only until it has caught up.</summary>
     /// <remarks>Usual bugs: a server answers with the old value; it says that it is behind although it has everything; it never answers
     /// because it waits for a put that it already has; it doesn't save that it has seen a put which a newer one had already
     /// replaced.</remarks>

@@ -13,6 +13,7 @@ public sealed class HardPlanTests
         var run = Run(
             "shard-kv",
             search,
+            servers: 1,
             "controller-1/0 lets group 1 join",
             "wait 1 s",
             "cut off client/1 forever",
@@ -23,10 +24,32 @@ public sealed class HardPlanTests
         Assert.That((run.Failure, run.Inconclusive, run.Search!.EarlyEnd), Is.EqualTo(((Failure?)null, (string?)null, EarlyEnd.None)));
     }
 
-    private static RunResult Run(string name, string search, params string[] steps)
+    // The server can't know what the client has seen, so its put may get a lower stamp. Each restart gives the server a new session.
+    [Test]
+    [Category("Thorough")]
+    public void A_server_does_not_share_the_session_of_a_client_however_often_it_restarts()
+    {
+        var steps = Enumerable.Range(1, 12).SelectMany(life => new[]
+        {
+            "crash server/0 for a moment",
+            "wait 20 ms",
+            $"client/0 puts \"older\" in \"key {life}\" on server/1",
+            "wait 20 ms",
+            $"client/0 puts \"newer\" in \"key {life}\" on server/1",
+            "wait 20 ms",
+            $"server/0 puts \"direct\" in \"key {life}\"",
+            "wait 20 ms",
+        });
+
+        var run = Run("eventual", "Search_in_sessions", servers: 2, ["separate server/0 from server/1 forever", .. steps]);
+
+        Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
+    }
+
+    private static RunResult Run(string name, string search, int servers, params string[] steps)
     {
         var lab = BuiltLab.All.Single(lab => lab.Name == name);
         var plan = new Schedule([.. steps.Select((text, i) => new PlanStep(i + 1, text).Key)]);
-        return TrialRunner.Run(lab.Suite.Find(search)!, lab.Subject, 1, new TrialOptions { Schedule = plan, Servers = 1 }).Run;
+        return TrialRunner.Run(lab.Suite.Find(search)!, lab.Subject, 1, new TrialOptions { Schedule = plan, Servers = servers }).Run;
     }
 }

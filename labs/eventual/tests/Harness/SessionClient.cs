@@ -3,9 +3,6 @@ namespace Labs.EventualLab.Tests;
 /// <summary>A client's session, as a scenario uses it. It does one operation at a time, and never exposes the student's object.</summary>
 public sealed class SessionClient : NodeHandle
 {
-    // Sessions of servers have lower numbers.
-    private const int First = 1000;
-
     private readonly EventualCluster _cluster;
 
     // The server that has all that this session has seen; null if that is unknown.
@@ -18,7 +15,8 @@ public sealed class SessionClient : NodeHandle
         _cluster = cluster;
     }
 
-    private long Session => First + Id;
+    // The sessions of servers have negative numbers.
+    private long Session => Id;
 
     // A server that asks the others once a second may lose several exchanges in a row.
     private TimeRule CatchUp => _cluster.Profile.RequestLossPerMille > 0 ? Rules.CatchUp.Plus(5 * Rules.CatchUp.Limit) : Rules.CatchUp;

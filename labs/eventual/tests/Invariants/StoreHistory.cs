@@ -6,7 +6,6 @@ namespace Labs.EventualLab.Tests;
 /// <remarks>Each server also has a session for the scenario's direct calls, and a new one after each restart.</remarks>
 internal sealed class StoreHistory
 {
-    private const int Restarted = 100;
     private readonly World _world;
     private readonly List<Operation> _operations = [];
     private readonly List<(StoreCall Call, Operation Put)> _pendingPuts = [];
@@ -36,7 +35,9 @@ internal sealed class StoreHistory
     private IEnumerable<Operation> WithPendingPuts => _operations.Concat(_pendingPuts.Select(pending => pending.Put));
 
     /// <summary>Returns the number of a server's session.</summary>
-    public static long SessionOf(Server server) => server.Id + (Restarted * (server.Node.Incarnation - 1));
+    /// <remarks>The number is negative, unlike those of clients. It has 32 bits each for the server and for its incarnation, which counts
+    /// from 1, so no two sessions have the same number.</remarks>
+    public static long SessionOf(Server server) => -(((long)server.Node.Incarnation << 32) + server.Id);
 
     /// <summary>Records that a client is about to call an operation.</summary>
     /// <param name="client">The client.</param>

@@ -6,7 +6,8 @@ namespace Labs.EventualLab.Tests;
 /// <param name="hasPuts">Whether the solution has the store of part B.</param>
 internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operations, bool hasPuts)
 {
-    // With this many elements, servers that keep sending all their data exceed the budget.
+    // With this many elements, servers that keep sending all their data exceed the budget only if they do so often. The staged scenario
+    // Servers_that_agree_send_little has longer elements, and also catches slower senders.
     private const int Elements = 100;
     private const int IdleSeconds = 5;
 
