@@ -41,7 +41,8 @@ public sealed class DecreeFaultScenarios
         }
     }
 
-    /// <summary>Two of five servers that can send but not receive decide nothing, and don't stop the other three from deciding.</summary>
+    /// <summary>Two of five servers that can send but not receive propose, and so does a third. No wrong value is decided, and all servers
+    /// learn the decision once the links are repaired. The scenario doesn't demand a decision before the repair.</summary>
     /// <remarks>Usual bugs: a proposer counts replies that never arrived; a proposer gives up when higher ballots interrupt it
     /// repeatedly.</remarks>
     [Scenario(Part = "A", Servers = 5)]

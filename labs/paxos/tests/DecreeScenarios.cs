@@ -1,6 +1,6 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part A: one value, without faults except servers that are missing from the start (2.2, 2.3).</summary>
+/// <summary>Part A: the basic cases of agreeing on one value, and their cost (2.2, 2.3).</summary>
 /// <remarks>After every event, every scenario also checks that an instance has only one value, which a server proposed. With a probe, it
 /// checks promises and accepted values, too. Each round has a new group.</remarks>
 public sealed class DecreeScenarios

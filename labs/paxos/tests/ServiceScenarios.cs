@@ -1,6 +1,6 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part C: the answers and the cost of a key/value service on the sequence of instances, without faults.</summary>
+/// <summary>Part C: the answers and the cost of a key/value service on the sequence of instances.</summary>
 /// <remarks>Every scenario of part C also checks that the operations of all clients together are linearizable. At the end, it gets each key
 /// from each server.</remarks>
 public sealed class ServiceScenarios

@@ -23,6 +23,14 @@ public sealed class CarelessScenarioTests
         """);
 
     [Test]
+    public void Max_begins_again_in_a_new_group_of_Paxos() => AssertPasses("paxos", "SequenceCluster", """
+        await cluster.AgreeAsync(cluster.RandomFor(0), cluster.Servers);
+        cluster.Renew();
+        await cluster.PassAsync(10.Milliseconds());
+        await cluster.AgreeAsync(cluster.RandomFor(1), cluster.Servers);
+        """);
+
+    [Test]
     public void The_time_limit_of_a_waiting_call_begins_with_its_turn() => AssertPasses("kv-raft", "KvCluster", """
         var client = (await cluster.StartAsync(1))[0];
         cluster.SlowDown(20.Milliseconds(), 20.Milliseconds());
