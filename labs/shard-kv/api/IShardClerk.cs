@@ -25,7 +25,7 @@ public interface IShardClerk : IClerk
     /// executed or none, and other clients can soon use the keys again.</para>
     /// </remarks>
     /// <param name="puts">At least one put. Each has a different key.</param>
-    /// <returns>Whether the puts were executed. If not, they never will be: a key has another version, or another client was using a key,
-    /// and the caller can try again.</returns>
+    /// <returns>Whether the puts were executed. If not, they never will be: a key has another version, a key was in use, or a key's
+    /// group was down or cut off. The caller can try again.</returns>
     Task<bool> PutAllAsync(IReadOnlyList<Put> puts);
 }

@@ -109,8 +109,8 @@ public sealed class ControllerScenarios
             Rules.RightConfiguration.Check(
                 (after.Number == before.Number && after.Owners.SequenceEqual(before.Owners))
                     || (after.Number == next.Number && after.Owners.SequenceEqual(next.Owners)),
-                $"a controller crashed during the change to configuration {next.Number}, and the recovery left configuration {after.Number}, "
-                + $"which is neither the old one nor the new one");
+                $"a controller crashed during a change, and the recovery left {ShardCluster.Text(after)}, "
+                + $"which is neither the old {ShardCluster.Text(before)} nor the new {ShardCluster.Text(next)}");
             await cluster.GetByLastClientAsync(ShardCluster.Keys);
             var later = await second.QueryAsync();
             Rules.RightConfiguration.Check(

@@ -5,7 +5,7 @@ public sealed class ThroughputScenarios
 {
     private static readonly TimeSpan Length = 1.Seconds();
 
-    /// <summary>The service does more operations with 2, 4 and 8 groups than with one, if each group can execute only 100 commands a
+    /// <summary>The service does more operations with 8 groups than with one, if each group can execute only 100 commands a
     /// second. Afterwards, a client's puts with wrong versions must be refused without a Maybe, even if their shards move.</summary>
     /// <remarks>Usual bugs: one group forwards requests to the others; the clerk tries one group after the other; it remembers one leader
     /// for all groups; after a refusal by the old owner, it treats its next request as a resend, or forgets who leads.</remarks>

@@ -69,8 +69,9 @@ public sealed class TransactionScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>One of two groups is down. Transactions on the other group's keys go on; one that needs both has no result until the group
-    /// is up again. At the end, a client reads two keys during their slow transaction, and never sees only one of its puts.</summary>
+    /// <summary>One of two groups is down. Transactions on the other group's keys go on; one that needs both waits or fails, but doesn't
+    /// succeed until the group is up again. At the end, a client reads two keys during their slow transaction, and never sees only one of
+    /// its puts.</summary>
     /// <remarks>DSLabs: 'No progress when groups can't communicate'. Usual bugs: every transaction asks all groups; a group that doesn't
     /// answer counts as consent.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.11.0")]
@@ -220,7 +221,7 @@ public sealed class TransactionScenarios
         joining = cluster.AddGroup();
         await MoveAllAsync();
         var last = log.TransactAsync(slow, await log.ReadAsync(slow, Lists), _ => true);
-        cluster.World.Announce("a client pauses in a transaction; another one reads its keys, and makes 100 transactions");
+        cluster.World.Announce("a client pauses in a transaction; another one reads its keys, and tries 100 transactions");
         await cluster.PassAsync(30.Milliseconds());
         slow.Node.Pause();
         await UseLockedAsync(cluster, other, log.ReadAsync(other, Lists));
@@ -229,11 +230,11 @@ public sealed class TransactionScenarios
         {
             var put = other.PutAllAsync([new Put(busy, "", version)]);
             await UseLockedAsync(cluster, other, put);
-            // A later transaction may still meet the lock of the one before it.
+            // Only the first one must succeed. A later one may meet the lock of the one before it, and then all others have wrong versions.
             Rules.AllOrNothing.Check(version > 0 || await put, $"no client has used \"{busy}\", but a transaction that creates it failed");
         }
 
-        cluster.World.Announce("after 100 other transactions, a group restarts, and a client resumes its paused transaction");
+        cluster.World.Announce("after 100 other attempts at a transaction, a group restarts, and a client resumes its paused transaction");
         serving.CrashAll();
         serving.RestartAll();
         slow.Node.Resume();

@@ -139,6 +139,24 @@ public sealed class AllowedDesignTests
         Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
     }
 
+    [Test]
+    public void A_transaction_may_fail_because_one_of_its_groups_is_down()
+    {
+        const string GivesUp = """
+            file: src/ShardClerk.Transactions.cs
+            <<<<<<<
+                        isReady = (await AskAsync(request)).Answer.Outcome == Outcome.Done;
+            =======
+                        var locking = AskAsync(request);
+                        if (await Task.WhenAny(locking, _node.Delay(TimeSpan.FromMilliseconds(1500))) != locking)
+                            return false;
+                        isReady = (await locking).Answer.Outcome == Outcome.Done;
+            >>>>>>>
+            """;
+
+        AssertEditedReferencePasses("shard-kv", GivesUp, "Transactions_need_only_the_groups_of_their_keys", seeds: [1]);
+    }
+
     // This seed draws a large trial that ends over links on which an answer takes longer than the clerk waits.
     [Test]
     public void A_fast_clerk_keeps_its_points_over_slow_links_and_an_older_result_with_more_events_verifies()

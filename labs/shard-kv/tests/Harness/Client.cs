@@ -77,8 +77,12 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
 
     /// <summary>Gets a key without recording it in the history, which can't represent transactions.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
-    public Task<GetReply> LookAsync(string key) =>
-        BeginAsync("gets", key, () => Node.InvokeAsync((IShardClerk clerk) => clerk.GetAsync(key)));
+    public Task<GetReply> LookAsync(string key) => BeginAsync("gets", key, () =>
+    {
+        var get = Node.InvokeAsync((IShardClerk clerk) => clerk.GetAsync(key));
+        _cluster.Results.NoteGet(this, key, get);
+        return get;
+    });
 
     /// <summary>Puts a value without recording it in the history.</summary>
     internal Task<PutResult> PutUnrecordedAsync(string key, string value, long version) =>

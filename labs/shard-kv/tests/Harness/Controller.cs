@@ -15,7 +15,7 @@ public sealed class Controller : NodeHandle
     /// <remarks>If this controller is busy, a new one answers. So a scenario can ask while a change waits for a group.</remarks>
     public Task<Configuration> QueryAsync() => HasOpenCall && Cluster is not null
         ? Cluster.AddController().QueryAsync()
-        : OneAtATimeAsync(() => Node.InvokeAsync((IShardController controller) => controller.QueryAsync()));
+        : OneAtATimeAsync(BeginQueryAsync);
 
     /// <summary>Lets a group join.</summary>
     public Task JoinAsync(Group group)
@@ -51,6 +51,13 @@ public sealed class Controller : NodeHandle
     }
 
     private Task CallAsync(Func<IShardController, Task> call) => OneAtATimeAsync(() => Node.InvokeAsync(call));
+
+    private Task<Configuration> BeginQueryAsync()
+    {
+        var query = Node.InvokeAsync((IShardController controller) => controller.QueryAsync());
+        Cluster?.Results.NoteQuery(this, query);
+        return query;
+    }
 
     private Task BeginRecoveryAsync() => Cluster?.LastArrivalFromDeadControllers is { } arrival
         ? RecoverAfterAsync(arrival)

@@ -27,6 +27,7 @@ public sealed class ShardCluster : Cluster
             ? ShownState.Of(server)
             : null);
         World.ShowShards(Shards.Count, Shards.Of);
+        World.AtAnyEnd(Results.Check);
         World.AddExplanation(new OwnerWatch(_groups).Check);
     }
 
@@ -50,6 +51,9 @@ public sealed class ShardCluster : Cluster
     public TimeSpan CommandTime { get; set; }
 
     internal VersionedHistory History { get; }
+
+    /// <summary>The check that the results of queries, and of gets outside the history, are complete.</summary>
+    internal ResultWatch Results { get; } = new();
 
     /// <summary>The list in which the first client notes the address of each request to a group; <see langword="null"/> if it doesn't.
     /// Set it before that client starts.</summary>
@@ -163,7 +167,8 @@ public sealed class ShardCluster : Cluster
         $"after the change the controller returns {Text(found)} instead of {Text(expected)}");
 
     internal static string Text(Configuration configuration) =>
-        $"configuration {configuration.Number} with the owners {string.Join(' ', configuration.Owners)}";
+        $"configuration {configuration.Number} with the owners {string.Join(' ', configuration.Owners)} "
+        + $"and the groups [{string.Join(' ', configuration.Groups.Select(group => group.Id))}]";
 
     // ---- What must come ------------------------------------------------------------------------------------------------------
 

@@ -24,7 +24,7 @@ internal sealed class TransactionLog
         _cluster.World.AtAnyEnd(Check);
     }
 
-    /// <summary>The number of successful transactions on several keys.</summary>
+    /// <summary>The number of successful transactions.</summary>
     public int Committed { get; private set; }
 
     /// <summary>Reads a single list.</summary>

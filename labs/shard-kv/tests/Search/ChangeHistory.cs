@@ -95,9 +95,6 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     private static string Shape(Configuration configuration) =>
         $"{string.Join(' ', configuration.Owners)}/{string.Join(' ', configuration.Groups.Select(group => group.Id))}";
 
-    private static string Text(Configuration configuration) =>
-        $"{ShardCluster.Text(configuration)} and the groups [{string.Join(' ', configuration.Groups.Select(group => group.Id))}]";
-
     /// <summary>Whether some attempts lead from one configuration to another, through one that satisfies a certain change.</summary>
     private static bool Leads(
         Configuration from,
@@ -136,22 +133,23 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
         // The first attempt of a change explains whatever a later one does.
         var attempts = Since(before.Asked).DistinctBy(attempt => attempt.Change).ToList();
-        if (!Leads(before.Configuration, found, attempts, made, (attempt, from, to) => DownGroup(attempt, from, to) is null))
+        if (!Leads(before.Configuration, found, attempts, made, (attempt, from, to) => UnaskedGroup(attempt, from, to) is null))
         {
-            Group? down = null;
+            Group? unasked = null;
             bool isEarly = Leads(before.Configuration, found, attempts, made, (attempt, from, to) =>
             {
-                down ??= DownGroup(attempt, from, to);
+                unasked ??= UnaskedGroup(attempt, from, to);
                 return true;
             });
             var others = attempts.Select(attempt => attempt.Change).Where(change => change != made).Distinct().ToList();
-            string told = $"{(made is null ? "" : $"after {made}, ")}{controller} returns {Text(found)}";
+            string told = $"{(made is null ? "" : $"after {made}, ")}{controller} returns {ShardCluster.Text(found)}";
             string instead = others.Count == 0
-                ? $" instead of {Text(made?.After(before.Configuration) ?? before.Configuration)}"
-                : $", which can't follow from {Text(before.Configuration)}, even with {string.Join(" and ", others)} under way";
+                ? $" instead of {ShardCluster.Text(made?.After(before.Configuration) ?? before.Configuration)}"
+                : $", which can't follow from {ShardCluster.Text(before.Configuration)}, "
+                    + $"even with {string.Join(" and ", others)} under way";
             throw isEarly
                 ? Rules.OneOwner.Fail(
-                    cluster.World, $"{told}, but {down} must give or take a shard, and has been down since the change began")
+                    cluster.World, $"{told}, but {unasked} must give or take a shard, and has executed no command since the change began")
                 : Rules.RightConfiguration.Fail(cluster.World, $"{told}{instead}");
         }
 
@@ -159,8 +157,8 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
             _known = (found, asked);
     }
 
-    /// <summary>Returns a group that must give or take a shard, but has not run since the change began.</summary>
-    private Group? DownGroup(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
+    /// <summary>Returns a group that must give or take a shard, but whose servers have run no code since the change began.</summary>
+    private Group? UnaskedGroup(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
         TurnsOf(group) == attempt.Turns[group.Id - 1]
         && GivesOrTakes(group, from, to));
 
