@@ -100,7 +100,7 @@ internal sealed class Archive : IDisposable
         byte[] start = new byte[PackedFile.StartBytes];
         _ = _stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         _stream.Position = 0;
-        if (start.AsSpan().StartsWith("PK"u8)) return ListZip(names);
+        if (start.AsSpan().StartsWith("PK"u8) && !PackedFile.IsPlainTar(start)) return ListZip(names);
         return PackedFile.AllOf(start, _stream, bytes => _budget.AddUnpacked(_name, bytes)) is { } files
             ? ListInOrder(files)
             : throw new InputException($"{_name} is damaged, or not an archive; submit a zip archive");

@@ -19,6 +19,7 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     public const int StartBytes = TarMagicOffset + 5;
 
     private const int TarMagicOffset = 257;
+    private const int SignatureBytesMax = 6;
 
     /// <summary>Reads the entries of an archive; returns null if it has none of these formats.</summary>
     /// <param name="start">The first bytes.</param>
@@ -27,15 +28,21 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     /// <exception cref="SharpCompress.Common.CryptographicException">The archive has a password.</exception>
     public static IEnumerable<PackedFile>? AllOf(byte[] start, Stream archive, Action<int> meter) => start switch
     {
+        _ when IsPlainTar(start) => OfTar(archive, meter),
         [0x1F, 0x8B, ..] => OfTar(new GZipStream(archive, CompressionMode.Decompress), meter),
         [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => OfTar(new XZStream(archive), meter),
         [(byte)'B', (byte)'Z', (byte)'h', ..] =>
             OfTar(BZip2Stream.Create(archive, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true), meter),
         [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => Of(SevenZipArchive.OpenArchive(archive).ExtractAllEntries(), meter),
         [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => Of(RarReader.OpenReader(archive), meter),
-        _ when start.AsSpan(TarMagicOffset).SequenceEqual("ustar"u8) => OfTar(archive, meter),
         _ => null,
     };
+
+    /// <summary>Whether the first bytes are those of a tar archive without compression.</summary>
+    /// <remarks>It begins with a name, and a name such as <c>PKumar</c> begins like another format. But zip, 7z and RAR, which may
+    /// hold any text without compression, have a control character among their first bytes.</remarks>
+    public static bool IsPlainTar(ReadOnlySpan<byte> start) =>
+        start[TarMagicOffset..].StartsWith("ustar"u8) && !start[..SignatureBytesMax].ContainsAnyInRange((byte)0x01, (byte)0x1F);
 
     /// <summary>Whether a file's Unix attributes, in the upper 16 bits, are those of a symbolic link.</summary>
     public static bool IsUnixLink(int attributes) => ((attributes >> 16) & 0xF000) == 0xA000;

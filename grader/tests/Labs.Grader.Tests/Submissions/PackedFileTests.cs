@@ -1,3 +1,5 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using System.Text;
 using CsCheck;
 using Labs.Grader.Submissions;
@@ -37,6 +39,35 @@ public sealed class PackedFileTests
 
     [Test]
     public void Each_format_is_read([Range(0, 3)] int format) => Assert.That(Read(Readable[format]), Is.EqualTo("class Theirs;"));
+
+    [Test]
+    public void A_tar_archive_is_read_even_if_its_first_name_begins_like_another_format([Values("PKumar", "BZhang", "Rar!")] string first)
+    {
+        using var bytes = new MemoryStream();
+        using (var tar = new TarWriter(bytes, TarEntryFormat.Ustar, leaveOpen: true))
+        {
+            tar.WriteEntry(new UstarTarEntry(TarEntryType.Directory, first));
+            using var source = new MemoryStream([.. "class Theirs;"u8]);
+            tar.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, "src/A.cs") { DataStream = source });
+        }
+
+        Assert.That(Read(bytes.ToArray()), Is.EqualTo("class Theirs;"));
+    }
+
+    [Test]
+    public void A_zip_archive_is_read_even_if_it_has_the_word_that_marks_a_tar_archive([Range(0, 4)] int shift)
+    {
+        byte[] text = Encoding.UTF8.GetBytes(new string(' ', shift) + string.Concat(Enumerable.Repeat("ustar", 100)));
+        using var bytes = new MemoryStream();
+        using (var zip = new ZipArchive(bytes, ZipArchiveMode.Create, leaveOpen: true))
+        {
+            using (var notes = zip.CreateEntry("notes.txt", CompressionLevel.NoCompression).Open()) notes.Write(text);
+            using var file = zip.CreateEntry("src/A.cs").Open();
+            file.Write("class Theirs;"u8);
+        }
+
+        Assert.That(Read(bytes.ToArray()), Is.EqualTo("class Theirs;"));
+    }
 
     [TestCase(Encrypted, TestName = "Encrypted_files_are_named")]
     [TestCase(EncryptedNames, TestName = "Encrypted_names_are_named")]
