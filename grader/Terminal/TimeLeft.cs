@@ -4,16 +4,17 @@ namespace Labs.Grader.Terminal;
 
 /// <summary>Estimates the remaining time for a class from the time so far.</summary>
 /// <param name="count">The number of submissions to grade.</param>
-internal sealed class TimeLeft(int count)
+/// <param name="kept">The number of these that are done from the start, because their results are kept.</param>
+internal sealed class TimeLeft(int count, int kept)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private TimeSpan _lastEstimate;
     private int _done;
-    private int _quick;
+    private int _quick = kept;
 
-    /// <summary>Notes that a submission is finished.</summary>
+    /// <summary>Notes that one of the remaining submissions is finished.</summary>
     /// <param name="isQuick">Whether it took no time, because it already had a result or could not run.</param>
     /// <returns>The estimate to print; null most of the time.</returns>
     public string? Finished(bool isQuick)

@@ -15,7 +15,8 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
 
     private readonly Lock _lock = new();
     private readonly Stopwatch _watch = Stopwatch.StartNew();
-    private readonly TimeLeft _left = new(request.Share.Count);
+    private IReadOnlySet<string> _pending = new HashSet<string>();
+    private TimeLeft? _left;
     private ProgressTask? _progress;
     private int _done;
 
@@ -34,18 +35,24 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     }
 
     /// <summary>Prints the work ahead, with an estimate of the time.</summary>
-    public void Begin()
+    /// <param name="pending">The names of the submissions that need trials.</param>
+    public void Begin(IReadOnlySet<string> pending)
     {
+        _pending = pending;
+        _left = new TimeLeft(request.Share.Count, kept: request.Share.Count - pending.Count);
         Print(
             $"Grading {Count(request.Share.Count, "submission")} for {request.Suite.Suite.Lab.Name}: "
             + $"{Count(request.Scenarios.Count, "scenario")}, "
             + $"{(request.Secret is null ? "base seed" : "secret seed set")} {Seeds.Format(request.BaseSeed)}, "
             + $"{Count(request.Jobs, "submission")} at a time.");
-        long trials = request.Share.Count * request.Scenarios.Sum(scenario => (long)request.TrialsOf(scenario));
+        if (pending.Count == 0) return;
+
+        long trials = pending.Count * request.Scenarios.Sum(scenario => (long)request.TrialsOf(scenario));
         var trialTime = request.Suite.Suite.Lab.TrialCost ?? TimeLimits.TrialMean / 10;
-        var time = ((trials * trialTime) + (request.Share.Count * StartTime)) / Math.Min(request.Jobs, Environment.ProcessorCount);
+        var time = ((trials * trialTime) + (pending.Count * StartTime)) / Math.Min(request.Jobs, Environment.ProcessorCount);
+        string which = pending.Count == request.Share.Count ? "all submissions" : "all submissions that still need trials";
         if (time >= TimeSpan.FromMinutes(2))
-            Print($"If all submissions were correct, their {trials:N0} trials would take about {TimeLeft.InWords(time)}; submissions that hang take longer.");
+            Print($"If {which} were correct, their {trials:N0} trials would take about {TimeLeft.InWords(time)}; submissions that hang take longer.");
     }
 
     /// <summary>Shows the progress of the preview, and where to find it.</summary>
@@ -75,7 +82,9 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
             {
                 Print($"{++_done}/{request.Share.Count} {submission.Name}: {Outcome(graded)}");
                 // Submissions that can't run don't help to estimate the time of the others.
-                if (_left.Finished(existed || result is { Refusal: not null }) is { } left) Print(left);
+                bool isQuick = existed || result is { Refusal: not null };
+                string? left = _pending.Contains(submission.Name) ? _left?.Finished(isQuick) : null;
+                if (left is not null) Print(left);
                 return;
             }
 

@@ -26,6 +26,13 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     /// <summary>The grader of the versions; null to run real trials.</summary>
     public IVersionGrader? Grader { get; init; }
 
+    /// <summary>Lists the names of the submissions that need trials, because no stored result is kept for them.</summary>
+    public IReadOnlySet<string> Pending()
+    {
+        var kept = new KeptResults(request, results);
+        return request.Share.Where(submission => NeedsTrials(submission, kept)).Select(submission => submission.Name).ToHashSet();
+    }
+
     /// <summary>Runs a few trials for each student to give early results.</summary>
     /// <remarks>The full grading reuses these trials.</remarks>
     /// <param name="trials">The number of trials of each scenario.</param>
@@ -73,6 +80,25 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         });
         return NameList.Note("These submissions were changed or removed while the batch ran", changed.Select(submission => submission.Name))
             .Select(note => $"{note} Their scores and times are for the sources at its start. A resume reads them again.");
+    }
+
+    private bool NeedsTrials(ClassSubmission submission, KeptResults kept)
+    {
+        var folder = results.Of(submission);
+        if (request.Only is not null || !folder.HasResult) return true;
+        try
+        {
+            var stored = folder.Find();
+            var row = request.Rules.Apply(submission, stored, folder.Find);
+            LabResult?[] candidates = [stored, folder.Find(row.Counted), row.Counted.Former?.Result];
+            bool isKept = row.Counted.OnlyResult is not null || candidates.OfType<LabResult>().Any(one => kept.Keeps(one, row.Counted));
+            return row.IsWaiting || !isKept;
+        }
+        catch (InputException)
+        {
+            // The grading reports a damaged result for this submission alone.
+            return true;
+        }
     }
 
     // An older result doesn't count if the grader failed, or if this run was not asked to grade sources that have changed.
