@@ -62,8 +62,15 @@ internal sealed class ListedTimes
         if (!isOfPlatform || recorded is null || recorded.Clock >= at.Clock || _known.Has(WrittenOf(at))) return null;
 
         // If a new download has the same sources, the student has changed another file, such as a report.
-        bool isDownloadedAgain = _version.Uploads.Any(one => one.Entry.SavedAt?.Value >= _known.WrittenAt);
-        return isDownloadedAgain ? null : new NewerUpload(upload, new SourcedTime(recorded, EarlierWorksheet));
+        return IsDownloadedAgainAfter(at) ? null : new NewerUpload(upload, new SourcedTime(recorded, EarlierWorksheet));
+    }
+
+    // A download that is newer than the last run may still be older than the upload, whose time has no seconds.
+    private bool IsDownloadedAgainAfter(Moment upload)
+    {
+        var savedAt = _version.Uploads.Max(one => one.Entry.SavedAt?.Value);
+        var uploadedBy = upload.In(_zone).UtcDateTime.AddMinutes(1);
+        return savedAt >= _known.WrittenAt && savedAt >= uploadedBy;
     }
 
     private IEnumerable<RosterStudent> RowsOf(RosterStudent author)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.IO.Compression;
 using Labs.Grader.Classes;
 
@@ -101,6 +102,27 @@ public sealed class NewerUploadTests
             ZipFile.CreateFromDirectory(folder, $"{ana.Folder.Path}/class/all.zip", CompressionLevel.Fastest, includeBaseDirectory: true);
             Folders.Delete(folder);
         }
+    }
+
+    // The worksheet's 10:00 may be any second of that minute.
+    [TestCase("09:57:00", ExpectedResult = "")]
+    [TestCase("10:00:30", ExpectedResult = "")]
+    [TestCase("10:01:00", ExpectedResult = "0")]
+    [Platform("Linux")]
+    public string A_new_download_settles_it_only_if_it_was_saved_after_the_upload(string savedAt)
+    {
+        using var ana = new OneStudent();
+        ana.Download((OfAna, 0));
+        Write(ana, "roster.csv", Draft);
+        ana.Grade();
+        File.SetLastWriteTimeUtc($"{ana.Folder.Path}/out/times.csv", new DateTime(2026, 11, 6, 8, 0, 0, DateTimeKind.Utc));
+
+        var saved = DateTimeOffset.Parse($"2026-11-09T{savedAt}Z", CultureInfo.InvariantCulture).UtcDateTime;
+        File.SetLastWriteTimeUtc($"{ana.Folder.Path}/class/{OfAna}", saved);
+        Directory.SetLastWriteTimeUtc($"{ana.Folder.Path}/class/{Path.GetDirectoryName(OfAna)}", saved);
+        Write(ana, "roster.csv", Final);
+
+        return ana.Grade();
     }
 
     [Test]
