@@ -20,7 +20,8 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
         InputException.OnFileError<string[]>($"{folder} can't be written", () =>
         {
             Directory.CreateDirectory(folder);
-            var canvas = new CanvasComments([.. reports.Select(one => one.Row)], roster);
+            GradedSubmission[] rows = [.. reports.Select(one => one.Row)];
+            var canvas = new CanvasComments(rows, roster);
             var comments = new List<(string, byte[])>();
             foreach (var (row, report) in reports)
             {
@@ -32,16 +33,24 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             else File.Delete(folder.Combine(CommentsName));
             new BatchOutputs(results).AddFeedback(folder);
             string archive = comments.Count == 0 ? "" : $" {folder.Combine(CommentsName)} has those for Canvas: {comments.Count}.";
-            string unreached = string.Join("; ", canvas.Unreached().Select(name => PlainText.Line(name)));
-            string summary = $"Reports to hand back in {folder}: {reports.Count}.{archive}";
-            return unreached.Length == 0
-                ? [summary]
-                : [summary, $"{CommentsName} has no report for these students, so send them their folders yourself: {unreached}."];
+            return
+            [
+                $"Reports to hand back in {folder}: {reports.Count}.{archive}",
+                .. NoteOnUnreached($"{CommentsName} has no report for these students", canvas.Unreached()),
+                .. NoteOnUnreached("Moodle would skip these students because of their folders' names", MoodleFeedback.Unreached(rows)),
+            ];
         });
 
     /// <summary>Lists the names of the submissions that have a report in the folder, from this run or an earlier one.</summary>
     public IEnumerable<string> Reported() => new DirectoryInfo(folder).EnumerateDirectories().Select(own => own.Name)
         .Where(name => File.Exists(folder.Combine(name, "report.md"))).Order(StringComparer.Ordinal);
+
+    // The list is never shortened, because the instructor needs each name.
+    private static IEnumerable<string> NoteOnUnreached(string problem, IEnumerable<string> students)
+    {
+        string names = string.Join("; ", students.Select(name => PlainText.Line(name)));
+        return names.Length == 0 ? [] : [$"{problem}, so send them their folders yourself: {names}."];
+    }
 
     private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {

@@ -9,6 +9,9 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed partial record MoodlePlatform() : Platform("moodle", "a download from Moodle", "Ana Rivera_501_assignsubmission_file")
 {
+    /// <summary>Whether a name is that of an entry in Moodle's download.</summary>
+    public static bool IsEntry(string name) => Form().IsMatch(name);
+
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
@@ -38,7 +41,7 @@ internal sealed partial record MoodlePlatform() : Platform("moodle", "a download
 
     /// <inheritdoc/>
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
-        entries.Count(entry => Form().IsMatch(entry.Name));
+        entries.Count(entry => IsEntry(entry.Name));
 
     // The names of both the group and the student may have hyphens.
     private static string MemberIn(string who, Roster roster) =>

@@ -1,0 +1,34 @@
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>Tests that a batch names the students whose reports Moodle would skip.</summary>
+[Parallelizable(ParallelScope.Children)]
+public sealed class MoodleFeedbackTests
+{
+    private const string Warning = "Moodle would skip";
+    private const string LongName = "Maria de los Angeles Fernandez de Cordoba y Alvarez de Toledo";
+
+    [TestCase("Sean O’Neil", "Sean O’Neil_502_assignsubmission_file")]
+    [TestCase(LongName, $"{LongName}_502_assignsubmission_file")]
+    [TestCase("Ben Ito", "other")]
+    public void A_student_is_named_if_the_folder_has_not_the_name_that_Moodle_needs(string name, string entry)
+    {
+        string line = Output(name, "Ana Roth_501_assignsubmission_file", entry).Split('\n').Single(line => line.Contains(Warning));
+
+        Assert.That(line, Does.Contain($"send them their folders yourself: {name} (").And.Not.Contain("Ana Roth"));
+    }
+
+    [TestCase("Ana Roth_501_assignsubmission_file", "Zoë O'Neil_502_assignsubmission_file")]
+    [TestCase("Ana Roth_501_assignsubmission_file_", "Zoë O'Neil_502_assignsubmission_file_")]
+    [TestCase("ana", "other")]
+    public void Nobody_is_named_if_Moodle_takes_all_folders_or_is_not_used(string first, string second) =>
+        Assert.That(Output("Zoë O'Neil", first, second), Does.Contain("Reports to hand back in back: 2.").And.Not.Contain(Warning));
+
+    private static string Output(string name, params string[] entries)
+    {
+        using var ana = new OneStudent();
+        ana.Folder.Write("roster.csv", $"login,name\nana,Ana Roth\nother,{name}\n");
+        ana.Download([.. entries.Select((entry, passes) => ($"{entry}/Server.cs", passes))]);
+        ana.Run("--feedback", "back");
+        return ana.Output;
+    }
+}
