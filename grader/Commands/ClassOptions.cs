@@ -79,10 +79,12 @@ internal sealed class ClassOptions
         bool hasExtensions = grades?.Members.Any(member => member.Extensions.Count + member.UnreadExtensions.Count > 0) == true;
         var ofRoster = options with { TakesScores = areSame, IsBesideExtensions = hasExtensions };
         var roster = file is null ? Roster.None : RosterFile.Read(file, ofRoster);
+        var gradeFileColumns = areSame && options.Sheet is null ? roster.Columns : grades?.Columns;
         if (grades is not null) roster = roster.With(grades);
         return new ImportSettings
         {
             Roster = roster,
+            GradeFileColumns = gradeFileColumns,
             Platform = platform,
             Encoding = options.Encoding,
             HasTeams = parsed.GetValue(_teams) is { } teams ? teams == "yes" : null,

@@ -58,6 +58,9 @@ internal sealed record ImportSettings
     /// <summary>The students; their ids settle names that can be read in several ways.</summary>
     public Roster Roster { get; init; } = Roster.None;
 
+    /// <inheritdoc cref="GradeFileUse.Columns"/>
+    public RosterColumns? GradeFileColumns { get; init; }
+
     /// <summary>The instructor's decisions.</summary>
     public Decisions Decisions { get; init; } = Decisions.None;
 

@@ -42,6 +42,9 @@ internal sealed partial class GradeFile
     /// <summary>The heading of the column that gets the scores.</summary>
     public string Heading => PlainText.Line(_column.Heading);
 
+    /// <summary>The file's content.</summary>
+    public GradeSheet Sheet => _sheet;
+
     /// <summary>The warning if the column may be for other parts than the graded ones; otherwise there is none.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 

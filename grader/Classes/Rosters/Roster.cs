@@ -25,6 +25,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Whether the column of groups lists all that a student is in, as Moodle's list of participants does.</summary>
     public bool ListsAllGroups { get; init; }
 
+    /// <summary>The columns of the file that the students were read from; null unless there is exactly one file.</summary>
+    public RosterColumns? Columns { get; init; }
+
     /// <summary>The rows that add no student.</summary>
     public IReadOnlyList<LeftOut> LeftOut { get; init; } = [];
 

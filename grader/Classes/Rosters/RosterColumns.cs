@@ -150,6 +150,10 @@ internal sealed partial class RosterColumns
     public Moment InZoneOf(int column, Moment time) =>
         time.Zone is null && ZoneOf(column) is { Length: > 0 } name ? time with { Zone = Zones.Find(name, time.Clock) } : time;
 
+    /// <summary>Lists the columns in which Moodle's worksheet has extensions; none for any other table.</summary>
+    public IEnumerable<int> MoodlesExtensionColumns() =>
+        Sheet is MoodleSheet { DueColumn: { } due } ? Sheet.StatusColumns.Append(due) : Sheet?.StatusColumns ?? [];
+
     /// <summary>Whether a row repeats the header.</summary>
     public bool IsHeader(TableRow row) => Used.All(column => Names.Letters(row[column]) == _headings[column]);
 
@@ -230,9 +234,6 @@ internal sealed partial class RosterColumns
         RosterField.Submitted when Options.Columns.ContainsKey(field) && ZoneOf(column) == "" => "plain times are in the deadline's zone",
         _ => null,
     };
-
-    private IEnumerable<int> MoodlesExtensionColumns() =>
-        Sheet is MoodleSheet { DueColumn: { } due } ? Sheet.StatusColumns.Append(due) : Sheet?.StatusColumns ?? [];
 
     private int[] UsedNow() => [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
 

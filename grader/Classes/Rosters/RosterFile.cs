@@ -41,6 +41,7 @@ internal static class RosterFile
         CheckNumbers(path, merged);
         return new Roster([.. merged.Select(one => one.Member)])
         {
+            Columns = columns,
             ListsAllGroups = columns[RosterField.Group] is [var group, ..] && Names.Letters(columns.Header[group]) is "groups" or "gruppen",
             LeftOut =
             [

@@ -96,6 +96,14 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         };
     }
 
+    /// <summary>Lists the remarks in a column of Moodle's status that name an extension, or say how late the submission is.</summary>
+    /// <remarks>Other remarks change by themselves, such as "Graded", or the time for which missing work has been overdue.</remarks>
+    public IEnumerable<string> LastingRemarksIn(int column)
+    {
+        bool isHandedIn = this[RosterField.Submitted].Length > 0 && !Statuses().Any(RosterWords.IsUnsent);
+        return row[column].Split(" - ").Select(Text).Where(part => HasYear(part) || (isHandedIn && part.Any(char.IsAsciiDigit)));
+    }
+
     /// <summary>Returns the name and the ids.</summary>
     public Person Person() => new(FullName(), IdsOf());
 

@@ -138,24 +138,6 @@ public sealed class CourseTests
         string Course() => LabsProcess.RunIn(echo.Folder, ["course", "course.csv", "--out", "totals"]).Error.WithSlashes();
     }
 
-    [TestCase("Ana,1,30,,1\nBen,2,,,", false)]
-    [TestCase("Ana,1,30,EX,1", false)]
-    [TestCase("Ana,1,EX,,1", true)]
-    [TestCase("Ana,1,30,,2", true)]
-    public void A_grade_file_makes_a_total_old_only_if_it_has_another_extension_or_excuses_a_student(string rows, bool isOld)
-    {
-        const string Head = "Student,ID,Extra lab (7),Quiz (8),extension";
-        AddLab("one", new([Member("ana")], Submissions("ana")));
-        _folder.Write("course.csv", "results\none\n");
-        _folder.Write("canvas.csv", $"{Head}\nAna,1,,,1\n");
-        string grades = Path.Combine(_folder.Path, "canvas.csv");
-        _folder.Write("one/inputs.csv", BatchInputs.Of(Path.Combine(_folder.Path, "one"), [], (grades, "Extra lab (7)")));
-
-        _folder.Write("canvas.csv", $"{Head}\n{rows}\n");
-
-        Assert.That(Run().Error, isOld ? Does.Contain(": ../canvas.csv has changed since ") : Is.Empty);
-    }
-
     [Test]
     public void A_total_does_not_overwrite_the_scores_of_a_lab_that_the_course_file_lacks()
     {

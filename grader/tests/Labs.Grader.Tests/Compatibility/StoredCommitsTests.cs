@@ -35,6 +35,17 @@ public sealed class StoredCommitsTests
         Assert.That(outcome.Output, Does.Contain("Excused from Week 1 by the column 'Echo A (7)': di."));
     }
 
+    [Test]
+    public void A_total_notices_a_new_excuse_in_the_recorded_grade_file()
+    {
+        using var folder = Unpacked();
+        folder.Write("export.csv", folder.Read("export.csv") + "Eve,15,eve,EX\n");
+
+        var outcome = LabsProcess.RunIn(folder.Path, "course", "course.csv", "--out", "out");
+
+        Assert.That(outcome.Error, Does.Contain("export.csv has changed"));
+    }
+
     private static ScratchFolder Unpacked()
     {
         var folder = new ScratchFolder();

@@ -1,0 +1,86 @@
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>The cells of a grade file that can change a score.</summary>
+/// <remarks>A grade file is exported again before each upload, so <see cref="BatchInputs"/> can't compare the whole file. It records the
+/// columns that the batch has read instead, and compares their cells.</remarks>
+internal sealed class GradeFileCells(GradeSheet sheet)
+{
+    /// <summary>The heading that stands for all columns that a record doesn't name.</summary>
+    public const string OtherColumns = "*";
+
+    // What the columns mean without any option.
+    private readonly RosterColumns _usual = RosterColumns.Of(sheet, new RosterOptions());
+    private readonly TableRow[] _students = [.. sheet.Columns.Rows.Where(sheet.IsStudent)];
+
+    private IEnumerable<int> All => Enumerable.Range(0, sheet.Columns.Head.Cells.Count);
+
+    /// <summary>Lists the headings of the columns that a batch has read, and that can change a score.</summary>
+    public IEnumerable<string> HeadingsReadBy(RosterColumns batch) => HeadingsOf(DecidingIn(batch));
+
+    /// <summary>Lists the headings of the columns that look as if they could change a score, but that a batch has passed over.</summary>
+    public IEnumerable<string> HeadingsIgnoredBy(RosterColumns batch)
+    {
+        var ofOtherWork = All.Except(batch.Used).Except(batch.Spare(RosterField.ExtraDays))
+            .Where(column => _usual.Spare(RosterField.ExtraDays).Contains(column));
+        var switchedOff = DecidingIn(_usual);
+        return HeadingsOf(ofOtherWork.Union(switchedOff)).Except(HeadingsReadBy(batch));
+    }
+
+    /// <summary>Lists the students who are excused in the column that gets the scores.</summary>
+    public IEnumerable<string> Excuses(string heading) =>
+        CellsOf(Called(heading), (row, column) => GradeSheet.IsExcused(row[column]) ? "excused" : "");
+
+    /// <summary>Lists the cells of a column that are not empty, each with its student.</summary>
+    public IEnumerable<string> In(string heading) => CellsOf(Called(heading), TextOf);
+
+    /// <summary>Lists the cells that a batch would read outside some columns, such as those of a new column of extensions.</summary>
+    public IEnumerable<string> Outside(IEnumerable<string> headings) =>
+        CellsOf(DecidingIn(_usual).Except(headings.SelectMany(Called)), TextOf);
+
+    // Names, ids and sections are left out unless an option names them, because students join and leave a course during the term.
+    private IEnumerable<int> DecidingIn(RosterColumns columns)
+    {
+        List<RosterField> fields = [RosterField.Group, RosterField.Role, RosterField.ExtraDays, RosterField.Submitted];
+        fields.AddRange(columns.Options.Columns.Keys);
+        if (columns.Has(RosterField.Group)) fields.Add(RosterField.Section);
+
+        return fields.SelectMany(field => columns[field])
+            .Union(columns.MoodlesExtensionColumns().Except(columns.Used))
+            .Union(_students.SelectMany(row => AboutExtensionsIn(row, columns)));
+    }
+
+    // A column without a meaning may have a doubtful extension, or the unit or the lab of an extension.
+    private static IEnumerable<int> AboutExtensionsIn(TableRow row, RosterColumns columns)
+    {
+        int[] extensions = columns[RosterField.ExtraDays];
+        var units = extensions.SelectMany(columns.UnitColumnsOf)
+            .Where(column => RosterWords.IsOfUnits(columns.Header[column]) || TimeUnit.Of(Names.Letters(row[column])) is not null);
+        var labs = extensions.Where(column => row[column].Length > 0).SelectMany(column => columns.OtherLabsIn(row, column));
+        return new RosterRow("", row, columns).PossibleExtensions(sparse: []).Concat(units).Concat(labs);
+    }
+
+    // The order of the rows is no change.
+    private IEnumerable<string> CellsOf(IEnumerable<int> columns, Func<TableRow, int, string> textOf) =>
+        columns.SelectMany(column => _students.Select(row => (Row: row, Text: textOf(row, column))))
+            .Where(cell => cell.Text is not ("" or "-"))
+            .Select(cell => $"{IdsIn(cell.Row)}|{cell.Text}")
+            .Order(StringComparer.Ordinal);
+
+    private string TextOf(TableRow row, int column)
+    {
+        bool isStatus = sheet.StatusColumns.Contains(column) && !_usual.Used.Contains(column);
+        return isStatus ? string.Join('|', new RosterRow("", row, _usual).LastingRemarksIn(column)) : row[column].Trim();
+    }
+
+    private string IdsIn(TableRow row) =>
+        string.Join('|', RosterColumns.Ids.SelectMany(field => _usual[field]).Order().Select(column => row[column].Trim()));
+
+    private IEnumerable<int> Called(string heading) => All.Where(column => HeadingOf(column) == heading);
+
+    private IEnumerable<string> HeadingsOf(IEnumerable<int> columns) => columns.Order().Select(HeadingOf).Except(["", OtherColumns]);
+
+    private string HeadingOf(int column) => PlainText.Line(sheet.Columns.Head[column]).Trim();
+}
