@@ -1,9 +1,13 @@
 namespace Labs.Checking.Replicas;
 
 /// <summary>Replays a history in the order of time, and records what each session has seen.</summary>
+/// <remarks>If the history doesn't show the order of some operations of a session, each of them is compared only with what the session had
+/// seen before all of them. So a coarse clock can hide a violation, but it never causes one.</remarks>
 internal sealed class SessionReplay
 {
-    private readonly IReadOnlyList<Operation> _operations;
+    private readonly List<SessionStep> _steps;
+    private readonly Dictionary<long, Queue<SessionStep>> _remaining;
+    private readonly HashSet<long> _advancing = [];
     private readonly Dictionary<long, Session> _sessions = [];
     private readonly Dictionary<Operation, SessionPut> _puts = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<(string Key, long Stamp), SessionPut> _stamped = [];
@@ -11,7 +15,8 @@ internal sealed class SessionReplay
 
     public SessionReplay(IReadOnlyList<Operation> operations)
     {
-        _operations = operations;
+        _steps = SessionStep.AllOf(operations);
+        _remaining = _steps.GroupBy(step => step.Client).ToDictionary(own => own.Key, own => new Queue<SessionStep>(own));
         long[] clients = [.. operations.Select(operation => operation.Client).Distinct()];
         foreach (long client in clients) _sessions.Add(client, new Session(_sessions.Count, clients.Length));
         foreach (var put in operations.Where(operation => !operation.IsRead)) _puts.Add(put, new SessionPut(put));
@@ -28,13 +33,9 @@ internal sealed class SessionReplay
             if (Register(put) is { } anomaly) return anomaly;
         }
 
-        // At equal times, returns come before calls, because a client can continue immediately.
-        var calls = _puts.Keys.Select(put => (Time: put.Call, IsCall: true, Operation: put));
-        var returns = _operations.Where(operation => !operation.IsUncertain)
-            .Select(operation => (Time: operation.Return!.Value, IsCall: false, Operation: operation));
-        foreach (var (_, isCall, operation) in returns.Concat(calls).OrderBy(moment => moment.Time).ThenBy(moment => moment.IsCall))
+        foreach (var step in _steps)
         {
-            if ((operation.IsRead ? Get(operation) : Put(_puts[operation], isCall)) is { } anomaly) return anomaly;
+            if (Advance(step.Client, step.Moment) is { } anomaly) return anomaly;
         }
 
         return null;
@@ -57,18 +58,53 @@ internal sealed class SessionReplay
             : Dishonest("two puts of a key have the same stamp", _stamped[(operation.Key, operation.Version)].Operation, operation);
     }
 
-    private SessionAnomaly? Put(SessionPut put, bool isCall)
+    /// <summary>Replays the steps of a session up to a moment, including that moment.</summary>
+    private SessionAnomaly? Advance(long client, (long Time, StepPhase Phase) until)
     {
-        var session = _sessions[put.Operation.Client];
-        put.Seen ??= [.. session.Seen];
-        if (isCall) return null;
-        if (Newest(session, put.Operation.Key) is { } seen && seen.Operation.Version >= put.Operation.Version)
-            return Dishonest("the stamp of a put is not higher than one that its session had seen", seen.Operation, put.Operation);
-        session.Add(put.Operation);
+        // A get may show a put that can only have been called after it. The session of that get must not be advanced past it.
+        bool isAdvancing = !_advancing.Add(client);
+        if (isAdvancing) return null;
+        var remaining = _remaining[client];
+        while (remaining.Count > 0 && remaining.Peek().Moment.CompareTo(until) <= 0)
+        {
+            if (Replay(remaining.Dequeue()) is { } anomaly) return anomaly;
+        }
+
+        _advancing.Remove(client);
         return null;
     }
 
-    private SessionAnomaly? Get(Operation get)
+    private SessionAnomaly? Replay(SessionStep step)
+    {
+        var session = _sessions[step.Client];
+        if (step.IsCall)
+        {
+            foreach (var put in step.Operations) _puts[put].Seen = [.. session.Seen];
+            return null;
+        }
+
+        foreach (var operation in step.Operations)
+        {
+            if ((operation.IsRead ? CheckGet(operation) : CheckPut(operation)) is { } anomaly) return anomaly;
+        }
+
+        foreach (var operation in step.Operations.Where(operation => !FindsNothing(operation)))
+        {
+            if (operation.IsRead) session.Learn(operation, _stamped[(operation.Key, operation.Version)]);
+            session.Add(operation);
+        }
+
+        return null;
+    }
+
+    private static bool FindsNothing(Operation operation) => operation is { IsRead: true, Version: 0, Value: null };
+
+    private SessionAnomaly? CheckPut(Operation put) =>
+        Newest(_sessions[put.Client], put.Key) is { } seen && seen.Operation.Version >= put.Version
+            ? Dishonest("the stamp of a put is not higher than one that its session had seen", seen.Operation, put)
+            : null;
+
+    private SessionAnomaly? CheckGet(Operation get)
     {
         var session = _sessions[get.Client];
         if (Newest(session, get.Key) is { } seen)
@@ -77,14 +113,13 @@ internal sealed class SessionReplay
             if (seen.Operation.Version > get.Version) return TooOld(session, seen, get);
         }
 
-        if (get is { Version: 0, Value: null }) return null;
+        if (FindsNothing(get)) return null;
         if (Shown(get) is not { } put) return Dishonest("a get shows a value or a stamp that no put had", get);
         if (put.Operation.Value != get.Value)
             return Dishonest("a get shows the stamp of one put and the value of another", put.Operation, get);
         if (put.Operation.Call > get.Return) return Dishonest("a get shows a put that was called later", put.Operation, get);
-        session.Learn(get, put);
-        session.Add(get);
-        return null;
+        // The put may be called at the time of this return. What its session had seen is known only when the replay has reached that call.
+        return Advance(put.Operation.Client, SessionStep.CallOf(put.Operation));
     }
 
     private SessionPut? Shown(Operation get)

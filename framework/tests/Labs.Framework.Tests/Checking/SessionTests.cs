@@ -90,6 +90,85 @@ public sealed class SessionTests
         Assert.That(Broken(lost, Get(2, "k", "lost", 7, 20), Get(2, "k", "lost", 8, 30)), Is.EqualTo(SessionGuarantee.HonestStamps));
     }
 
+    [Test]
+    public void Of_two_operations_that_return_together_the_one_that_was_called_earlier_is_first()
+    {
+        var put = Put(1, "k", "a", 1, 10);
+        var get = Get(1, "k", null, 0, 10);
+
+        Assert.That(InBothOrders(get with { Call = 5, Return = 10 }, Instant(put)), Is.All.Null);
+        Assert.That(InBothOrders(put with { Call = 5, Return = 10 }, Instant(get)), Is.All.EqualTo(SessionGuarantee.ReadYourWrites));
+    }
+
+    [Test]
+    public void Operations_of_one_instant_may_have_happened_in_any_order()
+    {
+        var put = Instant(Put(1, "k", "a", 1, 10));
+        var newer = Instant(Put(1, "k", "b", 2, 10));
+
+        Assert.That(InBothOrders(put, Instant(Get(1, "k", null, 0, 10))), Is.All.Null);
+        Assert.That(InBothOrders(put, Instant(Get(1, "k", "a", 1, 10))), Is.All.Null);
+        Assert.That(InBothOrders(put, newer), Is.All.Null);
+        Assert.That(InBothOrders(put, newer, Get(1, "k", "a", 1, 10)), Is.All.EqualTo(SessionGuarantee.ReadYourWrites));
+    }
+
+    [Test]
+    public void A_get_learns_from_a_put_that_is_called_at_the_instant_of_its_return([Values(1, 3)] int writer, [Values(10, 11)] long end)
+    {
+        Operation[] history =
+        [
+            Put(writer, "first", "a", 1, 1), Put(writer, "second", "b", 2, 10) with { Return = end },
+            Get(2, "second", "b", 2, 9), Get(2, "first", null, 0, 20),
+        ];
+
+        Assert.That(InBothOrders(history), Is.All.EqualTo(SessionGuarantee.MonotonicWrites));
+    }
+
+    [Test]
+    public void A_coarse_clock_makes_no_right_history_wrong([Values(10, 50, 1_000)] int tick)
+    {
+        for (int seed = 0; seed < 300; seed++)
+        {
+            var history = Shuffled(Coarse(Generator(seed).Make(), tick), new Random(seed));
+
+            Assert.That(SessionChecker.Check(history).Anomaly?.InOneSentence(), Is.Null, () => $"seed {seed}");
+        }
+    }
+
+    [Test]
+    public void The_verdict_does_not_depend_on_the_order_of_the_lines([Values(10, 50)] int tick)
+    {
+        HashSet<bool> verdicts = [];
+        for (int seed = 0; seed < 300; seed++)
+        {
+            var generator = Generator(seed);
+            var history = generator.Make();
+            generator.PlantFault(history);
+            var random = new Random(seed);
+
+            bool[] areLegal = [.. Enumerable.Range(0, 5).Select(_ => Broken(Shuffled(Coarse(history, tick), random)) is null)];
+
+            Assert.That(areLegal, Is.All.EqualTo(areLegal[0]), () => $"seed {seed}");
+            verdicts.Add(areLegal[0]);
+        }
+
+        Assert.That(verdicts, Has.Count.EqualTo(2));
+    }
+
+    private static IEnumerable<Operation> Coarse(IEnumerable<Operation> history, int tick) =>
+        history.Select(operation => operation with { Call = operation.Call / tick, Return = operation.Return / tick });
+
+    private static Operation[] Shuffled(IEnumerable<Operation> history, Random random)
+    {
+        Operation[] shuffled = [.. history];
+        random.Shuffle(shuffled);
+        return shuffled;
+    }
+
+    private static Operation Instant(Operation operation) => operation with { Return = operation.Call };
+
+    private static SessionGuarantee?[] InBothOrders(params Operation[] history) => [Broken(history), Broken([.. history.Reverse()])];
+
     private static SessionGenerator Generator(int seed) =>
         new(seed) { Sessions = 2 + (seed % 5), Count = 20 + (seed % 60), Keys = 1 + (seed % 4) };
 
