@@ -22,11 +22,11 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
         get
         {
             if (IsOfOwnModel) return null;
-            var appends = Prefix.Reverse().TakeWhile(operation => operation.IsRead || operation.Kind == OperationKind.Append).Reverse()
-                .Where(operation => operation.Kind == OperationKind.Append);
-            string? read = Blocked.IsRead ? Blocked.Value : null;
-            return appends.FirstOrDefault(append => read is not null && read.Split(append.Value).Length != 2)
-                ?? Prefix.LastOrDefault(operation => !operation.IsRead);
+            var writes = Prefix.Where(operation => !operation.IsRead).ToList();
+            if (Blocked is not { IsRead: true, Value: { } read }) return writes.LastOrDefault();
+            int lastPut = writes.FindLastIndex(write => write.Kind != OperationKind.Append);
+            string start = writes.ElementAtOrDefault(lastPut)?.Value ?? "";
+            return new MissedAppend(start, writes[(lastPut + 1)..]).In(read) ?? writes.LastOrDefault();
         }
     }
 

@@ -67,6 +67,13 @@ public sealed class EvidenceTests
     [TestCase("0 1..2 append a\n0 3..4 append b\n0 5..6 append c\n1 7..8 get ac", "b")]
     [TestCase("0 1..2 append a\n0 3..4 append b\n0 5..6 append c\n1 7..8 get aabc", "a")]
     [TestCase("0 1..2 append a\n0 3..4 put b\n0 5..6 put c\n1 7..8 get b", "c")]
+    [TestCase("0 1..2 append a\n0 3..4 append ab\n0 5..6 append c\n1 7..8 get aab", "c")]
+    [TestCase("0 1..2 append a\n0 3..4 append ab\n0 5..6 append c\n1 7..8 get ac", "ab")]
+    [TestCase("0 1..2 append a\n0 3..4 append ab\n0 5..6 append c\n1 7..8 get aababc", "ab")]
+    [TestCase("0 1..2 append a\n0 3..4 append ab\n0 5..6 append c\n1 7..8 get aabcab", "ab")]
+    [TestCase("0 1..2 append a\n0 3..4 append b\n0 5..6 append ab\n1 7..8 get bab", "a")]
+    [TestCase("0 1..2 append a\n0 3..4 append a\n0 5..6 append b\n1 7..8 get aa", "b")]
+    [TestCase("0 1..2 put ab\n0 3..4 append a\n0 5..6 append b\n0 7..8 append c\n1 9..10 get abac", "b")]
     public void The_write_with_a_missing_or_repeated_effect_is_named(string history, string value) =>
         Assert.That(HistoryText.Check(SequentialModel.Kv, history).Contradictions.Single().Missed?.Value, Is.EqualTo(value));
 
