@@ -31,6 +31,7 @@ internal sealed class KvModel : SequentialModel
     {
         if (operation.Result != OperationResult.Ok)
             return $"a {OperationText.Name(operation.Kind)} of {Name} can't have the result '{OperationText.Name(operation.Result)}'";
-        return operation.Value is null && operation.Return is not null ? "it has no value" : null;
+        bool needsValue = !operation.IsRead || operation.Return is not null;
+        return needsValue && operation.Value is null ? "it has no value" : null;
     }
 }

@@ -23,6 +23,8 @@ public sealed class HistoryTests
 
     [TestCase("0 0..1 cas a b", "kv has no operation cas, only get, put, append")]
     [TestCase("0 0..1 put", "it has no value")]
+    [TestCase("0 0.. put", "it has no value")]
+    [TestCase("0 0.. append", "it has no value")]
     [TestCase("0 0..1 get a maybe", "a get of kv can't have the result 'maybe'")]
     public void A_model_refuses_invalid_operations_with_a_reason(string line, string expected)
     {
