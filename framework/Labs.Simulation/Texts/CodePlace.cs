@@ -36,7 +36,7 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     // The compiler moves lambdas and local functions: 'Raft.<>c.<Start>b__7_0' is a part of Raft.Start.
     private static string NameInSource(string method)
     {
-        string[] names = InterfaceName().Replace(method, "").Replace(".ctor", "ctor").Replace(".cctor", "cctor").Split('.', '+');
+        string[] names = MarkOfConstructor().Replace(InterfaceName().Replace(method, ""), "").Split('.', '+');
         int generated = Array.FindIndex(names, name => name.StartsWith('<'));
         if (generated < 1)
             return string.Join('.', names.TakeLast(2));
@@ -47,6 +47,10 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     // The interface of an explicit implementation, in a name that the compiler has generated.
     [GeneratedRegex(@"(?<=<)(?:\w+[.-])+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex InterfaceName();
+
+    // The dot of '.ctor' or '.cctor'. In the name of a generated class, the compiler writes it as a hyphen.
+    [GeneratedRegex(@"[.-](?=c?ctor\b)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex MarkOfConstructor();
 
     // A file of a lab's contract or suite.
     [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\](?:api|tests)(?:[/\\][^/\\]+){1,2}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

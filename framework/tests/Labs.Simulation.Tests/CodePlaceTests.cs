@@ -13,4 +13,11 @@ public sealed class CodePlaceTests
     [TestCase("Toy.Server.<Labs-Toy-IServer-Vote>d__7.MoveNext()")]
     public void An_explicit_implementation_has_the_name_of_its_method(string method) =>
         Assert.That(CodePlace.In($"   at {method} in Server.cs:line 12")?.Method, Is.EqualTo("Server.Vote"));
+
+    [TestCase("Toy.Server..ctor(INode node)", "Server.ctor")]
+    [TestCase("Toy.Server.<>c.<.ctor>b__1_0()", "Server.ctor")]
+    [TestCase("Toy.Server.<>c.<<-ctor>b__1_0>d.MoveNext()", "Server.ctor")]
+    [TestCase("Toy.Server.<>c.<<-cctor>b__1_0>d.MoveNext()", "Server.cctor")]
+    public void A_lambda_in_a_constructor_has_the_name_of_the_constructor(string method, string name) =>
+        Assert.That(CodePlace.In($"   at {method} in Server.cs:line 12")?.Method, Is.EqualTo(name));
 }
