@@ -22,7 +22,7 @@ internal static class Repetitions
     /// <returns>The place of the gap, and the number of removed events; 0 if there are too few repetitions to make room.</returns>
     public static (int Index, int Count) RemoveFrom(List<TraceEvent> events)
     {
-        int margin = events.Count / 20;
+        int margin = Math.Max(1, events.Count / 20);
         var (first, end) = (StartOfRepetitions(events) + margin, events.Count - margin);
         // An earlier gap has a later number than its neighbours.
         while (first < end && events[first].Variant == EventVariant.Gap)

@@ -285,6 +285,22 @@ public sealed class LimitTests
     }
 
     [Test]
+    public void A_tiny_trace_can_drop_repeated_messages([Range(8, 21)] int limit)
+    {
+        var world = Worlds.Make(new WorldOptions { Seed = 1, KeepTrace = true, TraceLimit = limit });
+        world.Add(1, node =>
+        {
+            node.Handle((Echo echo) => new Echoed(echo.Number));
+            node.Every(10.Milliseconds(), () => node.Start(() => node.Connect("n/0").CallAsync(new Echo(1))));
+        });
+
+        var result = world.RunFor(1.Seconds());
+
+        Assert.That(result.Failure, Is.Null);
+        Assert.That(result.Trace, Has.Count.LessThan(2 * limit));
+    }
+
+    [Test]
     public void A_trace_without_its_earliest_events_still_has_the_state_of_each_node()
     {
         var world = Worlds.Make(new WorldOptions { Seed = 1, KeepTrace = true, TraceLimit = 100 });
