@@ -8,10 +8,14 @@ internal class Effects<TContract> : DispatchProxy
     where TContract : class
 #pragma warning restore CA1852, MA0053
 {
-    private static readonly Dictionary<MethodInfo, Func<object?, object?>[]> Copiers = typeof(TContract).GetMethods()
+    // The methods of an interface don't include those that it inherits.
+    private static readonly MethodInfo[] Methods =
+        [.. typeof(TContract).GetInterfaces().Prepend(typeof(TContract)).SelectMany(contract => contract.GetMethods())];
+
+    private static readonly Dictionary<MethodInfo, Func<object?, object?>[]> Copiers = Methods
         .ToDictionary(m => m, m => m.GetParameters().Select(p => Copy.For(p.ParameterType)).ToArray());
 
-    private static readonly MethodInfo? Returning = typeof(TContract).GetMethods().FirstOrDefault(m => m.ReturnType != typeof(void));
+    private static readonly MethodInfo? Returning = Methods.FirstOrDefault(m => m.ReturnType != typeof(void));
 
     private Incarnation _owner = null!;
     private TContract _target = null!;
