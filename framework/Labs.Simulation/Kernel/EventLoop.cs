@@ -26,7 +26,8 @@ internal sealed class EventLoop(Kernel kernel)
     /// <summary>The number of events that have run.</summary>
     public long Events { get; private set; }
 
-    /// <summary>The incarnation whose code runs now; null while the simulator's code or an invariant runs.</summary>
+    /// <summary>The incarnation whose code runs now; null while the simulator's code runs.</summary>
+    /// <remarks>It is also null in an invariant, except while the invariant reads a server (<see cref="Enter"/>).</remarks>
     public Incarnation? Current { get; private set; }
 
     /// <summary>Whether a call of <see cref="RunUntil"/> is on the stack.</summary>
