@@ -48,15 +48,11 @@ public abstract partial class Cluster
     public NetworkProfile Profile
     {
         get => Network.Profile;
-        set
-        {
-            Network.Profile = value;
-            HasDuplicates |= value is { DuplicateRequestPerMille: > 0 };
-        }
+        set => Network.Profile = value;
     }
 
     /// <summary>Whether the network may have delivered a request twice so far.</summary>
-    public bool HasDuplicates { get; private set; }
+    public bool HasDuplicates => Network.HasDuplicates;
 
     /// <summary>The network's behaviour at the start of a trial and after all faults.</summary>
     public NetworkProfile Reliable { get; }
