@@ -33,7 +33,7 @@ public abstract class Workload<TClient>(Cluster cluster)
     }
 
     /// <summary>Stops all clients.</summary>
-    /// <returns>A task that completes when the pending operations have ended.</returns>
+    /// <returns>A task that completes when the pending operations have ended. It doesn't wait for a client that is down.</returns>
     public Task StopAsync()
     {
         IsOver = true;
@@ -70,7 +70,7 @@ public abstract class Workload<TClient>(Cluster cluster)
             }
             catch (NodeDownException)
             {
-                while (!client.IsUp)
+                while (!client.IsUp && !IsOver)
                     await cluster.PassAsync(10.Milliseconds());
             }
 

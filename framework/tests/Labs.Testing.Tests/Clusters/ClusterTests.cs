@@ -201,6 +201,42 @@ public sealed class ClusterTests
         Assert.That((run.Failure, run.Inconclusive), Is.EqualTo(((Failure?)null, (string?)null)));
     }
 
+    [Test]
+    public void A_workload_stops_although_a_client_is_down([Values] bool isDownForGood)
+    {
+        var run = SmallCluster.Run(3, async cluster =>
+        {
+            var work = new Work(cluster);
+            work.Start(cluster.Client);
+            await cluster.PassAsync(1.Seconds());
+            Action end = isDownForGood ? cluster.Client.Stop : cluster.Client.Crash;
+            end();
+            await cluster.PassAsync(1.Seconds());
+            await cluster.WithinAsync(1.Seconds(), "the last operation", "the client", work.StopAsync(), "see the handout");
+        });
+
+        Assert.That((run.Failure, run.Inconclusive), Is.EqualTo(((Failure?)null, (string?)null)));
+    }
+
+    [Test]
+    public void A_cluster_knows_of_duplicates_however_their_profile_was_set([Values("constructor", "cluster", "network")] string way)
+    {
+        var twice = NetworkProfile.Labrpc with { DuplicateRequestPerMille = 100 };
+        var trial = new Trial(new World(new WorldOptions { Seed = 1 }), Subject.None, 1);
+        var cluster = new ClusterWithProfile(trial, way == "constructor" ? twice : NetworkProfile.Labrpc);
+        Assert.That(cluster.HasDuplicates, Is.EqualTo(way == "constructor"));
+
+        if (way == "cluster")
+            cluster.Profile = twice;
+        if (way == "network")
+            cluster.Network.Profile = twice;
+        cluster.Profile = NetworkProfile.Labrpc;
+
+        Assert.That(cluster.HasDuplicates, Is.True);
+    }
+
+    private sealed class ClusterWithProfile(Trial trial, NetworkProfile reliable) : Cluster<NodeHandle>(trial, reliable, reliable);
+
     private sealed class Work(SmallCluster cluster) : Workload<SmallCluster.Handle>(cluster)
     {
         protected override async Task StepAsync(SmallCluster.Handle client, Random random)

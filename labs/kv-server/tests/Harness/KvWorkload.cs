@@ -44,7 +44,7 @@ internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string>
 
         async Task RestartsAsync()
         {
-            while (!client.IsUp)
+            while (!client.IsUp && !IsOver)
                 await cluster.PassAsync(10.Milliseconds());
         }
     }
