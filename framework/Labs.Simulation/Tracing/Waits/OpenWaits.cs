@@ -19,6 +19,7 @@ internal sealed class OpenWaits(Kernel kernel)
     private readonly Dictionary<Task, (TraceEvent Call, TraceEvent Return)> _returned = [];
     private readonly Dictionary<Exception, TraceEvent> _thrown = [];
     private TraceEvent? _overdue;
+    private bool _areNoted;
     private (long At, WaitDetail? Detail) _lacking;
     private (long At, Predicate<Task>? Has) _late;
 
@@ -154,8 +155,12 @@ internal sealed class OpenWaits(Kernel kernel)
     }
 
     /// <summary>Adds the scenario's wait to the trace, with its calls that have not returned, and the waits of the nodes' code.</summary>
+    /// <remarks>Only the first call does so. A final check may fail for lack of progress, too, but the run keeps its first end.</remarks>
     public void Note()
     {
+        if (_areNoted)
+            return;
+        _areNoted = true;
         var late = _late.At == kernel.Now ? _late.Has : null;
         // A check that names its operation has nothing to do with what the scenario is waiting for.
         var expected = _overdue ?? (Current is null || late is not null ? null : Current with { Wait = Lacking });
