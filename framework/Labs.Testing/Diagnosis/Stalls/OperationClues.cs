@@ -38,14 +38,15 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
         var link = activities.CallClues.MostTellingLink(current);
         bool isHeldUp = link is not null && activities.CallClues.IsHeldUp(link[^1]);
         var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == link![0].Target };
-        List<Evidence> rows = [.. activities.CallClues.NeverAsked(calls), .. tree.Rows(steps)];
+        // The end of the chain is nearest to the cause, so the calls that the operation has got past must come first.
+        List<Evidence> rows = [.. activities.CallClues.NeverAsked(calls), .. Diagnosis.InOrderOfTime(tree.Rows(steps))];
 
         List<Evidence> waits = [.. Waits(calls, pending)];
         if (waits.Count == 0 && recent.Count == 0)
             waits = [.. activities.Stopped("", pending, [.. run.ActivityOf(pending)], calls: [])];
         if (link is null)
             return [.. rows, .. waits];
-        // The end of the chain is nearest to the cause. A caller that pauses too long is not waiting for the reply.
+        // A caller that pauses too long is not waiting for the reply.
         List<Evidence> callee = [.. activities.CallClues.Callee(link)];
         return isHeldUp ? [.. rows, .. waits, .. callee] : [.. rows, .. Meanwhile(link, pending, tree), .. callee, .. waits];
     }
