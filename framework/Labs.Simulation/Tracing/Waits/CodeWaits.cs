@@ -16,7 +16,7 @@ internal sealed class CodeWaits(Kernel kernel)
 
     private readonly HashSet<int> _waitingLines = [];
     private readonly ConditionalWeakTable<Task, Awaited> _names = [];
-    private readonly ConditionalWeakTable<AsyncLock, Queue<(Task Turn, TraceEvent Asked)>> _locks = [];
+    private readonly ConditionalWeakTable<AsyncLock, LockQueue> _locks = [];
     private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<Wait>> _open = [];
     private readonly Dictionary<TimerTrail, (Incarnation Node, Wait Wait)> _timers = [];
 
@@ -67,16 +67,15 @@ internal sealed class CodeWaits(Kernel kernel)
     }
 
     /// <summary>Records that a line asks for a lock, which it holds as soon as the task is completed.</summary>
-    public void Enter(AsyncLock gate, Task turn, SourceLine line)
+    public void Enter(AsyncLock gate, Task entered, SourceLine line)
     {
         if (Running is not { } node)
             return;
+        var turn = new LockTurn(entered, Reserve(node, EventKind.Note, "asks for a lock, which other code then waits for", line));
         var queue = _locks.GetOrCreateValue(gate);
-        queue.Enqueue((turn, Reserve(node, EventKind.Note, "asks for a lock, which other code then waits for", line)));
-        while (queue.ElementAtOrDefault(1).Turn is { IsCompleted: true })
-            queue.Dequeue();
-        if (!turn.IsCompleted)
-            _names.TryAdd(turn, new Awaited(EventVariant.ForLock, "a lock") { Queue = queue });
+        queue.Add(turn);
+        if (!entered.IsCompleted)
+            _names.TryAdd(entered, new Awaited(EventVariant.ForLock, "a lock") { Queue = queue, Turn = turn });
     }
 
     /// <summary>Records that a line of the running node has set a timer.</summary>
@@ -161,6 +160,7 @@ internal sealed class CodeWaits(Kernel kernel)
     private void End(Wait wait)
     {
         wait.Lasted = Now - wait.Begin.At;
+        wait.For.Turn?.Resumed = Now;
         if (wait.For.Variant == EventVariant.ForDelay)
             wait.ClockRemark = kernel.Current?.Node.Clock.RemarkOnDelay(wait.Begin.At);
         var place = (wait.Begin.Node, wait.Begin.Source!);
@@ -182,7 +182,7 @@ internal sealed class CodeWaits(Kernel kernel)
             // A run can end in the instant in which a delay is over, but before its code has gone on.
             .Where(wait => wait.Task?.IsCompleted != true || wait.For.Variant == EventVariant.ForDelay)
             .OrderBy(wait => wait.Begin.Id).ToList();
-        var needed = all.Select(wait => wait.For.Holder?.Activity ?? 0).Concat(activities).ToHashSet();
+        var needed = all.Select(wait => wait.For.Holder?.Asked.Activity ?? 0).Concat(activities).ToHashSet();
         var open = all
             .GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, Own: needed.Contains(wait.Begin.Activity) ? wait.Begin.Activity : 0))
             .SelectMany(alike => alike.Take(AlikeMax).Union(alike.TakeLast(1)));
@@ -196,7 +196,7 @@ internal sealed class CodeWaits(Kernel kernel)
         bool hasAlarmAhead = wait is { Lasted: null, Alarm.Event.IsCancelled: false } && wait.Alarm.Due > Now;
         var holder = wait.Lasted is null ? wait.For.Holder : wait.Holder;
         if (holder is not null)
-            yield return holder;
+            yield return holder.Asked;
         yield return wait.Begin with
         {
             Text = wait.Lasted is { } time ? $"{time.TotalSeconds:0.###} s for {wait.For.What}" : $"for {wait.For.What}",
@@ -206,7 +206,8 @@ internal sealed class CodeWaits(Kernel kernel)
                 What = wait.For.What + wait.ClockRemark,
                 Lasted = wait.Lasted,
                 Timeout = hasAlarmAhead ? wait.Alarm!.Due - wait.Begin.At : null,
-                Event = holder?.Id ?? wait.For.Sent,
+                Event = holder?.Asked.Id ?? wait.For.Sent,
+                Held = holder?.HeldBetween(wait.Begin.At, Now),
             },
         };
     }
@@ -223,17 +224,19 @@ internal sealed class CodeWaits(Kernel kernel)
     {
         public int Sent { get; init; }
 
-        public Queue<(Task Turn, TraceEvent Asked)>? Queue { get; init; }
+        public LockQueue? Queue { get; init; }
 
-        public TraceEvent? Holder => Queue?.LastOrDefault(entry => entry.Turn.IsCompleted).Asked;
+        public LockTurn? Turn { get; init; }
+
+        public LockTurn? Holder => Queue?.Holder;
     }
 
     private sealed record Wait(Task? Task, Awaited For, int Segment)
     {
         public required TraceEvent Begin { get; set; }
 
-        /// <summary>The event that had taken the awaited lock when the wait began.</summary>
-        public TraceEvent? Holder { get; init; }
+        /// <summary>The caller that held the awaited lock when the wait began.</summary>
+        public LockTurn? Holder { get; init; }
 
         /// <summary>The delay or timeout that the activity had started, and not awaited, when the wait began.</summary>
         public Alarm? Alarm { get; init; }

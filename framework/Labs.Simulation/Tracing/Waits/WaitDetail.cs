@@ -25,9 +25,13 @@ public sealed record WaitDetail
     /// none.</summary>
     public IReadOnlyList<string>? State { get; init; }
 
+    /// <summary>For a wait for a lock, the part of that wait during which the caller of <see cref="Event"/> has held the lock.</summary>
+    internal TimeSpan? Held { get; init; }
+
     /// <summary>Whether all values of two waits are equal.</summary>
     public bool Equals(WaitDetail? other) => other is not null && (What, Lasted, Event) == (other.What, other.Lasted, other.Event)
-        && Timeout == other.Timeout && (Nodes ?? []).SequenceEqual(other.Nodes ?? []) && (State ?? []).SequenceEqual(other.State ?? []);
+        && (Timeout, Held) == (other.Timeout, other.Held)
+        && (Nodes ?? []).SequenceEqual(other.Nodes ?? []) && (State ?? []).SequenceEqual(other.State ?? []);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(What, Lasted, Event);

@@ -96,10 +96,9 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
         string asked = $"{handler}takes the lock";
         if (wait.Wait?.Lasted is null && !own.Exists(step => step is { Event: EventKind.Waits, Wait.Lasted: null }))
             return [new($"{asked}, and never releases it", taken), .. ExceptionFinder.StallingIn(own) ?? []];
-        var until = wait.Wait?.Lasted is { } time ? own.FindLast(step => step.At <= wait.At + time) ?? taken : null;
-        var (from, to) = (own.FirstOrDefault()?.At ?? wait.At, until is null ? run.End : until.At + (until.Wait?.Lasted ?? default));
-        if ((to - from) * 2 < run.LengthOf(wait))
+        if (wait.Wait?.Held * 2 < run.LengthOf(wait))
             return [new("other callers hold the lock, one after the other", taken)];
+        var until = wait.Wait?.Lasted is { } time ? own.FindLast(step => step.At <= wait.At + time) ?? taken : null;
         return Activity("while it holds the lock, ", taken, until).Prepend(new Evidence(asked, taken) { Relevance = Relevance.Aside });
     }
 
