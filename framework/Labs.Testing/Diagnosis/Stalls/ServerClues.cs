@@ -128,7 +128,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
         {
             var events = run.Events.Where(happened => late.Contains(happened.Node) && run.IsCurrent(happened));
             var thrown = ExceptionFinder.StallingIn(events) ?? [];
-            var none = new Evidence($"no request is ever sent{words.AsFarAsKept}{others}", run.Expected!);
+            var none = new Evidence($"no request is ever sent{others}{words.AsFarAsKept}", run.Expected!);
             // A single server has no peer to call, and only a model has a leader without any call.
             return run.Index.Nodes.Count == 1 || late.SelectMany(run.GroupOf).Any(run.Leads) ? thrown : [none, .. thrown];
         }
