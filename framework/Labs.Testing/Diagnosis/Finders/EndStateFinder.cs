@@ -73,8 +73,8 @@ internal sealed class EndStateFinder(FailureScene scene)
         var own = scene.StateOf(late);
         var theirs = scene.StateOf(other);
         var paths = _fields.Fields.Where(_fields.IsOfTestedLab).SelectMany(Members)
-            .Where(path => IsVariable(path) && SizeOf(own, path) != SizeOf(theirs, path) && SizeOf(own, path) + SizeOf(theirs, path) >= 0)
-            .OrderByDescending(path => Math.Abs(SizeOf(own, path)!.Value - SizeOf(theirs, path)!.Value))
+            .Where(path => IsVariable(path) && Distance(own, theirs, path) > 0)
+            .OrderByDescending(path => Distance(own, theirs, path))
             .Take(DifferencesMax)
             .Order()
             .ToList();
@@ -88,6 +88,9 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     // An object is a part of the server, such as its log. Its fields count like those of the server.
     private IEnumerable<int> Members(int field) => _fields.PartsOf(field).Where(part => !_fields.IsItem(part)).DefaultIfEmpty(field);
+
+    // Returns how far the sizes of a value on two servers are apart; 0 if one of them has no size.
+    private decimal Distance(NodeState one, NodeState other, int path) => Math.Abs((SizeOf(one, path) - SizeOf(other, path)) ?? 0);
 
     // Returns a number, or the length of a list or table that both servers use; null for other values.
     private decimal? SizeOf(NodeState state, int path)

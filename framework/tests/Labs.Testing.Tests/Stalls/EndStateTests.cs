@@ -1,6 +1,7 @@
 using Labs.Framework;
 using Labs.Simulation;
 using Labs.Testing.Tests.States;
+using Labs.Toy;
 using NUnit.Framework;
 
 namespace Labs.Testing.Tests.Stalls;
@@ -48,6 +49,26 @@ public sealed class EndStateTests
         Assert.That(rows[1], Does.StartWith("server 1: ").And.Contains(".b."));
     }
 
+    [TestCase(-1, 0)]
+    [TestCase(-5, -2)]
+    [TestCase(-1, 1)]
+    public void A_difference_of_negative_numbers_is_shown(int own, int other)
+    {
+        var subject = Subject.Load([FieldLab.Compile($$"""
+            public sealed class Toy : IToy
+            {
+                private int _index = 9;
+                public Toy(INode node) => node.Every(100.Milliseconds(), () => { _index = node.Id == 0 ? {{own}} : {{other}}; });
+                public string Ask(string question) => $"{_index}";
+            }
+            """)]);
+
+        var result = FieldLab.Run(subject, trial => new Group(trial).WaitForToysAsync());
+
+        var rows = Diagnosis.Of(result.Run)!.Evidence.Select(row => row.Text);
+        Assert.That(rows, Has.Member($"ends with _index = {own} (server 1: {other})"));
+    }
+
     private static List<string> Rows(Func<int, StateValue> stateOf)
     {
         var result = FieldLab.Run(Nothing, trial => new Group(trial).WaitAsync(stateOf));
@@ -58,6 +79,12 @@ public sealed class EndStateTests
 
     private sealed class Group(Trial trial) : Cluster(trial)
     {
+        public Task WaitForToysAsync()
+        {
+            Server[] servers = [.. World.AddGroup("toy", 2, (node, _) => Subject.Create<IToy>(node)).Select(node => new Server(node))];
+            return UntilAsync(1.Seconds(), "agreement", "all", () => AllHave(servers, _ => false), "see the handout");
+        }
+
         public Task WaitAsync(Func<int, StateValue> stateOf)
         {
             Server[] servers = [.. World.AddGroup("toy", 3, (node, _) => node).Select(node => new Server(node))];
