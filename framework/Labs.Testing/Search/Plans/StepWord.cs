@@ -94,7 +94,7 @@ public static partial class StepWord
             values => values.Count == 0 ? none : string.Join(", ", values.Select(word.Write)),
             text =>
             {
-                var read = text == none ? [] : text.Split(',', StringSplitOptions.TrimEntries).Select(word.Read).ToList();
+                var read = text == none ? [] : ItemsOf(text, word).Select(word.Read).ToList();
                 return (read.TrueForAll(one => one.IsRight) && read.Distinct().Count() == read.Count, read.ConvertAll(one => one.Value));
             },
             () => $"'{none}', or a list with commas and without repetitions, each {word.Expected()}")
@@ -112,8 +112,24 @@ public static partial class StepWord
         return list with
         {
             Write = values => list.Write([.. values.Distinct()]),
-            Read = text => list.Read(string.Join(", ", text.Split(',', StringSplitOptions.TrimEntries).Distinct())),
+            Read = text => list.Read(string.Join(", ", ItemsOf(text, word).Distinct())),
         };
+    }
+
+    // A value may contain commas itself. So an item ends at the first comma before which it is a right value.
+    private static IEnumerable<string> ItemsOf<T>(string list, StepWord<T> word)
+    {
+        int begin = 0;
+        for (int comma = list.IndexOf(','); comma >= 0; comma = list.IndexOf(',', comma + 1))
+        {
+            string item = list[begin..comma].Trim();
+            if (!word.Read(item).IsRight)
+                continue;
+            yield return item;
+            begin = comma + 1;
+        }
+
+        yield return list[begin..].Trim();
     }
 
     private static string Write(TimeSpan time) => time >= TimeSpan.FromSeconds(1)

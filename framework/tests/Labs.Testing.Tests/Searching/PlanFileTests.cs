@@ -55,6 +55,30 @@ public sealed class PlanFileTests
     }
 
     [Test]
+    public void Any_list_of_texts_is_read_back()
+    {
+        var texts = Gen.Char["a,, \"\\"].Array[0, 6].Select(letters => new string(letters));
+        var word = StepWord.ListOf(StepWord.Key);
+
+        Seeded(texts.Array[0, 5].Select(list => list.Distinct().ToArray()), list =>
+            word.Read(word.Write(list)) is (true, var read) && read.SequenceEqual(list));
+    }
+
+    [TestCase("5\" disk,tape ,  3\" disk", ExpectedResult = "5\" disk|tape|3\" disk")]
+    [TestCase("tape, pen, paper, 5\" disk", ExpectedResult = "tape|pen, paper|5\" disk")]
+    [TestCase("none", ExpectedResult = "")]
+    [TestCase("tape, tape", ExpectedResult = null)]
+    [TestCase("tape, pen", ExpectedResult = null)]
+    [TestCase("tape,", ExpectedResult = null)]
+    [TestCase("", ExpectedResult = null)]
+    public string? A_list_is_split_between_its_values(string text)
+    {
+        var word = StepWord.ListOf(StepWord.Choice<string>("MEDIUM", ["5\" disk", "3\" disk", "tape", "pen, paper"], name => name));
+
+        return word.Read(text) is (true, var values) ? string.Join('|', values) : null;
+    }
+
+    [Test]
     public void A_damaged_plan_gives_a_run_or_a_message_and_never_an_error_of_the_suite()
     {
         var damage = Gen.Select(
