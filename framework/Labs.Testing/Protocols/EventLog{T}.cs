@@ -65,5 +65,5 @@ public sealed class EventLog<T> : IReadOnlyList<ProtocolEvent<T>>
         _first.TryAdd((happened.Server, content), happened);
     }
 
-    private static object? ContentOf(T value) => value is int or long or string ? value : ContentText.Of(value);
+    private static object? ContentOf(T value) => value is null or int or long or string ? value : ContentText.Of(value);
 }
