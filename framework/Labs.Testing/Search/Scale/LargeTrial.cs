@@ -12,6 +12,7 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
     private const int OneSleepsPercent = 30;
     private const int StoppedClocksRunPercent = 40;
     private const int EachTextPercent = 35;
+    private const int RepetitionsMin = 6;
 
     // A client that gives up after many attempts shows only if it stays awake while it waits.
     private const int NobodySleepsWhileWaitingPercent = 50;
@@ -76,7 +77,8 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
         }
 
         var change = dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
-        steps.Repeat(dice.OneOf(1, 1, 1, 2, 3), dice.Magnitude(6, repetitionsMax), change);
+        // If the search allows fewer repetitions than the smallest drawn number, the step stops at that limit.
+        steps.Repeat(dice.OneOf(1, 1, 1, 2, 3), dice.Magnitude(RepetitionsMin, Math.Max(RepetitionsMin, repetitionsMax)), change);
     }
 
     /// <summary>Draws the repetition or the long time now, even if the trial has had one.</summary>
