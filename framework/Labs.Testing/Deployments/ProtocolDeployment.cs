@@ -9,8 +9,10 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     private static readonly (FaultKind Kind, Harm Harm)[] RealFaults =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
+    private static readonly StepWord<int> TypedNumber = StepWord.Number(1, int.MaxValue);
+
     private readonly ProtocolDeclaration _protocol = Declare(type, Subject.None, servers: 3);
-    private readonly HashSet<string> _usedNumbers = [];
+    private readonly HashSet<int> _usedNumbers = [];
 
     public override ServiceModel Model { get; } = new Model<int>("no operations", 0);
 
@@ -54,7 +56,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
             return new CommandReply(CommandOutcome.Invalid, $"'{call.Arguments[0]}' is not a server; write 0 to {servers.Count - 1}");
         var typed = new TypedRequest(call.Name, [.. call.Arguments.Skip(1)]);
         var numbers = NewNumbersIn(typed);
-        if (numbers.Find(_usedNumbers.Contains) is { } used)
+        if (numbers.FindAll(_usedNumbers.Contains) is [var used, ..])
             return new CommandReply(CommandOutcome.Invalid, $"{used} has already been used, and this lab never repeats a number; write a new one");
         var reply = await node.Connect(servers[id]).CallAsync(typed);
         if (reply?.Outcome != CommandOutcome.Invalid)
@@ -62,10 +64,11 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         return reply ?? new CommandReply(CommandOutcome.NotDone, $"server {id} has not answered; 'status' shows the servers");
     };
 
-    private List<string> NewNumbersIn(TypedRequest typed)
+    private List<int> NewNumbersIn(TypedRequest typed)
     {
         var words = _protocol.Requests.First(one => one.Name == typed.Name).Words;
-        return [.. typed.Inputs.Where((_, i) => ReferenceEquals(words[i], _protocol.NewNumber))];
+        var read = typed.Inputs.Where((_, i) => ReferenceEquals(words[i], _protocol.NewNumber)).Select(TypedNumber.Read);
+        return [.. read.Where(number => number.IsRight).Select(number => number.Value)];
     }
 
     private static ProtocolDeclaration Declare(Type type, Subject subject, int servers) =>
@@ -77,7 +80,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         object?[] inputs = new object?[request.Words.Length];
         foreach (var (i, text) in typed.Inputs.Index())
         {
-            var word = ReferenceEquals(request.Words[i], protocol.NewNumber) ? StepWord.Number(1, int.MaxValue) : request.Words[i];
+            var word = ReferenceEquals(request.Words[i], protocol.NewNumber) ? TypedNumber : request.Words[i];
             bool fits = word.TryRead(text, out inputs[i]) || word.TryRead(StepWord.Text.Write(text), out inputs[i]);
             if (!fits)
                 return new CommandReply(CommandOutcome.Invalid, $"'{text}' doesn't fit into {typed.Name}; write {word.Expected}");

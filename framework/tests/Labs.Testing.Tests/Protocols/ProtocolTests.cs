@@ -133,7 +133,7 @@ public sealed class ProtocolTests
             string[] addresses = ["server/0", "server/1"];
             var prompt = world.AddGroup("client", 1, (node, _) => deployment.StartCommands(subject, node, addresses, null!))[0];
             await world.Tester.Delay(1.Seconds());
-            string[] lines = ["send 1 1 7", "send 0 1 7", "send 1 0 7", "leave 1"];
+            string[] lines = ["send 1 1 7", "send 0 1 7", "send 1 0 7", "send 1 0 07", "leave 1"];
             foreach (string[] words in lines.Select(line => line.Split(' ')))
             {
                 var call = new CommandCall(words[0], words[1..], Server: null);
@@ -146,7 +146,7 @@ public sealed class ProtocolTests
 
         Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
         Assert.That(shown.Select(line => line.Split([';', ','])[0]).SkipLast(1), Is.EqualTo(
-            ["server 1 can't name itself in send", "done", "7 has already been used", "done"]));
+            ["server 1 can't name itself in send", "done", "7 has already been used", "7 has already been used", "done"]));
         Assert.That(shown[^1], Is.EqualTo("shows left = true, shows last = 7"));
         Assert.That(console.Text, Is.EqualTo("deliver(7)\n"));
     }
