@@ -21,7 +21,7 @@ namespace Labs.Testing;
 public sealed class Subject
 {
     private readonly Assembly[] _assemblies = [];
-    private readonly ConcurrentDictionary<(Type Contract, int Arguments), ConstructorInfo> _constructors = new();
+    private readonly ConcurrentDictionary<Type, Type> _classes = new();
 
     private Subject(Assembly[] assemblies) => _assemblies = assemblies;
 
@@ -109,11 +109,9 @@ public sealed class Subject
         ArgumentNullException.ThrowIfNull(arguments);
         if (StandIns is not null)
             return (TContract)StandIns.Create(typeof(TContract), arguments);
-        // The constructor is cached, because finding it takes longer than creating an object.
-        var constructor = _constructors.GetOrAdd(
-            (typeof(TContract), arguments.Length),
-            static (key, given) => SubjectClass.FindConstructor(given._assemblies, key.Contract, given.arguments),
-            (_assemblies, arguments));
+        // The class is cached, because finding it takes longer than creating an object.
+        var found = _classes.GetOrAdd(typeof(TContract), static (contract, all) => SubjectClass.Find(all, contract), _assemblies);
+        var constructor = SubjectClass.FindConstructor(found, typeof(TContract), arguments);
         // Servers or clients that share an array could exchange notes in it.
         object[] own = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
         object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, own, culture: null);

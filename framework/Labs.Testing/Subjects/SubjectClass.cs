@@ -6,16 +6,13 @@ namespace Labs.Testing;
 /// <summary>Finds the class of a submission that implements a lab's contract, and its constructor.</summary>
 internal static class SubjectClass
 {
-    public static ConstructorInfo FindConstructor(Assembly[] assemblies, Type contract, object[] arguments)
-    {
-        var found = Find(assemblies, contract);
-        return found.GetConstructors().FirstOrDefault(constructor => Takes(constructor, arguments))
+    public static ConstructorInfo FindConstructor(Type found, Type contract, object[] arguments) =>
+        found.GetConstructors().FirstOrDefault(constructor => Takes(constructor, arguments))
             ?? throw new SubjectException(
                 $"{SourceName(found)} has no public constructor ({Signature(contract, arguments)}); " +
                 $"write `public {found.Name}({Signature(contract, arguments)})`.");
-    }
 
-    private static Type Find(Assembly[] assemblies, Type contract)
+    public static Type Find(Assembly[] assemblies, Type contract)
     {
         var implementing = Implementing(assemblies, contract);
         var usable = implementing.FindAll(type => type is { IsVisible: true, IsAbstract: false, ContainsGenericParameters: false });

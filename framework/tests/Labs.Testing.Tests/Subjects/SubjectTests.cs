@@ -58,6 +58,21 @@ public sealed class SubjectTests
     }
 
     [Test]
+    public void Each_object_is_created_by_the_constructor_that_takes_its_arguments()
+    {
+        var subject = Load("""
+            public class Mine(string said) : Labs.Toy.IToy
+            {
+                public Mine(int number) : this($"number {number}") { }
+                public string Ask(string q) => said;
+            }
+            """);
+
+        Assert.That(subject.Create<IToy>("text").Ask(""), Is.EqualTo("text"));
+        Assert.That(subject.Create<IToy>(7).Ask(""), Is.EqualTo("number 7"));
+    }
+
+    [Test]
     public void Each_object_gets_its_own_copy_of_an_array()
     {
         var subject = Load(
