@@ -29,6 +29,9 @@ public static class Release
     /// <summary>The oldest release in which a large trial repairs bad links at the same point as in this one.</summary>
     internal static string SameLinkRepairsSince => "1.13.0";
 
+    /// <summary>The oldest release in which a hidden plan that makes all clocks agree gives the same trial as in this one.</summary>
+    internal static string SameHiddenClocksSince => "1.18.0";
+
     /// <summary>Whether a text is a version of three numbers, such as <c>1.2.0</c>.</summary>
     public static bool IsVersion(string text) => Parse(text) is not null;
 

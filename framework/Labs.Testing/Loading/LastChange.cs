@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// forgery. It knows this from the "1.7.0" that this class returns.</para>
 /// <para>Trials change with the scenario's own code, but also with the framework, which chooses the steps of some scenarios. Whoever makes
 /// such a change writes the number of the coming release into a mark. The grader reads some marks itself, such as those of loosened rules.
-/// This class reads these five:</para>
+/// This class reads these six:</para>
 /// <list type="bullet">
 /// <item><see cref="ScenarioAttribute.ChangedIn"/>, for the code of one scenario;</item>
 /// <item><see cref="Release.SamePlansSince"/>, for the steps of all <i>searches</i>, which are the scenarios with random steps;</item>
@@ -16,26 +16,31 @@ namespace Labs.Testing;
 /// <item><see cref="Release.SameFinalReadsSince"/>, for the other scenarios of declared labs. Their steps are fixed, but at their end the
 /// framework chooses which stored data to read back;</item>
 /// <item><see cref="Lab.SearchesSince"/>, for one lab. Despite its name, it covers each scenario to which one of the three marks above in
-/// <see cref="Release"/> applies.</item>
+/// <see cref="Release"/> applies;</item>
+/// <item><see cref="Release.SameHiddenClocksSince"/>, for an instructor's hidden plans in which all clocks agree.</item>
 /// </list>
 /// <para>A change must keep this rule: the result is the latest of the releases that apply to the scenario. With an earlier one, a correct
 /// grade would fail its verification. With a later one, the verification would be less strict than it could be.</para>
 /// </remarks>
 internal static class LastChange
 {
-    /// <summary>Returns the release, such as "1.7.0"; null if none of the five marks names one for the scenario.</summary>
+    /// <summary>Returns the release, such as "1.7.0"; null if none of the six marks names one for the scenario.</summary>
     /// <param name="lab">The scenario's lab.</param>
+    /// <param name="scenario">The scenario.</param>
     /// <param name="changedIn">The scenario's <see cref="ScenarioAttribute.ChangedIn"/>, if it has one.</param>
-    /// <param name="isSearch">Whether the scenario has random steps.</param>
     /// <param name="isDeclaredLab">Whether the framework generates scenarios for the lab.</param>
-    public static string? Of(Lab lab, string? changedIn, bool isSearch, bool isDeclaredLab)
+    public static string? Of(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)
     {
-        string? frameworkChange = LastChangeOfFramework(isSearch, isDeclaredLab);
+        string? codeChange = changedIn;
+        if (scenario is { IsHidden: true, ParsedPlan: { } plan } && EqualClocks.IsIn(plan.Attempt.Schedule))
+            codeChange = Later(Release.SameHiddenClocksSince, changedIn);
+
+        string? frameworkChange = LastChangeOfFramework(scenario.IsSearch, isDeclaredLab);
         if (frameworkChange is null)
-            return changedIn;
+            return codeChange;
 
         string stepsChange = Later(frameworkChange, lab.SearchesSince);
-        return Later(stepsChange, changedIn);
+        return Later(stepsChange, codeChange);
     }
 
     /// <summary>Returns the release in which the framework last changed a scenario's steps; null if it chooses none of them.</summary>

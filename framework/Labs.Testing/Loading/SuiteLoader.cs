@@ -87,7 +87,7 @@ internal sealed class SuiteLoader
 
             // A plan has no code of its own, and so no attribute. DrawnSince is a public name, so it can't be renamed to LastChange.
             string? changedIn = _catalog.Kept.GetValueOrDefault(scenario.Name)?.Attribute.ChangedIn;
-            scenario.DrawnSince = LastChange.Of(_lab, changedIn, scenario.IsSearch, _catalog.IsDeclaredLab);
+            scenario.DrawnSince = LastChange.Of(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
         }
     }
 }

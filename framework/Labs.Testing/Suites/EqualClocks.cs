@@ -14,8 +14,11 @@ internal static class EqualClocks
 
     /// <summary>Whether the plan of a trial has the step, or will have it when it is drawn.</summary>
     public static bool IsPlanned(World world) => world.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind)
-        ? PlanStep.In(schedule.Keys!).Any(step => step.Text == Step)
+        ? IsIn(schedule)
         : world.RandomFor("equal clocks").Next(100) < Percent;
+
+    /// <summary>Whether a saved plan has the step.</summary>
+    public static bool IsIn(Schedule plan) => PlanStep.In(plan.Keys ?? []).Any(step => step.Text == Step);
 
     /// <summary>Sets the clocks if the plan has the step.</summary>
     public static void Prepare(World world)

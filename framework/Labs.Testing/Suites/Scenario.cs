@@ -170,7 +170,7 @@ public sealed class Scenario
     internal Task RunAsync(Trial trial)
     {
         trial = trial with { Part = Part };
-        if (IsSearch)
+        if (_drawsPlans)
             EqualClocks.Prepare(trial.World);
         return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
     }

@@ -68,7 +68,8 @@ public sealed class TieTests
         }
         """;
 
-    private static readonly Scenario Search = Submissions.LoadSuite(Source, ["Search_it"]).Scenarios[0];
+    private static readonly Suite Suite = Submissions.LoadSuite(Source, ["Search_it"]);
+    private static readonly Scenario Search = Suite.Scenarios[0];
     private static readonly Subject Toy = Submissions.Load(Submissions.Toy());
 
     [TestCase("clocks: 3, times: 2")]
@@ -89,8 +90,29 @@ public sealed class TieTests
         Assert.That(drawn.Select(Told).Distinct(), Is.EquivalentTo(["clocks: 3, times: 2", "clocks: 1, times: 2", "clocks: 1, times: 1"]));
     }
 
+    [TestCase("clocks: 3, times: 2", Tie)]
+    [TestCase("clocks: 1, times: 2", Agree)]
+    public void A_hidden_plan_has_the_same_clocks_as_its_search(string expected, string step)
+    {
+        var trial = TrialRunner.Run(HiddenPlan(step), Toy, seed: 1, new TrialOptions { KeepTrace = true });
+
+        Assert.That(Told(trial), Is.EqualTo(expected));
+    }
+
+    [TestCase(Tie, ExpectedResult = null)]
+    [TestCase(Agree, ExpectedResult = "1.18.0")]
+    public string? Only_a_hidden_plan_with_equal_clocks_has_a_release_mark(string step) =>
+        LastChange.Of(Suite.Lab, HiddenPlan(step), changedIn: null, isDeclaredLab: false);
+
     [Test]
     public void A_lab_need_not_say_that_a_release_has_changed_all_searches() => Assert.That(Search.DrawnSince, Is.EqualTo("1.7.0"));
+
+    private static Scenario HiddenPlan(string step)
+    {
+        const string Header = "format: labs-plan/1\nlab: toy\nscenario: Search_it\nservers: 3\nseed: 0x1";
+        var file = new MyPlan("exam.plan", $"{Header}\n{step}\nclient/0 reads\nclient/1 reads");
+        return PlanScenario.Create(file, Suite, new LabScenario("exam", 1, 1, Tolerance.None));
+    }
 
     private static TrialResult Run(Schedule schedule, ulong seed) =>
         TrialRunner.Run(Search, Toy, seed, new TrialOptions { Schedule = schedule, KeepTrace = true });
