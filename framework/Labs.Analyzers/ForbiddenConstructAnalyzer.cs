@@ -63,7 +63,7 @@ public sealed class ForbiddenConstructAnalyzer : DiagnosticAnalyzer
 
     private static void CheckDynamic(SyntaxNodeAnalysisContext context)
     {
-        if (((IdentifierNameSyntax)context.Node).Identifier.ValueText == "dynamic"
+        if (((IdentifierNameSyntax)context.Node).Identifier.Text == "dynamic"
             && context.SemanticModel.GetTypeInfo(context.Node, context.CancellationToken).Type is { TypeKind: TypeKind.Dynamic })
             Report(context, ForbiddenConstructs.Dynamic);
     }

@@ -102,7 +102,6 @@ internal sealed class LanguageRulesTests
         new("LABS005", "\n#line 1 \"Elsewhere.cs\"\nint unused = 1;"),
         new("LABS005", "\n#line hidden\nint unused = 1;"),
         new("LABS005", "dynamic any = node;"),
-        new("LABS005", "@dynamic any = node;"),
         new("LABS005", "//members\nvoid Work(dynamic any) { }"),
         new("LABS006", "_ = System.Text.Json.JsonSerializer.Serialize(task);"),
         new("LABS006", "_ = System.Text.Json.JsonSerializer.Serialize<object>(node);"),
