@@ -41,8 +41,12 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
         Write(ResultsLayout.ResultName, result);
     }
 
-    /// <summary>Writes the student's report.</summary>
-    public void Write(StudentReport report) => results.Write(Path.Combine(name, "report.txt"), stream => TextFile.Write(stream, report));
+    /// <summary>Writes the student's report. In a preview, this may be the folder's first file.</summary>
+    public void Write(StudentReport report)
+    {
+        OutputFile.CreateFolder(Folder);
+        results.Write(Path.Combine(name, "report.txt"), stream => TextFile.Write(stream, report));
+    }
 
     /// <summary>Replaces the pictures of the failures.</summary>
     public void WritePictures(IReadOnlyDictionary<string, byte[]> pages)

@@ -32,6 +32,21 @@ public sealed class FeedbackTests
     }
 
     [Test]
+    public void A_preview_reports_on_submissions_that_cannot_be_run()
+    {
+        using var course = new EchoClass();
+        course.Write("ana", "class Theirs {");
+        Directory.CreateDirectory(course.PathOf("class/ben"));
+        File.WriteAllText(course.PathOf("class/ben/report.pdf"), "");
+
+        var outcome = course.Grade("out", "--preview", "1");
+
+        Assert.That(outcome.Error, Is.Empty);
+        Assert.That(outcome.Output.WithSlashes(), Does.Contain("\nout/index.html has preliminary results after "));
+        Assert.That(course.Files("out").Keys.Select(file => file.WithSlashes()), Is.SupersetOf(["ana/report.txt", "ben/report.txt"]));
+    }
+
+    [Test]
     [Category("Thorough")]
     public void Feedback_never_replaces_submissions_or_results_and_changes_are_still_listed_afterwards()
     {
