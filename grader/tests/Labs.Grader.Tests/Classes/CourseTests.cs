@@ -68,6 +68,18 @@ public sealed class CourseTests
     }
 
     [Test]
+    public void A_damaged_result_does_not_stop_the_totals()
+    {
+        AddLab("one", new([Member("ana")], Submissions("ana")));
+        _folder.Write("one/ana/result.json", "damaged");
+        _folder.Write("course.csv", "results\none\n");
+
+        Run();
+
+        Assert.That(Totals("total"), Is.EqualTo(new[] { "30" }));
+    }
+
+    [Test]
     public void A_student_who_may_be_the_author_of_an_unknown_submission_has_no_total()
     {
         AddLab("one", new([Member("ana"), Member("ben")], Submissions("ana bne")));
