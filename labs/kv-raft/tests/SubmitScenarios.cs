@@ -174,8 +174,8 @@ public sealed class SubmitScenarios
         foreach (var (i, indexes) in fates.Concat(fates).Index())
             await LeadAgainAsync(cluster, indexes, round: 3 + i);
         await cluster.AgreeAsync(cluster.Servers);
-        if (cluster.Model is { } model)
-            await LeadAgainAtOnceAsync(cluster, model);
+        if (cluster.IsOnModel)
+            await LeadAgainAtOnceAsync(cluster);
     }
 
     /// <summary>After a restart of all servers, each machine has its old state, because Raft applies every command again.</summary>
@@ -262,7 +262,7 @@ public sealed class SubmitScenarios
     // A real Raft needs an election timeout to lead again, so a service that checks more often has released its callers by then. But the
     // contract promises no such time. On the model, the first leader is deposed, loses its entries, leads again, and promises their
     // indexes to new callers, all at one instant. So no regular check comes in between, however frequent it is.
-    private static async Task LeadAgainAtOnceAsync(MachineCluster cluster, ModelLog model)
+    private static async Task LeadAgainAtOnceAsync(MachineCluster cluster)
     {
         const int Callers = 3;
         var first = await cluster.LeaderAsync();
@@ -277,7 +277,7 @@ public sealed class SubmitScenarios
         // The second leader's entry replaces those of the first. No message says that it is committed, so the service doesn't get it yet.
         cluster.ConnectOnly(cluster.Except(second));
         cluster.Network.Join(second.Node, first.Node);
-        var election = model.On(first.Node)!.LeadAfterNextOfferAsync();
+        var election = cluster.LeadAfterNextOfferAsync(first);
         cluster.Submit(second);
         await Task.WhenAny(election, cluster.PassAsync(Rules.Election.Limit));
         var later = cluster.Submit(first, Callers);

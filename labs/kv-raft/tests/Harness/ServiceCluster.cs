@@ -11,13 +11,14 @@ public abstract class ServiceCluster : Cluster<Server>
     private const int UsualLag = 10;
 
     private readonly CommittedLog _committedLog = new();
+    private readonly ModelLog? _model;
 
     /// <summary>Starts the servers, in the first events after the scenario's first wait.</summary>
     private protected ServiceCluster(Trial trial)
         : base(trial)
     {
         Servers = [.. World.AddGroup("server", trial.Servers, Boot).Select(node => new Server(node))];
-        Model = Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
+        _model = Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
         World.ShowState(node => Servers.FirstOrDefault(server => server.Node == node) is { Status: not null } server
             ? node.Inspect<object, List<StateValue>>(_ => ShownState.Of(server.RaftAdapter!.Raft))
             : null);
@@ -37,8 +38,11 @@ public abstract class ServiceCluster : Cluster<Server>
     /// <summary>The last index that any Raft has applied.</summary>
     public int LastCommitted => _committedLog.Count;
 
-    /// <summary>The model of Raft on which the group runs; <see langword="null"/> if it runs on a real Raft.</summary>
-    internal ModelLog? Model { get; }
+    /// <summary>Whether the group runs on the model of Raft, instead of a real Raft.</summary>
+    internal bool IsOnModel => _model is not null;
+
+    /// <summary>On the model, lets a running server win an election as soon as it gets entries while the group has no leader.</summary>
+    internal Task LeadAfterNextOfferAsync(Server server) => _model!.On(server.Node)!.LeadAfterNextOfferAsync();
 
     /// <summary>Creates the student's object on a server's node.</summary>
     private protected abstract object Create(INode node, Server server, Func<IRaftHost, IRaft> startRaft);
@@ -52,7 +56,7 @@ public abstract class ServiceCluster : Cluster<Server>
         server.RaftAdapter = adapter;
         return Create(node, server, service => adapter.Start(service, StartRaft));
 
-        IRaft StartRaft(IRaftHost host) => Model is null ? Subject.Create<IRaft>(node, host) : new ReadingModelRaft(Model, node, host);
+        IRaft StartRaft(IRaftHost host) => _model is null ? Subject.Create<IRaft>(node, host) : new ReadingModelRaft(_model, node, host);
     }
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------

@@ -80,7 +80,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task<GetReply> LookAsync(string key) => BeginAsync("gets", key, () =>
     {
         var get = Node.InvokeAsync((IShardClerk clerk) => clerk.GetAsync(key));
-        _cluster.Results.NoteGet(this, key, get);
+        _cluster.NoteGet(this, key, get);
         return get;
     });
 

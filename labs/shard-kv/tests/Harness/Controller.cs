@@ -55,7 +55,7 @@ public sealed class Controller : NodeHandle
     private Task<Configuration> BeginQueryAsync()
     {
         var query = Node.InvokeAsync((IShardController controller) => controller.QueryAsync());
-        Cluster?.Results.NoteQuery(this, query);
+        Cluster?.NoteQuery(this, query);
         return query;
     }
 

@@ -1,3 +1,4 @@
+using Labs.KvRaftLab;
 using Labs.KvRaftLab.Tests;
 
 namespace Labs.ShardKvLab.Tests;
@@ -7,6 +8,7 @@ namespace Labs.ShardKvLab.Tests;
 /// checks all operations together, key by key.</remarks>
 public sealed class ShardCluster : Cluster
 {
+    private readonly ResultWatch _results = new();
     private readonly Trial _trial;
     private readonly List<Group> _groups = [];
     private readonly List<Client> _clients = [];
@@ -27,7 +29,7 @@ public sealed class ShardCluster : Cluster
             ? ShownState.Of(server)
             : null);
         World.ShowShards(Shards.Count, Shards.Of);
-        World.AtAnyEnd(Results.Check);
+        World.AtAnyEnd(_results.Check);
         World.AddExplanation(new OwnerWatch(_groups).Check);
     }
 
@@ -51,9 +53,6 @@ public sealed class ShardCluster : Cluster
     public TimeSpan CommandTime { get; set; }
 
     internal VersionedHistory History { get; }
-
-    /// <summary>The check that the results of queries, and of gets outside the history, are complete.</summary>
-    internal ResultWatch Results { get; } = new();
 
     /// <summary>The list in which the first client notes the address of each request to a group; <see langword="null"/> if it doesn't.
     /// Set it before that client starts.</summary>
@@ -169,6 +168,12 @@ public sealed class ShardCluster : Cluster
     internal static string Text(Configuration configuration) =>
         $"configuration {configuration.Number} with the owners {string.Join(' ', configuration.Owners)} "
         + $"and the groups [{string.Join(' ', configuration.Groups.Select(group => group.Id))}]";
+
+    /// <summary>Has the result of a query checked for completeness when the trial ends.</summary>
+    internal void NoteQuery(Controller controller, Task<Configuration> query) => _results.NoteQuery(controller, query);
+
+    /// <summary>Has the result of a get outside the history checked for completeness when the trial ends.</summary>
+    internal void NoteGet(Client client, string key, Task<GetReply> get) => _results.NoteGet(client, key, get);
 
     // ---- What must come ------------------------------------------------------------------------------------------------------
 
