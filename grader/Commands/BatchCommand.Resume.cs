@@ -23,42 +23,48 @@ internal sealed partial class BatchCommand
             IsQuiet = isQuiet,
         };
 
-    // 'batch RESULTS' is short for 'batch LAB DIR --out RESULTS --resume'.
+    // Adds the remembered options to a command line that continues the last run. 'batch RESULTS' always does so: it is short for
+    // 'batch LAB DIR --out RESULTS --resume'.
     private ParseResult Complete(ParseResult parsed)
     {
-        string first = parsed.GetResult(LabArgument)!.Tokens[0].Value;
-        bool isShort = parsed.GetValue(_class) is null && parsed.GetValue(_out) is null;
-        var folder = isShort ? Context.PathOf(first) : PathOf(parsed, _out);
+        string firstWord = parsed.GetResult(LabArgument)!.Tokens[0].Value;
+        bool isShortForm = parsed.GetValue(_class) is null && parsed.GetValue(_out) is null;
+        var folder = isShortForm ? Context.PathOf(firstWord) : PathOf(parsed, _out);
         if (folder is null) return parsed;
-        var options = OptionsOf(folder, parsed.GetValue(_quiet));
-        bool hasBatch = new ResultsFolder(folder).HasBatch;
-        string? lab = isShort ? options.ValueOf(LabArgument) : parsed.GetValue(LabArgument);
-        string? download = parsed.GetValue(_class) ?? options.ValueOf(_class);
-        if (hasBatch && options.ValueOf(LabArgument) is null)
-        {
-            Context.Print(
-                $"{folder} can't remember its options, because it has no {ResultsLayout.Options}; releases before 1.5.0 wrote none. Give "
-                + "--roster, --deadline, --grade-file, --feedback and all other options once more. Those that you leave out don't apply.");
-        }
 
+        var remembered = OptionsOf(folder, parsed.GetValue(_quiet));
+        bool hasBatch = new ResultsFolder(folder).HasBatch;
+        string? lastLab = remembered.ValueOf(LabArgument);
+        if (hasBatch && lastLab is null) TellThatOptionsAreLost(folder);
+
+        string? lab = isShortForm ? lastLab : parsed.GetValue(LabArgument);
+        string? download = parsed.GetValue(_class) ?? remembered.ValueOf(_class);
         if (lab is null || download is null)
             throw new InputException($"'{folder}' is not a results folder that remembers its lab and submissions; write labs batch LAB DIR --out RESULTS");
-        string lastLab = options.ValueOf(LabArgument) ?? lab;
-        if (hasBatch && lastLab != lab)
+
+        bool isOtherLab = lastLab is not null && lastLab != lab;
+        if (hasBatch && isOtherLab)
             throw new InputException($"{folder} is the results folder of another lab, {lastLab}; name another folder with --out");
-        // The options of another lab's dry run, such as its deadline, are not meant for this lab.
-        if (parsed.GetValue(_class) is not null && (!RefersToLastRun(parsed) || lastLab != lab))
+
+        // A full command line stands for itself unless it refers to the last run. The options of another lab's dry run never carry over.
+        bool standsForItself = parsed.GetValue(_class) is not null && (!RefersToLastRun(parsed) || isOtherLab);
+        if (standsForItself)
         {
-            // Otherwise the run is refused, and drops nothing.
-            if (!hasBatch || parsed.GetValue(_dryRun)) options.TellDropped(parsed);
+            // Without --resume, ResultsFolder.Open refuses to grade into a folder with results. Such a run drops no option.
+            bool willBeRefused = hasBatch && !parsed.GetValue(_dryRun);
+            if (!willBeRefused) remembered.TellDropped(parsed);
             return parsed;
         }
 
         List<string> arguments = [lab, download];
-        if (isShort) arguments.Add($"{_out.Name}={first}");
-        if (isShort && parsed.GetResult(_resume) is not { Implicit: false }) arguments.Add(_resume.Name);
-        return options.Complete(parsed, arguments, parsed.GetValue(_forget) ?? []);
+        if (isShortForm) arguments.Add($"{_out.Name}={firstWord}");
+        if (isShortForm && parsed.GetResult(_resume) is not { Implicit: false }) arguments.Add(_resume.Name);
+        return remembered.Complete(parsed, arguments, parsed.GetValue(_forget) ?? []);
     }
+
+    private void TellThatOptionsAreLost(UserPath folder) => Context.Print(
+        $"{folder} can't remember its options, because it has no {ResultsLayout.Options}; releases before 1.5.0 wrote none. Give "
+        + "--roster, --deadline, --grade-file, --feedback and all other options once more. Those that you leave out don't apply.");
 
     // Stores the options of a run, and returns the warning about those that a full command line has dropped.
     private IReadOnlyList<string> Remember(ParseResult completed, ResultsFolder results)

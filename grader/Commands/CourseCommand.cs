@@ -45,7 +45,7 @@ internal sealed class CourseCommand(CommandContext context)
         parsed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []);
         var (lateDays, export) = (parsed.GetValue(_lateDays), PathOf(parsed, _gradeFile));
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
-        var labs = CourseLab.ReadAll(course);
+        var labs = CourseFile.Read(course);
         string[] names = export is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
         // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
         string[] others = [.. names.Where(name => labs is not [var only] || name != only.Name)];

@@ -135,7 +135,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     {
         var cases = import.Authorship.Unresolved;
         if (cases.Count == 0) return;
-        if (import.Settings.Decisions.With(cases) is { } decisions) results.Write(Decisions.FileName, decisions);
+        if (import.Settings.Decisions.ToCsv(cases) is { } decisions) results.Write(Decisions.FileName, decisions);
         Context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
         foreach (var one in cases) Context.Print($"  {PlainText.Line(one.Problem)}.");
         Context.Print($"To decide, open {results.Folder.Combine(Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "

@@ -21,15 +21,14 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     private int _done;
 
     /// <summary>Prints how the class is read, and which submission counts for whom.</summary>
-    /// <param name="matching">The class.</param>
     /// <param name="hasFolder">Whether the table was written to the folder for the results.</param>
     /// <param name="checklist">What will change the points.</param>
-    public void PrintDryRun(ImportReport matching, bool hasFolder, Checklist checklist)
+    public void PrintDryRun(ImportReport import, bool hasFolder, Checklist checklist)
     {
-        foreach (string line in matching.Facts.Append("").Concat(matching.Table.Lines()).Concat(matching.Warnings())) Print(line);
+        foreach (string line in import.Facts.Append("").Concat(import.Table.Lines()).Concat(import.Warnings())) Print(line);
         foreach (string line in checklist.Lines()) Print(line);
-        foreach (string line in matching.Cases(hasFolder ? folder : null)) Write(line);
-        foreach (string line in OpenQuestion.Shortcut(matching.Questions)) Write(line);
+        foreach (string line in import.QuestionLines(hasFolder ? folder : null)) Write(line);
+        foreach (string line in OpenQuestion.Shortcut(import.Questions)) Write(line);
         string table = hasFolder ? $" {Path.Combine(folder, MatchingTable.FileName)} has the whole table." : "";
         Write($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
     }
@@ -97,7 +96,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     public void PrintSummary(IReadOnlyList<GradedSubmission> rows)
     {
         int full = rows.Count(row =>
-            row.Result is { } result && row.Hold is null && (row.FinalScore ?? row.Lateness.ScoreOf(result.Score)) >= result.MaxScore);
+            row.Result is { } result && row.Question is null && (row.FinalScore ?? row.Lateness.ScoreOf(result.Score)) >= result.MaxScore);
         int refused = rows.Count(row => row.Result?.Refusal is not null);
         int failed = rows.Count(row => row.Absence == GradeState.Failed);
         int waiting = rows.Count(row => row.Absence == GradeState.NotGraded);

@@ -27,18 +27,14 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     public IVersionGrader? Grader { get; init; }
 
     /// <summary>Lists the names of the submissions that need trials, because no stored result is kept for them.</summary>
-    public IReadOnlySet<string> Pending()
-    {
-        var kept = new KeptResults(request, results);
-        return request.Share.Where(submission => NeedsTrials(submission, kept)).Select(submission => submission.Name).ToHashSet();
-    }
+    public IReadOnlySet<string> Pending() => request.Share.Where(NeedsTrials).Select(submission => submission.Name).ToHashSet();
 
     /// <summary>Runs a few trials for each student to give early results.</summary>
     /// <remarks>The full grading reuses these trials.</remarks>
     /// <param name="trials">The number of trials of each scenario.</param>
     /// <param name="finished">Called for each graded student, from any thread.</param>
     /// <param name="cancel">Cancels the run.</param>
-    /// <returns>The preliminary results; null for a student if the grader failed.</returns>
+    /// <returns>The preliminary results. A submission on which the grader failed has a row without a result.</returns>
     public IReadOnlyList<GradedSubmission> Preview(int trials, Action<ClassSubmission> finished, CancellationToken cancel)
     {
         var previews = new ConcurrentDictionary<string, LabResult?>();
@@ -82,7 +78,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
             .Select(note => $"{note} Their scores and times are for the sources at its start. A resume reads them again.");
     }
 
-    private bool NeedsTrials(ClassSubmission submission, KeptResults kept)
+    private bool NeedsTrials(ClassSubmission submission)
     {
         var folder = results.Of(submission);
         if (request.Only is not null || !folder.HasResult) return true;
@@ -90,8 +86,9 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         {
             var stored = folder.Find();
             var row = request.Rules.Apply(submission, stored, folder.Find);
-            LabResult?[] candidates = [stored, folder.Find(row.Counted), row.Counted.Former?.Result];
-            bool isKept = row.Counted.OnlyResult is not null || candidates.OfType<LabResult>().Any(one => kept.Keeps(one, row.Counted));
+            LabResult?[] candidates = [stored, folder.Find(row.Counted), row.Counted.Recorded?.Result];
+            bool isKept = row.Counted.OnlyResult is not null
+                || candidates.OfType<LabResult>().Any(result => request.Kept.Keeps(result, row.Counted));
             return row.IsWaiting || !isKept;
         }
         catch (InputException)
@@ -112,7 +109,6 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         return isOutdated ? request.Rules.Apply(submission, null, folder.Find, GradeState.NotGraded) : row;
     }
 
-    // One thread grades a student from start to end, so that the worker starts only once.
     private void Each(Action<SubmissionGrading, ClassSubmission, CancellationToken> grade, CancellationToken cancel)
     {
         using var compiler = new Compiler(CompilerLimits.Default);

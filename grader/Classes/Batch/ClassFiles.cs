@@ -4,10 +4,9 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Classes;
 
 /// <summary>Writes the files about a whole class.</summary>
-/// <remarks>They depend only on the students' results, so interrupting and resuming the batch doesn't change them.</remarks>
+/// <remarks>They are written only after all grading, so interrupting and resuming the batch doesn't change them.</remarks>
 internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
 {
-    private readonly KeptResults _kept = new(request, results);
     private readonly UndueParts? _undue = UndueParts.Of(request);
 
     /// <summary>The platform's grade file to fill; null if there is none.</summary>
@@ -27,7 +26,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         DroppedOptions.Concat(_undue is { IsWarning: true } ? [_undue.Text] : []).Concat(GradeFile?.Warnings ?? []);
 
     /// <summary>Lists what a dry run knows of the scores to check.</summary>
-    public Checklist Plan(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };
+    public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };
 
     /// <summary>Says which grades are incomplete, or will be, in one message; there is none if all are complete.</summary>
     public IEnumerable<string> Incomplete(IReadOnlyList<GradedSubmission> rows)
@@ -66,7 +65,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         var filled = GradeFile?.Fill(scores, Teams(rows));
         var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
         string gradebook = Gradebook.Write(rows, others);
-        var known = rows.Where(row => row.Counted.Former is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted))
+        var known = rows.Where(row => row.Counted.Recorded is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted))
             .Select(row => row.Submission.Name).ToHashSet();
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: known));
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.Report(row))).ToList();
@@ -143,12 +142,12 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     }
 
     private IReadOnlyList<Grade> Others(IReadOnlyList<GradedSubmission> rows) =>
-        request.Rules.Others(rows.Max(row => row.Result?.MaxScore));
+        request.Rules.GradesWithoutSubmission(rows.Max(row => row.Result?.MaxScore));
 
     private string Overview(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, string[] notices, FilledGradeFile? filled) =>
         new OverviewPage(request.Suite.Suite.Lab, rows, others, request.Rules)
         {
-            Notices = [.. Warnings, .. notices, .. Incomplete(rows), .. _kept.Describe(rows)],
+            Notices = [.. Warnings, .. notices, .. Incomplete(rows), .. new ReleaseNotices(request, results).AfterGrading(rows)],
             Checks = Checks(filled),
             Problems = filled?.Problems ?? [],
         }.Write();

@@ -4,65 +4,30 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Grades one submission of a class, and writes the files.</summary>
+/// <summary>Grades one submission of a class, and writes the files of the version that counts.</summary>
 internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, IVersionGrader grader)
 {
-    private readonly KeptResults _kept = new(request, results);
-
     /// <summary>Grades the versions of a submission that may count, unless they have results for their current sources.</summary>
+    /// <param name="existed">Whether the result of the last run still counts, so that no file was written.</param>
     /// <returns>The result that counts.</returns>
     public LabResult Run(ClassSubmission submission, out bool existed, CancellationToken cancel)
     {
         var folder = results.Of(submission);
         string journal = folder.Journal();
-        var known = folder.Find();
-        var graded = new Dictionary<string, Graded>();
-        var unsaved = new List<SubmittedVersion>();
-        var counted = Choose();
-        // A result without sources is outdated as soon as another version has got a newer one.
-        if (counted.OnlyResult is not null) counted = Choose();
-        var own = Of(counted);
-        existed = ReferenceEquals(own.Result, known);
+        var cache = new ResultCache(submission, folder, request, grader, cancel);
+
+        var counted = GradeAndChoose(submission, cache);
+        // The first choice may have saved newer results of other versions. These outdate a result whose sources are lost.
+        if (counted.OnlyResult is not null) counted = GradeAndChoose(submission, cache);
+
+        var (graded, origin) = cache.GetOrGrade(counted);
+        existed = origin == ResultOrigin.CountedInLastRun;
         if (counted.IsOtherCommit) WriteCopy(counted);
-        if (!existed) Write(own);
+        if (!existed) WriteFiles(submission, counted, graded, cancel);
+
+        // Until the result is written, a resumed batch needs the journal.
         File.Delete(journal);
-        return own.Result;
-
-        SubmittedVersion Choose() => request.Rules.Choose(submission, version => Of(version).Result, known).Counted;
-
-        Graded Of(SubmittedVersion version)
-        {
-            if (graded.TryGetValue(version.Key, out var done)) return done;
-            // The next version takes over the journal, so an interruption would lose the last one.
-            Save();
-            var other = folder.Find(version);
-            var kept = new[] { known, other, version.Former?.Result }.FirstOrDefault(result => IsKept(result, version));
-            done = KeepOrGrade(submission, version, kept, cancel);
-            graded[version.Key] = done;
-            bool isStored = ReferenceEquals(done.Result, kept) && IsKept(other, version);
-            if (version.Hash.Length > 0 && !isStored) unsaved.Add(version);
-            bool hasSeveral = graded.Count > 1 || submission.Candidates.Count > 1 || version.IsOtherCommit;
-            if (hasSeveral) Save();
-            return done;
-        }
-
-        bool IsKept(LabResult? result, SubmittedVersion version) =>
-            request.Only is null && result is not null && _kept.Keeps(result, version) && !_kept.IsLeftOver(result, known);
-
-        void Save()
-        {
-            foreach (var version in unsaved) folder.Write(version, graded[version.Key].Result);
-            unsaved.Clear();
-        }
-
-        void Write(Graded one)
-        {
-            var timed = one with { Result = WithTime(one.Result, counted) };
-            if (counted.OnlyResult is not null) folder.WritePictures(new Dictionary<string, byte[]>());
-            var (result, grade) = counted.OnlyResult is null ? grader.Explain(submission, counted, timed, cancel) : timed;
-            var log = Log(request.Rules.PathOf(submission, counted), result, grade);
-            folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), log);
-        }
+        return graded.Result;
     }
 
     /// <summary>Runs a few trials of each scenario.</summary>
@@ -70,35 +35,54 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     /// <returns>The preliminary result of the first version, or its final one if that exists.</returns>
     public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
     {
-        var version = request.Rules.Choose(submission, _ => null).Counted;
-        return results.Of(submission).Find() is { } known && _kept.Keeps(known, version)
-            ? known
-            : version.OnlyResult ?? grader.Grade(submission, version, trials, cancel).Result;
+        var version = request.Rules.GradeAndChoose(submission, grade: _ => null).Counted.Open();
+        if (results.Of(submission).Find() is { } stored && request.Kept.Keeps(stored, version))
+            return stored;
+
+        return version.OnlyResult ?? grader.Grade(submission, version, trials, cancel).Result;
     }
 
-    // Neither a decided time nor one without a zone is stored, because the decision and the deadline's zone may still change.
-    private static LabResult WithTime(LabResult result, SubmittedVersion version) => result with
+    private static LabResult WithCommitAndTime(LabResult result, SubmittedVersion version) => result with
     {
         Commit = version.Git?.Value.Commit,
-        HandedInAt = version.At is { } at ? at.Zone is { } zone ? at.In(zone) : null : version.Git?.Value.At,
+        HandedInAt = TimeToStore(version),
         Notes = version.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
+    };
+
+    // Neither an override nor a time without a zone is stored, because the decision and the deadline's zone may still change.
+    private static DateTimeOffset? TimeToStore(SubmittedVersion version) => version.At switch
+    {
+        { Zone: { } zone } at => at.In(zone),
+        null => version.Git?.Value.At,
+        _ => null,
     };
 
     // The commands that replay a failure need the sources in a folder.
     private static void WriteCopy(SubmittedVersion version) =>
         OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
-    // A stored refusal may have been the machine's fault, and compiling again costs little.
-    private Graded KeepOrGrade(ClassSubmission submission, SubmittedVersion version, LabResult? kept, CancellationToken cancel)
+    private SubmittedVersion GradeAndChoose(ClassSubmission submission, ResultCache cache) =>
+        request.Rules.GradeAndChoose(submission, version => cache.GetOrGrade(version).Graded.Result, cache.LastResult).Counted.Open();
+
+    private void WriteFiles(ClassSubmission submission, SubmittedVersion counted, Graded graded, CancellationToken cancel)
     {
-        if (version.OnlyResult is { } only) return new Graded(kept ?? only);
-        if (kept is not null && (kept.Refusal is null || !request.Regrade)) return new Graded(kept);
-        var graded = grader.Grade(submission, version, previewTrials: null, cancel);
-        return kept is not null && kept.Refusal == graded.Result.Refusal ? new Graded(kept) : graded;
+        var folder = results.Of(submission);
+        graded = graded with { Result = WithCommitAndTime(graded.Result, counted) };
+
+        // Without sources, no failure can be replayed, and the pictures of another version must go.
+        if (counted.OnlyResult is null)
+            graded = grader.Explain(submission, counted, graded, cancel);
+        else
+            folder.WritePictures(new Dictionary<string, byte[]>());
+
+        var log = Log(request.Rules.PathOf(submission, counted), graded);
+        var report = request.Report(request.Rules.Apply(submission, graded.Result, folder.Find));
+        folder.Write(graded.Result, report, log);
     }
 
-    private IEnumerable<string> Log(UserPath sources, LabResult result, GradeRequest? grade)
+    private IEnumerable<string> Log(UserPath sources, Graded graded)
     {
+        var (result, grade) = graded;
         yield return $"submission: {PlainText.Line(Path.GetFileName(sources))}";
         yield return $"graded as: {request.Settings()}";
         if (grade is not null) yield return $"sources: {grade.Submission.Files} files, hash {grade.Submission.SourceHash}";

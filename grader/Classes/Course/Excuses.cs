@@ -10,7 +10,8 @@ namespace Labs.Grader.Classes;
 /// <param name="labs">The names of the labs, and of the lines of the course file.</param>
 internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
 {
-    // The results don't list the parts that they lack, and the course may have dropped the lab.
+    // A column's name may have the letter of a part that was not graded. But the results list only the graded parts, and the lab itself
+    // may have left the course. So any letter from A to H is taken for a part.
     private static readonly LabPart[] PossibleParts = [.. "ABCDEFGH".Select(letter => new LabPart($"{letter}", $"part {letter}"))];
 
     private readonly GradeSheet? _sheet = GradeSheet.Of(Table.Read(gradeFile));
@@ -20,7 +21,7 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
     {
         if (ColumnOf(lab) is not { } column)
         {
-            string note = $"The column of {lab.Name} (line {lab.Line}) was not found in {gradeFile}, so it was not checked for excused students.";
+            string note = $"The column of {lab.Name} (line {lab.LineNumber}) was not found in {gradeFile}, so it was not checked for excused students.";
             if (_sheet is not MoodleSheet) note += " If the file has that column, write the assignment's name in the line's column 'name'.";
             return lab with { Notes = [.. lab.Notes, note] };
         }
@@ -48,22 +49,36 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
     private GradeColumn? ColumnOf(CourseLab lab)
     {
         // All of Moodle's worksheets have the same heading, and this one is for the total.
-        if (_sheet is null or MoodleSheet) return null;
-        var columns = _sheet.Assignments;
-        string? filled = lab.Results is null ? null : BatchInputs.ColumnIn(lab.Results.Folder);
-        if (filled is not null && GradeColumn.Formerly(columns, filled) is { } same) return same;
+        if (_sheet is null or MoodleSheet)
+            return null;
 
+        return ColumnThatBatchFilled(_sheet.Assignments, lab) ?? ColumnByName(_sheet.Assignments, lab);
+    }
+
+    private static GradeColumn? ColumnThatBatchFilled(IReadOnlyList<GradeColumn> columns, CourseLab lab)
+    {
+        string? heading = lab.Results is null ? null : BatchInputs.ColumnIn(lab.Results.Folder);
+        return heading is null ? null : GradeColumn.Formerly(columns, heading);
+    }
+
+    // For example, the course file has a line named 'Election', whose results are for part A of the lab 'consensus'. Its column is
+    // 'Election', or else 'Consensus part A', or else one like 'Lab 3: Election'. A rule counts only if exactly one column fits it.
+    private GradeColumn? ColumnByName(IReadOnlyList<GradeColumn> columns, CourseLab lab)
+    {
+        string lineName = lab.Name;
+        string labName = lab.Results?.Batches[0].Lab ?? lineName;
         var parts = lab.Parts is [_, ..] ? new GradedParts(PossibleParts, lab.Parts, lab.IsWhole) : GradedParts.Unknown;
-        var ofLine = new LabNames(lab.Name, labs) { Parts = parts };
-        var ofLab = new LabNames(lab.Results?.Batches[0].Lab ?? lab.Name, [.. labs.Except([lab.Name])]) { Parts = parts };
-        var plain = columns.Where(column => NamesNothingElse(column, lab.Name, ofLab.Own)).ToList();
-        var sameName = Only(columns.Where(column => Names.Letters(column.Name) == Names.Letters(lab.Name)));
-        var ofParts = Only(plain.Where(column => column.IsForParts(ofLab)));
-        var withName = Only(plain.Where(column => ofLine.NamesOwn(column.Name) && !parts.AreNotMeantBy(column.Name, ofLab.Own)));
+        var byLineName = new LabNames(lineName, labs) { Parts = parts };
+        var byLabName = new LabNames(labName, [.. labs.Except([lineName])]) { Parts = parts };
+        var plain = columns.Where(column => NamesNothingElse(column, lineName, labName)).ToList();
+
+        var isLineName = Only(columns.Where(column => Names.Letters(column.Name) == Names.Letters(lineName)));
+        var hasLabAndParts = Only(plain.Where(column => column.IsForParts(byLabName)));
+        var hasLineName = Only(plain.Where(column => byLineName.NamesOwn(column.Name) && !parts.AreNotMeantBy(column.Name, labName)));
 
         // A line without a name is called like the lab, even if it has only some parts.
-        bool partsComeFirst = lab.Name == ofLab.Own && !lab.IsWhole;
-        return partsComeFirst ? ofParts ?? sameName ?? withName : sameName ?? ofParts ?? withName;
+        bool partsComeFirst = lineName == labName && !lab.IsWhole;
+        return partsComeFirst ? hasLabAndParts ?? isLineName ?? hasLineName : isLineName ?? hasLabAndParts ?? hasLineName;
     }
 
     // Any other word, such as 'quiz', may mean other work.

@@ -38,7 +38,7 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
     {
         if (repeats.Count == 0) yield break;
         yield return "Warning: decide on these cases before you use the totals.";
-        foreach (var repeat in repeats) yield return $"  {course}, line {repeat.Later.Line}: {repeat.Describe()}";
+        foreach (var repeat in repeats) yield return $"  {course}, line {repeat.Later.LineNumber}: {repeat.Describe()}";
         yield return "To count a part once, remove a line, or grade its submissions again into a new folder, with only the new parts after --part.";
         yield return $"{ResultsLayout.CopyAdvice}.";
         yield return $"If a line is meant to count a part again, write yes there, in a column '{Column}'.";

@@ -65,7 +65,7 @@ internal sealed record ImportSettings
     public Decisions Decisions { get; init; } = Decisions.None;
 
     /// <summary>Finds the attempt that the time beside a name is for, given the hashes in the download; null for the first one.</summary>
-    public Func<string, IReadOnlyList<string>, TimeOwner?> OwnerOfTime { get; init; } = (_, _) => null;
+    public Func<string, IReadOnlyList<string>, OverrideTarget?> FindOverrideTarget { get; init; } = (_, _) => null;
 
     /// <summary>The platform that the download is from; null to decide by its names.</summary>
     public Platform? Platform { get; init; }

@@ -29,7 +29,7 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersi
     public IReadOnlyList<SubmittedVersion> SetAside { get; init; } = [];
 
     /// <summary>The attempt that the time beside its name is for; null if nothing speaks against the usual one.</summary>
-    public TimeOwner? TimeOwner { get; init; }
+    public OverrideTarget? OverrideTarget { get; init; }
 
     /// <summary>All versions, whether or not they may count.</summary>
     public IEnumerable<SubmittedVersion> Versions => Candidates.Concat(SetAside);
@@ -61,13 +61,13 @@ internal sealed record SubmittedVersion : Inspection
     public string Label { get; }
 
     /// <summary>The name that it keeps after a new upload has replaced it.</summary>
-    public string LastingName => Former is { IsGone: true } ? Label : NameWithHash(Label, Hash);
+    public string LastingName => Recorded is { IsGone: true } ? Label : NameWithHash(Label, Hash);
 
     /// <summary>The folder or archive with the sources. It may be a copy, which exists only once the batch has begun.</summary>
     public UserPath Path { get; }
 
     /// <summary>The number of later attempts.</summary>
-    public int Age { get; init; }
+    public int AttemptsAgo { get; init; }
 
     /// <summary>The attempt's files and folders at the top of the download.</summary>
     public IReadOnlyList<Upload> Uploads { get; init; } = [];
@@ -76,19 +76,19 @@ internal sealed record SubmittedVersion : Inspection
     public IEnumerable<string> Entries => Uploads.Select(upload => upload.Entry.Name);
 
     /// <summary>Whether the platform marks the attempt as late; null if it has no such mark.</summary>
-    public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? Former?.IsLate;
+    public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? Recorded?.IsLate;
 
     /// <summary>The time of the attempt, if the download has it.</summary>
     public Moment? At { get; init; }
 
     /// <summary>The time that the instructor has decided, which replaces all others.</summary>
-    public Moment? DecidedAt { get; init; }
+    public Moment? TimeOverride { get; init; }
 
     /// <summary>What ties that time to it.</summary>
-    public TimeBasis TimeBasis { get; init; }
+    public OverrideKind OverrideKind { get; init; }
 
     /// <summary>The time beside the submission's name if that is for an attempt that this one has replaced; null for most.</summary>
-    public Moment? TimeOfReplaced { get; init; }
+    public Moment? OverrideOfReplaced { get; init; }
 
     /// <summary>Whether the download has its time, or says whether it is late.</summary>
     public bool IsTimedByDownload => At is not null || IsLate is not null;
@@ -100,10 +100,10 @@ internal sealed record SubmittedVersion : Inspection
     public Lazy<CloneState>? Git { get; init; }
 
     /// <summary>What the results folder knows about it; null for a version that was found in the download.</summary>
-    public FormerWork? Former { get; init; }
+    public RecordedWork? Recorded { get; init; }
 
     /// <summary>The result that stands in for its sources if these are gone, as before release 1.14.0; null for most.</summary>
-    public LabResult? OnlyResult => Sources.Count == 0 && Refusal is null ? Former?.Result : null;
+    public LabResult? OnlyResult => Sources.Count == 0 && Refusal is null ? Recorded?.Result : null;
 
     /// <summary>Whether the sources are from a commit that is not checked out.</summary>
     public bool IsOtherCommit { get; init; }
@@ -141,7 +141,7 @@ internal sealed record SubmittedVersion : Inspection
 
 /// <summary>The facts about a version that an earlier run has seen.</summary>
 /// <param name="Result">Its latest result; null if it was never graded.</param>
-internal sealed record FormerWork(LabResult? Result)
+internal sealed record RecordedWork(LabResult? Result)
 {
     /// <summary>Whether it is no longer among the attempts and folders of the download.</summary>
     public bool IsGone { get; init; }

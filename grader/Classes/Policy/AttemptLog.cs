@@ -2,18 +2,21 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Remembers the name and the time of each attempt, because the next download may no longer have it.</summary>
-internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> attempts)
+/// <summary>Remembers the name and the time of each attempt in <c>attempts.csv</c>, because the next download may no longer have
+/// it.</summary>
+/// <param name="entries">The file's rows, the oldest first. An attempt has one for each of its authors.</param>
+internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
 {
     private static readonly string[] Header = ["student", "login", "version", "submission_hash", "handed_in", "late"];
 
     /// <summary>The attempts, by the submission's name.</summary>
-    public ILookup<string, LoggedAttempt> BySubmission { get; } = attempts.ToLookup(one => one.Submission);
+    public ILookup<string, LoggedAttempt> BySubmission { get; } = entries.ToLookup(entry => entry.Submission);
 
     /// <summary>The names of the submissions that have counted for each login.</summary>
-    public ILookup<string, string> ByLogin { get; } = attempts.ToLookup(one => one.Login, one => one.Submission);
+    public ILookup<string, string> ByLogin { get; } = entries.ToLookup(entry => entry.Login, entry => entry.Submission);
 
-    /// <summary>Reads the record of a results folder. Before release 1.13.0, the gradebook had the attempts that counted.</summary>
+    /// <summary>Reads the log of a results folder. Before release 1.13.0, the gradebook had the attempts that counted.</summary>
+    /// <param name="deadline">The deadline, which settles the order of day and month; null if there is none.</param>
     /// <exception cref="InputException">The file is damaged.</exception>
     public static AttemptLog Read(UserPath folder, Moment? deadline = null)
     {
@@ -29,47 +32,84 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> attempts)
         return new([.. read]);
     }
 
-    /// <summary>Returns the file with the current attempts, which come last. A time that is in question is not recorded.</summary>
-    public string With(IEnumerable<GradedSubmission> rows, int maxScore)
+    /// <summary>Returns the file's text: the entries of attempts that are gone, and then new ones for the downloaded attempts.</summary>
+    public string ToCsv(IEnumerable<GradedSubmission> rows, int maxScore)
     {
-        List<LoggedAttempt> current = [];
-        HashSet<LoggedAttempt> renewed = [];
-        Dictionary<string, Moment?> corrected = [];
-        foreach (var (row, work) in rows.SelectMany(row => row.HandedIn.Union(row.SetAside), (row, work) => (row, work)))
-        {
-            var version = work.Open();
-            var time = work.Lateness;
-            bool isAmbiguous = TimeMeanings.OtherAttempts(work, row.HandedIn).Count > 0;
-            bool isClear = !isAmbiguous && !time.IsOutdated && time.Question(maxScore, othersHaveTimes: false) is null;
-            // The row with the submission's name may get the time of the next attempt.
-            if (version.Former is not null && time.IsBesideName && isClear) corrected[version.Label] = time.Time;
-            if (version is not { Former: null, Hash.Length: > 0 }) continue;
-
-            var old = BySubmission[row.Submission.Name].Where(one => one.Hash == version.Hash && one.MayBe(version)).ToList();
-            renewed.UnionWith(old);
-            var at = isClear ? time.Time : old.FirstOrDefault()?.At;
-            foreach (string login in row.Authors.Select(author => author.Login).DefaultIfEmpty(""))
-                current.Add(new LoggedAttempt(row.Submission.Name, login, work.Name, version.Hash, at, version.IsLate));
-        }
+        List<CurrentAttempt> attempts =
+        [
+            .. from row in rows
+               from work in row.HandedIn.Union(row.SetAside)
+               select new CurrentAttempt(row, work, IsTimeSettled(work, row, maxScore)),
+        ];
+        var downloaded = attempts.FindAll(attempt => attempt.Version is { Recorded: null, Hash.Length: > 0 });
+        var allEntries = entries.Except(downloaded.SelectMany(OldEntriesOf)).Union(downloaded.SelectMany(NewEntriesOf));
+        var overrides = OverridesOfGoneAttempts(attempts);
 
         var lines =
-            from one in attempts.Except(renewed).Union(current)
-            let late = one.IsLate switch { true => "yes", false => "no", null => "" }
-            select new[] { one.Submission, one.Login, one.Label, one.Hash, $"{corrected.GetValueOrDefault(one.Name, one.At)}", late };
+            from entry in allEntries
+            let at = overrides.GetValueOrDefault(entry.LastingName, entry.At)
+            let late = entry.IsLate switch { true => "yes", false => "no", null => "" }
+            select new[] { entry.Submission, entry.Login, entry.Label, entry.Hash, $"{at}", late };
         return "\uFEFF" + CsvFile.Write(lines.Prepend(Header).Select(line => line.Select(CsvFile.Plain)));
+    }
+
+    // A time that is in question is not logged, because a later run would take it for certain.
+    private static bool IsTimeSettled(WorkVersion work, GradedSubmission row, int maxScore) =>
+        CandidateAttempts.Find(work, row.HandedIn).Count == 0
+        && work.Lateness.Times.BoundToOtherSources is null
+        && work.Lateness.Question(maxScore, othersHaveTimes: false) is null;
+
+    // The instructor may reuse the submission's row in decisions.csv for the next attempt. So the log takes over that row's time.
+    private static Dictionary<string, Moment?> OverridesOfGoneAttempts(List<CurrentAttempt> attempts)
+    {
+        Dictionary<string, Moment?> byLastingName = [];
+        foreach (var attempt in attempts.Where(attempt => attempt.IsTimeSettled && attempt.Version.Recorded is not null))
+        {
+            var lateness = attempt.Work.Lateness;
+            if (lateness.Times.IsAttemptWithSubmissionOverride) byLastingName[attempt.Version.Label] = lateness.Time;
+        }
+
+        return byLastingName;
+    }
+
+    private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) =>
+        BySubmission[attempt.Row.Submission.Name].Where(entry => entry.Hash == attempt.Version.Hash && entry.MayBe(attempt.Version));
+
+    private IEnumerable<LoggedAttempt> NewEntriesOf(CurrentAttempt attempt)
+    {
+        var (row, work, isTimeSettled) = attempt;
+        var at = isTimeSettled ? work.Lateness.Time : OldEntriesOf(attempt).FirstOrDefault()?.At;
+        return
+            from login in row.Authors.Select(author => author.Login).DefaultIfEmpty("")
+            select new LoggedAttempt(row.Submission.Name, login, work.Name, attempt.Version.Hash, at, attempt.Version.IsLate);
+    }
+
+    // An attempt that this run has considered, whether it is in the download or was recorded earlier.
+    private sealed record CurrentAttempt(GradedSubmission Row, WorkVersion Work, bool IsTimeSettled)
+    {
+        public SubmittedVersion Version => Work.Open();
     }
 }
 
-/// <summary>An attempt that a download had, with one of its authors. Its label is empty if it is unknown.</summary>
+/// <summary>An attempt that a download had, with one of its authors.</summary>
+/// <param name="Label">Its file or folder, such as <c>lab.zip</c>; empty if an earlier release has not recorded it.</param>
+/// <param name="IsLate">Whether Canvas marked it as late; null for other platforms.</param>
 internal sealed record LoggedAttempt(string Submission, string Login, string Label, string Hash, Moment? At, bool? IsLate)
 {
-    /// <summary>The file or folder that had it.</summary>
-    public string Upload => Label.Length > 0 ? Label : Submission;
+    /// <summary>The label, or the submission's name if the label is unknown.</summary>
+    public string LabelOrSubmission => Label.Length > 0 ? Label : Submission;
 
     /// <inheritdoc cref="SubmittedVersion.LastingName"/>
-    public string Name => SubmittedVersion.NameWithHash(Upload, Hash);
+    public string LastingName => SubmittedVersion.NameWithHash(LabelOrSubmission, Hash);
 
-    /// <summary>Whether a version with the same sources may be this attempt. In Canvas, only the name shows a late repetition.</summary>
-    public bool MayBe(SubmittedVersion version) =>
-        version.IsLate != true || Label == version.Label.Trim() || (Label.Length == 0 && At is not null);
+    /// <summary>Whether a version with the same sources may be this attempt, and not a late repetition of it.</summary>
+    public bool MayBe(SubmittedVersion version)
+    {
+        if (version.IsLate != true)
+            return true;
+
+        // In Canvas, only the file's name shows a late repetition. Without a label, a time shows that the logged attempt was late, too.
+        bool wasLateWithoutLabel = Label.Length == 0 && At is not null;
+        return Label == version.Label.Trim() || wasLateWithoutLabel;
+    }
 }

@@ -6,44 +6,54 @@ namespace Labs.Grader.Classes;
 /// <remarks>It is found from the stored results, so no rule and no answer can hide it.</remarks>
 /// <param name="Points">Its points after the penalty, or the most that they could be if its time is unclear.</param>
 /// <param name="Text">Its name and its points, as a clause.</param>
-/// <param name="IsSetAside">Whether a decision or the chosen policy leaves it out.</param>
-internal sealed record BetterWork(decimal Points, string Text, bool IsSetAside)
+/// <param name="IsLeftOutOnPurpose">Whether an answer, an 'ignore' or <c>--attempts latest</c> is the reason why it doesn't count.</param>
+internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnPurpose)
 {
     /// <summary>Lists the work that beats some points, the best first. It grades nothing.</summary>
-    /// <param name="points">The points after the penalty, or the score that the instructor has set.</param>
-    /// <param name="stored">All graded work of the student.</param>
+    /// <param name="pointsToBeat">The points after the penalty, or the score that the instructor has set.</param>
+    /// <param name="recorded">All work of the student that earlier runs have recorded.</param>
     /// <param name="versions">The current versions, which have the exact times; null if no submission counts.</param>
-    /// <param name="rules">The course's rules.</param>
-    public static List<BetterWork> Find(decimal points, IEnumerable<WorkVersion> stored, VersionList? versions, CourseRules rules)
+    public static List<BetterWork> Find(decimal pointsToBeat, IEnumerable<WorkVersion> recorded, VersionList? versions, CourseRules rules)
     {
-        VersionList[] lists = versions is null ? [] : [versions, .. versions.Answers.Select(answer => answer.Others)];
         List<BetterWork> found = [];
-        foreach (var work in stored)
+        foreach (var work in recorded)
         {
-            if (work.Former is not { Result: { } result } former) continue;
+            if (work.Recorded?.Result is not { } result) continue;
             int storedScore = rules.Rubric.Apply(result).Score;
-            if (storedScore <= points) continue;
+            if (storedScore <= pointsToBeat) continue;
 
-            foreach (var version in CurrentOf(work, result, lists).DefaultIfEmpty(work))
+            foreach (var version in CurrentVersionsOf(work, result, versions).DefaultIfEmpty(work))
             {
+                // If this run has graded the version again, its new score replaces the stored one.
                 int score = version.Recall() is { HasResult: true } grade ? grade.Score : storedScore;
-                decimal most = version.Lateness.HighestScoreOf(score, lateDays: 0);
-                bool isAnswered = versions?.Answers.Any(answer => !answer.IsNewer(version)) == true;
-                bool isSetAside = isAnswered || former.IsIgnored || (versions is not null && rules.Attempts == AttemptPolicy.Latest);
-                if (most > points) found.Add(new BetterWork(most, VersionText.WouldGet(version, score, most), isSetAside));
+                decimal afterPenalty = version.Lateness.HighestScoreOf(score, lateDays: 0);
+                if (afterPenalty <= pointsToBeat) continue;
+
+                bool isOnPurpose = work.Recorded.IsIgnored || IsExcluded(version, versions, rules.Attempts);
+                found.Add(new BetterWork(afterPenalty, VersionText.WouldGet(version, score, afterPenalty), isOnPurpose));
             }
         }
 
         return [.. found.Distinct().OrderByDescending(work => work.Points).ThenBy(work => work.Text, StringComparer.Ordinal)];
     }
 
-    // Opening a commit runs Git, so the likely ones come first.
-    private static IEnumerable<WorkVersion> CurrentOf(WorkVersion work, LabResult result, VersionList[] lists)
-    {
-        var all = lists.SelectMany(list => list.HandedIn);
-        if (work.Former is { IsGone: false }) return all.Where(version => version.Open().Key == work.Open().Key);
+    // An answer excludes only the versions that the instructor could see when giving it.
+    private static bool IsExcluded(WorkVersion version, VersionList? versions, AttemptPolicy policy) =>
+        versions is not null && (policy == AttemptPolicy.Latest || versions.Answers.Any(answer => !answer.IsNewer(version)));
 
-        all = all.Concat(lists.SelectMany(list => list.Commits)).Concat(lists.SelectMany(list => list.History));
-        return all.Where(version => version.Open().IsOtherCommit && version.Open().IsSourceOf(result)).Take(1);
+    // Finds the versions of this run that have the sources of some recorded work: uploads or folders, or else a commit.
+    private static IEnumerable<WorkVersion> CurrentVersionsOf(WorkVersion work, LabResult result, VersionList? versions)
+    {
+        if (versions is null)
+            return [];
+
+        VersionList[] lists = [versions, .. versions.Answers.Select(answer => answer.LeftOut)];
+        var handedIn = lists.SelectMany(list => list.HandedIn);
+        if (work.Recorded is { IsGone: false })
+            return handedIn.Where(version => version.Open().Key == work.Open().Key);
+
+        // Opening a commit runs Git, so the likely ones come first.
+        var commits = handedIn.Concat(lists.SelectMany(list => list.CompetingCommits)).Concat(lists.SelectMany(list => list.AllCommits));
+        return commits.Where(version => version.Open().IsOtherCommit && version.Open().IsSourceOf(result)).Take(1);
     }
 }

@@ -4,33 +4,36 @@ namespace Labs.Grader.Classes;
 
 /// <summary>The course's rules, which turn the results of a student's work into a score.</summary>
 /// <remarks>
-/// <para>A student may have handed in several <i>versions</i>: uploads, folders or commits. <see cref="Choose"/> finds the version that
-/// counts, and <see cref="CountedWork"/> describes how. <see cref="Apply"/> adds the authors, and <see cref="Grade"/> applies the late
-/// penalty and the instructor's adjustments. Late days that all labs share are spent later, by <c>labs course</c>. Finally,
-/// <see cref="BetterWork"/> names all graded work that would get more points. <c>TermTruthTests</c> compares the scores with a plain
-/// calculation, on generated terms.</para>
-/// <para>A change must preserve this: if information is missing, the instructor is told. <see cref="Grade.Of"/> is the only code that turns
-/// facts into a score, and it keeps each <see cref="Fact"/> with its source. So the printed calculation and the instructor's list "Check
-/// before you upload" can't disagree with the score.</para>
-/// <para>To add a reason to that list, add it to <see cref="Reasons"/> and to <see cref="Reasons.All"/>; a student is listed under the
-/// first reason that matches. Create its fact in this class, in <see cref="Lateness"/> if it is about a time, or in
-/// <see cref="VersionText"/> if it is about other versions. Then add a case to <c>CourseRulesTests</c>, a disturbance to the generator of
-/// <c>TruthTests</c>, and the reason to <c>grader/reference/classes.md</c>.</para>
+/// <para>A student may have handed in several <i>versions</i>: uploads, folders or commits. A score takes four steps:</para>
+/// <list type="number">
+/// <item>Each version gets its time. An instructor's override comes first, then the roster, the download, a receipt and a commit's date
+/// (<see cref="VersionTimes"/>). A team's copies count from the earliest time (<see cref="TeamTimes"/>).</item>
+/// <item><see cref="GradeAndChoose"/> finds the version that counts (<see cref="CountedWork"/>).</item>
+/// <item><see cref="Apply"/> gives each author a <see cref="Grade"/>, with the late penalty and the instructor's adjustments. Late days
+/// that all labs share are spent later, by <c>labs course</c>.</item>
+/// <item><see cref="BetterWork"/> names all graded work that would get more points.</item>
+/// </list>
+/// <para>A change must preserve this: if information is missing, the instructor gets an <see cref="OpenQuestion"/>, and the score stays
+/// empty. <see cref="Grade.Of"/> is the only code that calculates a score, and it keeps the facts behind it (<see cref="ScoreFacts"/>), so
+/// the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on generated terms.</para>
 /// </remarks>
 internal sealed class CourseRules
 {
-    private readonly bool _haveTimes;
-    private readonly ILookup<string?, Recipient> _recipients;
+    private readonly bool _mostHaveTimes;
+
+    // By the name of the submission that counts for them.
+    private readonly ILookup<string, Recipient> _authors;
+    private readonly List<Recipient> _withoutSubmission;
 
     /// <summary>Makes the rules of a class.</summary>
     /// <exception cref="InputException">An adjustment fits no student.</exception>
     public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
         (Authorship, Deadline) = (authorship, deadline);
-        int timed = authorship.Submissions.Count(one =>
-            one.First is { At: not null } or { Git: not null } || authorship.Of(one).Any(author => author.ListedTime() is not null));
-        _haveTimes = timed * 2 > authorship.Submissions.Count;
-        _recipients = Recipient.All(authorship, adjustments ?? AdjustmentFile.None).ToLookup(one => one.Submission?.Name);
+        _mostHaveTimes = authorship.Submissions.Count(HasTime) * 2 > authorship.Submissions.Count;
+        var recipients = Recipient.All(authorship, adjustments ?? AdjustmentFile.None);
+        _authors = recipients.Where(recipient => recipient.Submission is not null).ToLookup(recipient => recipient.Submission!.Name);
+        _withoutSubmission = [.. recipients.Where(recipient => recipient.Submission is null)];
     }
 
     /// <summary>The authors of each submission.</summary>
@@ -42,13 +45,13 @@ internal sealed class CourseRules
     /// <summary>The lab's maximum points, which stand in for a result that is not known.</summary>
     public required int MaxScore { get; init; }
 
-    /// <summary>The sources that the times of the roster and the decisions are for.</summary>
-    public KnownTimes KnownTimes { get; init; } = KnownTimes.None;
+    /// <summary>The sources that the roster's times and the overrides are for.</summary>
+    public TimeBindings TimeBindings { get; init; } = TimeBindings.None;
 
     /// <summary>The versions that the instructor's answers are about.</summary>
     public SeenWork Seen { get; init; } = SeenWork.None;
 
-    /// <summary>The work that earlier runs have seen; null without a results folder.</summary>
+    /// <summary>The work that earlier runs have recorded; null without a results folder.</summary>
     public StoredWork? Stored { get; init; }
 
     /// <summary>The points of the scenarios.</summary>
@@ -57,241 +60,190 @@ internal sealed class CourseRules
     /// <summary>The rule for a student with several attempts.</summary>
     public AttemptPolicy Attempts { get; init; }
 
-    private List<Recipient> WithoutSubmission =>
-        field ??= [.. _recipients[null].Select(one => one with { Case = one.Case ?? MissingWork(one) })];
+    private TeamTimes TeamTimes => new(Authorship, Deadline, TimeBindings, MaxScore);
+
+    private List<Recipient> WithoutSubmissionAndAsked => field ??=
+        [.. _withoutSubmission.Select(student => student with { Question = student.Question ?? QuestionAboutVanishedWork(student) })];
 
     /// <summary>Chooses the version of a submission that counts.</summary>
-    /// <param name="submission">The submission.</param>
-    /// <param name="resultOf">Returns a version's stored result, or null. It is called only if that can change a score.</param>
-    /// <param name="last">The result that counted in the last run, which has the time that its sources had then; or null.</param>
-    public CountedWork Choose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> resultOf, LabResult? last = null)
+    /// <param name="grade">Returns a version's result, or null if it has none yet. In a batch, this compiles the version and runs its
+    /// trials, which takes minutes. So it is called only if the result can change a score.</param>
+    /// <param name="lastResult">The result that counted in the last run, which has the time that its sources had then; or null.</param>
+    public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
-        ClassSubmission[] team = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
-        var results = new VersionResults(MaxScore, ResultOf);
-        var graded = ReadStored([.. team.Select(copy => copy.Name)], [.. team.SelectMany(Authorship.Of)], results);
-        var replaced = graded.FindAll(version => version.Former is { MayCount: true });
-        var versions = new VersionFinder(submission, team, TimeOf, results, Seen).Find(replaced, Attempts);
-        versions = versions with { Stored = graded, Answers = [.. versions.Answers, .. AnswersAgainstOthers(submission, results)] };
-        return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _haveTimes);
+        ClassSubmission[] copies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
+        var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.OnlyResult));
+        var recorded = ReadRecorded([.. copies.Select(copy => copy.Name)], [.. copies.SelectMany(Authorship.Of)], results);
 
-        LabResult? ResultOf(SubmittedVersion version) =>
-            (resultOf(version) ?? version.OnlyResult) is { } stored ? Rubric.Apply(stored) : null;
+        var finder = new VersionFinder(submission, copies, LatenessOf, results, Seen);
+        var versions = finder.Find(replaced: recorded.FindAll(version => version.Recorded is { MayCount: true }), Attempts);
+        versions = versions with { Recorded = recorded, Answers = [.. versions.Answers, .. AnswersThatOverrule(submission, results)] };
+        return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _mostHaveTimes);
 
-        Lateness TimeOf(SubmittedVersion version) => LatenessOf(submission, team, version, GradedAt(version));
-
-        // A stored time may be that of another attempt with the same sources.
-        DateTimeOffset? GradedAt(SubmittedVersion version) =>
-            submission.Labels.Count < 2 && !version.IsOtherCommit && IsFor(last, version) ? last?.HandedInAt : null;
+        Lateness LatenessOf(SubmittedVersion version) =>
+            TeamTimes.LatenessOf(submission, copies, version, TimeWhenGraded(submission, version, lastResult));
     }
 
-    /// <summary>Applies the rules to a submission.</summary>
-    /// <param name="submission">The submission.</param>
+    /// <summary>Gives the authors of a submission their grades, from the results that exist. It runs no trials.</summary>
     /// <param name="stored">The result that counts; null before the grading, or if the grader failed.</param>
-    /// <param name="resultOf">Returns the stored result of one of several versions, or null.</param>
+    /// <param name="storedResultOf">Returns the stored result of one of several versions, or null.</param>
     /// <param name="absence">Why there is no result; see <see cref="GradedSubmission.Absence"/>.</param>
     public GradedSubmission Apply(
-        ClassSubmission submission, LabResult? stored, Func<SubmittedVersion, LabResult?>? resultOf = null, string? absence = null)
+        ClassSubmission submission, LabResult? stored, Func<SubmittedVersion, LabResult?>? storedResultOf = null, string? absence = null)
     {
-        var work = Choose(submission, version => IsFor(stored, version) ? stored : resultOf?.Invoke(version), stored);
-        var counted = work.Counted;
-        var result = stored is null ? null : Rubric.Apply(stored);
+        var work = GradeAndChoose(submission, version => IsFor(stored, version) ? stored : storedResultOf?.Invoke(version), stored);
+        var result = WithRubric(stored);
+        int score = result?.Score ?? AssumedScoreOf(work.Counted.Open());
 
-        // Until there is a result, the questions are asked as if the work got all points.
-        int expected = counted.IsUnchanged || counted.IsCloneWithoutLab ? 0 : MaxScore;
-        int score = result?.Score ?? expected;
-        bool getsNothing = score == 0 || counted.IsUnchanged;
-        var question = NewerWork(submission) ?? work.Question ?? (getsNothing ? WorkElsewhere(submission) : null);
         var authorQuestion = Authorship.CaseOf(submission.Name);
-        var recipients = _recipients[submission.Name].ToList();
-        bool areAllScoresSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
-        bool isClear = authorQuestion is null && question is null;
-        var replaced = work.Versions.Stored.Where(one => one.Former is { MayCount: true } or { IsIgnored: true });
-        var row = new GradedSubmission(submission, result)
+        var scoreQuestion = QuestionAboutScore(submission, work, score);
+        var authors = _authors[submission.Name].ToList();
+        bool areAllScoresSet = authors.Count > 0 && authors.TrueForAll(author => author.IsSet);
+        var row = RowOf(submission, work, result) with
         {
-            Counted = counted,
-            HandedIn = work.Versions.HandedIn,
-            SetAside = [.. work.Versions.Answers.Where(answer => answer.Submission is null).SelectMany(answer => answer.Others.HandedIn)],
-            Uploads = [.. UploadsOf(submission).Select(upload => upload.Times)],
-            Replaced = [.. replaced.Select(one => one.Name)],
-            Authors = Authorship.Of(submission),
-            Lateness = work.Version.Lateness,
-            IsWaiting = work.IsWaiting,
             Absence = result is null ? absence : null,
-            Facts = isClear ? [.. FactsOf(submission, work, score)] : [],
-            Hold = authorQuestion ?? (areAllScoresSet ? null : question),
+            Facts = authorQuestion is null && scoreQuestion is null ? [.. ScoreFacts.OfSubmission(submission, work, score)] : [],
+            Question = authorQuestion ?? (areAllScoresSet ? null : scoreQuestion),
         };
 
-        string state = row.Absence ?? (question is null ? GradeState.NotGraded : GradeState.Unresolved);
-        int? points = question is null ? result?.Score : null;
+        int? points = scoreQuestion is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
-        var grades = recipients.Select(one => WithBetterWork(Grade.Of(one, points, maxScore, work, FactsOf(row, one), state), work));
-        return row with { Grades = [.. grades] };
+        string stateWithoutScore = row.Absence ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
+        var grades =
+            from author in authors
+            select Grade.Of(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore);
+        return row with { Grades = [.. grades.Select(grade => WithBetterWork(grade, work))] };
     }
 
     /// <summary>Returns the place from which a version's failures can be replayed, even after the next download.</summary>
     public UserPath PathOf(ClassSubmission submission, SubmittedVersion version) => Stored?.CopyOf(submission, version) ?? version.Path;
 
-    /// <summary>Lists the students for whom no submission counts. They get points only by an adjustment.</summary>
-    /// <param name="maxScore">The maximum points of the others' results; null for those of the lab.</param>
-    public IReadOnlyList<Grade> Others(int? maxScore = null) =>
-        [.. WithoutSubmission.Select(one => WithBetterWork(WithoutWork(one, maxScore ?? MaxScore), work: null))];
+    /// <summary>Lists the grades of the students for whom no submission counts. They get points only by an adjustment.</summary>
+    /// <param name="maxScore">The maximum points of the other students' results; null for those of the lab.</param>
+    public IReadOnlyList<Grade> GradesWithoutSubmission(int? maxScore = null) =>
+        [.. WithoutSubmissionAndAsked.Select(student => WithBetterWork(GradeWithoutWork(student, maxScore ?? MaxScore), work: null))];
 
-    /// <summary>Lists all that the instructor must decide.</summary>
+    /// <summary>Lists all that the instructor must decide: first the authors, then the scores, and then work that has vanished.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
-        .. Authorship.Unresolved.Where(one => !IsSettled(one)),
-        .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
+        .. Authorship.Unresolved.Where(question => !IsSettledBySetScores(question)),
+        .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
-        .. WithoutSubmission.Select(one => one.Case).OfType<OpenQuestion>().Except(Authorship.Unresolved),
+        .. WithoutSubmissionAndAsked.Select(student => student.Question).OfType<OpenQuestion>().Except(Authorship.Unresolved),
     ];
-
-    // A new download lacks the files that the instructor had added, and a submission that was removed on the platform.
-    private OpenQuestion? MissingWork(Recipient recipient)
-    {
-        if (recipient is not { IsSet: false, Member: { } member }) return null;
-        var stored = ReadStored([], [member], new VersionResults(MaxScore, _ => null));
-        var gone = stored.Where(version => version.Former is { MayCount: true }).OrderBy(version => version.Open().Age).ToList();
-        return gone.Count == 0 ? null : VersionText.Missing(member, gone);
-    }
-
-    // Every grade passes through here, whatever has decided it. A student without a submission has 0 in the total.
-    private Grade WithBetterWork(Grade grade, CountedWork? work)
-    {
-        if (grade.State is not (GradeState.Graded or GradeState.NoSubmission)) return grade;
-        RosterStudent[] alone = grade.Recipient.Member is { } member ? [member] : [];
-        var stored = work?.Versions.Stored ?? ReadStored(grade.Recipient.Case?.Rows ?? [], alone, new VersionResults(MaxScore, _ => null));
-        return grade.With(BetterWork.Find(grade.AfterPenalty, stored, work?.Versions, this));
-    }
-
-    private List<WorkVersion> ReadStored(IReadOnlyList<string> names, RosterStudent[] team, VersionResults results) =>
-    [
-        .. from version in Stored?.Read(names, team) ?? []
-           let lateness = new Lateness(version.Label, version, authors: [], team, Deadline, KnownTimes)
-           select new WorkVersion(lateness, () => version, results) { Former = version.Former },
-    ];
-
-    private Grade WithoutWork(Recipient recipient, int maxScore)
-    {
-        if (recipient.Case is not null || Authorship.MayHaveWork)
-        {
-            string text = recipient.Case is null ? "unresolved: a submission whose author is unknown may be theirs" : GradeState.Unresolved;
-            return Grade.Of(recipient, points: null, maxScore, work: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
-        }
-
-        // An adjustment adds to no points.
-        int? points = recipient.Adjustments.Count > 0 ? 0 : null;
-        var fact = new Fact(GradeState.NoSubmission, Reasons.NoPoints);
-        return Grade.Of(recipient, points, maxScore, work: null, [fact], GradeState.NoSubmission);
-    }
-
-    private IEnumerable<Answer> AnswersAgainstOthers(ClassSubmission submission, VersionResults results)
-    {
-        RosterStudent[] team = [.. Authorship.Of(submission)];
-        foreach (var (other, decision) in Authorship.OverruledBy(submission))
-        {
-            yield return new VersionFinder(other, [other], TimeOf, results, Seen).LeftOutBy(decision);
-
-            Lateness TimeOf(SubmittedVersion version) =>
-                new(other.Name, version, Authorship.TimedOnlyBy(other), team, Deadline, KnownTimes);
-        }
-    }
 
     // A class that is known only by its names has no hashes to compare.
     private static bool IsFor(LabResult? result, SubmittedVersion version) =>
         result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
 
-    // A team has one score. If several members hand in its sources, they count from the earliest time, and with all extensions.
-    private Lateness LatenessOf(ClassSubmission submission, ClassSubmission[] copies, SubmittedVersion version, DateTimeOffset? gradedAt)
+    // With several attempts, the result's time may be that of another attempt with the same sources.
+    private static DateTimeOffset? TimeWhenGraded(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult) =>
+        submission.Labels.Count < 2 && !version.IsOtherCommit && IsFor(lastResult, version) ? lastResult?.HandedInAt : null;
+
+    private bool HasTime(ClassSubmission submission) =>
+        submission.First is { At: not null } or { Git: not null }
+        || Authorship.Of(submission).Any(author => author.ListedTime() is not null);
+
+    private LabResult? WithRubric(LabResult? stored) => stored is null ? null : Rubric.Apply(stored);
+
+    // Until there is a result, the questions are asked as if any work got all points.
+    private int AssumedScoreOf(SubmittedVersion version) => version.IsUnchanged || version.IsCloneWithoutLab ? 0 : MaxScore;
+
+    private List<WorkVersion> ReadRecorded(IReadOnlyList<string> submissions, RosterStudent[] team, VersionResults results) =>
+    [
+        .. from version in Stored?.Read(submissions, team) ?? []
+           select new WorkVersion(TeamTimes.LatenessOfRecorded(version, team), () => version, results) { Recorded = version.Recorded },
+    ];
+
+    private List<WorkVersion> ReadRecordedWithoutGrading(IReadOnlyList<string> submissions, RosterStudent[] team) =>
+        ReadRecorded(submissions, team, new VersionResults(MaxScore, grade: _ => null));
+
+    // The answers by which the instructor has preferred this submission to other ones of its authors.
+    private IEnumerable<Answer> AnswersThatOverrule(ClassSubmission submission, VersionResults results)
     {
-        RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
-        if (copies.Length == 1 || version.IsOtherCommit)
-            return new Lateness(submission.Name, version, TimedBy(submission, team), team, Deadline, KnownTimes) { GradedAt = gradedAt };
-
-        var times = copies.OrderBy(copy => TimeOf(copy).At ?? AssumedTime(copy.First)).Select(TimeOf).ToList();
-        var earliest = times[0];
-        bool costsPoints = earliest.ScoreOf(MaxScore) < MaxScore;
-        if (!costsPoints)
-            return earliest;
-
-        // A copy whose time is in question may be even earlier.
-        return times.Find(time => time.At is null && time.Question(MaxScore, othersHaveTimes: false) is not null) ?? earliest;
-
-        Lateness TimeOf(ClassSubmission copy) => new(copy.Name, copy.First, Authorship.Of(copy), team, Deadline, KnownTimes);
-
-        static DateTimeOffset AssumedTime(SubmittedVersion version) =>
-            version.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue;
+        RosterStudent[] team = [.. Authorship.Of(submission)];
+        foreach (var (other, decision) in Authorship.OverruledBy(submission))
+        {
+            var finder = new VersionFinder(other, [other], version => TeamTimes.LatenessOfOverruled(other, version, team), results, Seen);
+            yield return finder.LeftOutBy(decision);
+        }
     }
 
-    // Leaves out the members whose times in the roster are about an overruled submission.
-    private RosterStudent[] TimedBy(ClassSubmission submission, IEnumerable<RosterStudent> team)
+    private GradedSubmission RowOf(ClassSubmission submission, CountedWork work, LabResult? result)
     {
-        var elsewhere = Authorship.OverruledBy(submission).SelectMany(one => Authorship.TimedOnlyBy(one.Other));
-        return [.. team.ExceptBy(elsewhere.Select(member => member.Login), member => member.Login)];
+        var ownAnswers = work.Versions.Answers.Where(answer => answer.Submission is null);
+        var replaced = work.Versions.Recorded.Where(version => version.Recorded is { MayCount: true } or { IsIgnored: true });
+        return new GradedSubmission(submission, result)
+        {
+            Counted = work.Counted.Open(),
+            Lateness = work.Counted.Lateness,
+            IsWaiting = work.IsWaiting,
+            HandedIn = work.Versions.HandedIn,
+            SetAside = [.. ownAnswers.SelectMany(answer => answer.LeftOut.HandedIn)],
+            Replaced = [.. replaced.Select(version => version.Name)],
+            Uploads = [.. TeamTimes.LatestUploadsOf(submission).Select(upload => upload.Times)],
+            Authors = Authorship.Of(submission),
+        };
     }
 
-    private IEnumerable<(string Name, ListedTimes Times)> UploadsOf(ClassSubmission submission)
+    private OpenQuestion? QuestionAboutScore(ClassSubmission submission, CountedWork work, int score)
     {
-        var zone = Deadline?.Zone ?? Zones.OfMachine;
-        yield return (submission.Name, new ListedTimes(submission.First, TimedBy(submission, Authorship.Of(submission)), zone, KnownTimes));
-        foreach (var (other, _) in Authorship.OverruledBy(submission))
-            yield return (other.Name, new ListedTimes(other.First, Authorship.TimedOnlyBy(other), zone, KnownTimes));
-    }
+        if ((TeamTimes.QuestionAboutNewerUpload(submission) ?? work.Question) is { } question)
+            return question;
 
-    // A team has one score, so any member's newer upload holds it back.
-    private OpenQuestion? NewerWork(ClassSubmission submission) => Authorship.CopiesOf(submission).SelectMany(UploadsOf)
-        .Select(upload => upload.Times.NewerUpload?.QuestionAbout(upload.Name)).FirstOrDefault(question => question is not null);
+        // No points is a final score only if the student's work can't be anywhere else.
+        bool getsNothing = score == 0 || work.Counted.Open().IsUnchanged;
+        if (!getsNothing || Authorship.OtherWorkOf(submission) is not { } other)
+            return null;
 
-    private static IEnumerable<Fact> FactsOf(ClassSubmission submission, CountedWork work, int score)
-    {
-        var counted = work.Counted;
-        if (score > 0 && work.Version.Lateness.Describe(score) is { } time) yield return time;
-        foreach (var fact in work.Describe()) yield return fact;
-        if (submission.Labels.Count > 1)
-            yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", Reasons.Version);
-        if (counted.Ignored.Count > 0) yield return new($"not graded: {NameList.Of(counted.Ignored, ", ")}", Reasons.Version);
-        if (counted.Git?.Value.LaterBranch is { } branch) yield return new($"the branch {branch} has later work", Reasons.Version);
-    }
-
-    private List<Fact> FactsOf(GradedSubmission row, Recipient recipient)
-    {
-        string name = row.Submission.Name;
-        if (row.Hold is not null || row.Absence is not null) return [new(row.Absence ?? GradeState.Unresolved, Reasons.Open)];
-        var facts = row.Facts.ToList();
-        if (row is { Result.Score: 0 } or { Result: null, Counted: { IsUnchanged: true } or { IsCloneWithoutLab: true } })
-            facts.Insert(0, new(Standing.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario", Reasons.NoPoints));
-        if (row.IsIncomplete) facts.Insert(0, new(IncompleteGrade.Describe(row.Result!.HiddenPoints)));
-        if (recipient.Member is not { } member) return facts;
-        var kind = Authorship.ClaimsOf(row.Submission).First(claim => claim.Member.Login == member.Login).Kind;
-        if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))
-            facts.Add(new($"the points of {name}{SourceOfTeam(kind, member)}", Reasons.Team));
-        else if (Authorship.CopiesOf(row.Submission).Skip(1).Any())
-            facts.Add(new($"the team submitted the same sources several times, and the earliest time counts", Reasons.Team));
-        facts.AddRange(Authorship.OthersOf(member, name).Select(other => new Fact($"{name} counts, and {other} doesn't", Reasons.Version)));
-        facts.AddRange(member.Rows().Where(one => one.IsUnsent)
-            .Select(one => new Fact($"it is only a draft in Moodle ({one.Place})", Reasons.Version)));
-        return facts;
-    }
-
-    private static string SourceOfTeam(ClaimKind kind, RosterStudent member)
-    {
-        if (kind == ClaimKind.Decided)
-            return $" ({Decisions.FileName})";
-
-        return member.Group.Length > 0 ? $" (team: {member.Group})" : "";
-    }
-
-    // A case that holds back no submission is only about the scores of its students.
-    private bool IsSettled(OpenQuestion open) =>
-        open.Rows.All(name => Authorship.CaseOf(name) is null)
-        && _recipients[null].All(recipient => !ReferenceEquals(recipient.Case, open) || recipient.IsSet);
-
-    // No points is a final score only if the student's work can't be anywhere else.
-    private OpenQuestion? WorkElsewhere(ClassSubmission submission)
-    {
-        if (Authorship.OtherWorkOf(submission) is not { } other) return null;
         string problem = $"{submission.Name} gets no points, but {other.Name} may be from the same student";
-        return Authorship.CaseOf(other.Name) is { } open
-            ? new(QuestionKind.Author, problem, open.Fix, [])
+        return Authorship.CaseOf(other.Name) is { } aboutOther
+            ? new(QuestionKind.Author, problem, aboutOther.Fix, [])
             : new(QuestionKind.Score, problem, Authorship.Choose, [submission.Name, other.Name]);
+    }
+
+    // A new download lacks the files that the instructor had added, and a submission that was removed on the platform.
+    private OpenQuestion? QuestionAboutVanishedWork(Recipient recipient)
+    {
+        if (recipient is not { IsSet: false, Member: { } student })
+            return null;
+
+        var gone = ReadRecordedWithoutGrading([], [student])
+            .Where(version => version.Recorded is { MayCount: true })
+            .OrderBy(version => version.Open().AttemptsAgo)
+            .ToList();
+        return gone.Count == 0 ? null : VersionText.Missing(student, gone);
+    }
+
+    // A question that holds back no submission is only about the scores of its students.
+    private bool IsSettledBySetScores(OpenQuestion question) =>
+        question.Rows.All(name => Authorship.CaseOf(name) is null)
+        && _withoutSubmission.Where(student => ReferenceEquals(student.Question, question)).All(student => student.IsSet);
+
+    private Grade GradeWithoutWork(Recipient student, int maxScore)
+    {
+        if (student.Question is not null || Authorship.MayHaveWork)
+        {
+            string text = student.Question is null
+                ? "unresolved: a submission whose author is unknown may be theirs"
+                : GradeState.Unresolved;
+            return Grade.Of(student, points: null, maxScore, work: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
+        }
+
+        // An adjustment is added to 0 points. Without one, the score stays empty.
+        int? points = student.Adjustments.Count > 0 ? 0 : null;
+        var fact = new Fact(GradeState.NoSubmission, Reasons.NoPoints);
+        return Grade.Of(student, points, maxScore, work: null, [fact], GradeState.NoSubmission);
+    }
+
+    // Every grade passes through here, whatever has decided it. A student without a submission has 0 in the total.
+    private Grade WithBetterWork(Grade grade, CountedWork? work)
+    {
+        if (grade.State is not (GradeState.Graded or GradeState.NoSubmission))
+            return grade;
+
+        RosterStudent[] alone = grade.Recipient.Member is { } student ? [student] : [];
+        var recorded = work?.Versions.Recorded ?? ReadRecordedWithoutGrading(grade.Recipient.Question?.Rows ?? [], alone);
+        return grade.With(BetterWork.Find(grade.AfterPenalty, recorded, work?.Versions, this));
     }
 }

@@ -48,13 +48,13 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
 
         // A score that the instructor has set doesn't depend on the work, or on its time.
         decimal[] added = [.. recipient.Adjustments.Where(one => !one.IsOverride).Select(one => one.Points)];
-        if (recipient.Override is { } set)
+        if (recipient.ScoreOverride is { } set)
             return Graded(recipient, new ScoreSum(set.Points, AfterPenalty: set.Points, added), maxScore, facts: []);
 
         if (points is not { } earned)
             return new Grade(recipient, null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
 
-        var sum = new ScoreSum(earned, AfterPenalty: work?.Version.Lateness.ScoreOf(earned) ?? earned, added);
+        var sum = new ScoreSum(earned, AfterPenalty: work?.Counted.Lateness.ScoreOf(earned) ?? earned, added);
         var later = work?.WithLateDays ?? LateDayScores.None;
         return Graded(recipient, sum, maxScore, facts) with
         {
@@ -66,7 +66,8 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <summary>Names the work that would get more points. A set score sets no work aside, because it may be older than the work.</summary>
     public Grade With(IReadOnlyList<BetterWork> better)
     {
-        var facts = better.Select(work => new Fact(work.Text, work.IsSetAside && Recipient.Override is null ? null : Reasons.Better));
+        var facts = better.Select(work =>
+            new Fact(work.Text, work.IsLeftOutOnPurpose && Recipient.ScoreOverride is null ? null : Reasons.Better));
         return this with { Facts = [.. Facts, .. facts], BetterPoints = better.Max(work => (decimal?)work.Points) };
     }
 

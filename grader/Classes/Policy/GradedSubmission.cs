@@ -17,7 +17,7 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     public IReadOnlyList<WorkVersion> SetAside { get; init; } = [];
 
     /// <summary>The roster's times for its latest upload, and for those of teammates that a decision leaves out.</summary>
-    public IReadOnlyList<ListedTimes> Uploads { get; init; } = [];
+    public IReadOnlyList<RosterTimes> Uploads { get; init; } = [];
 
     /// <summary>The names of the uploads that the download no longer has.</summary>
     public IReadOnlyList<string> Replaced { get; init; } = [];
@@ -41,7 +41,7 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     public IReadOnlyList<Grade> Grades { get; init; } = [];
 
     /// <summary>Why the points don't count yet; null if they do.</summary>
-    public OpenQuestion? Hold { get; init; }
+    public OpenQuestion? Question { get; init; }
 
     /// <summary>Whether the result lacks the course's hidden scenarios.</summary>
     public bool IsIncomplete => Result?.HiddenPoints > 0;

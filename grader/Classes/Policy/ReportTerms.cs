@@ -15,7 +15,7 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
             if (!haveAuthorsOneScore)
                 return string.Join("; ", graded.Grades.Select(grade => $"{PointsOrExcuse(grade)} for {grade.Recipient.Name}"));
 
-            if (graded.Hold is not null)
+            if (graded.Question is not null)
                 return Points(null);
 
             if (graded.Grades is [{ State: GradeState.Excused }, ..])
@@ -29,7 +29,7 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
     public IEnumerable<string> Sentences()
     {
         if (graded.Authors.Count > 0) yield return $"This result counts for {graded.Names}.";
-        if (graded.Hold is { Kind: not QuestionKind.Content })
+        if (graded.Question is { Kind: not QuestionKind.Content })
             yield return $"The scenarios give {result.Score} of {result.MaxScore} points. The instructor still has to confirm whose work this is, which version counts, or how late it is.";
         var explained = graded.Grades.Where(grade => grade is { Score: not null, Facts.Count: > 0 });
         foreach (var same in explained.GroupBy(grade => grade.Arithmetic))

@@ -9,7 +9,7 @@ internal static class Standing
     /// <summary>Describes everything unusual about a submission, including its time; empty for most.</summary>
     public static string Of(GradedSubmission graded) => Of(
         graded,
-        graded.Hold?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words,
+        graded.Question?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words,
         graded.Facts.Where(fact => fact.Reason is not null).Select(fact => fact.Text));
 
     /// <summary>Joins a submission's open question, its state, the notes on how it was read, and the facts behind its score.</summary>
@@ -18,7 +18,8 @@ internal static class Standing
         string notes = PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
         string mark = graded.IsIncomplete ? IncompleteGrade.Mark : "";
         string notChecked = graded.Result is { NotChecked: > 0 } result ? NotChecked(result.NotChecked) : "";
-        string[] texts = [graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}", mark, state, notChecked, notes, .. facts];
+        string question = graded.Question is null ? "" : $"unresolved: {graded.Question.Problem}";
+        string[] texts = [question, mark, state, notChecked, notes, .. facts];
         return string.Join("; ", texts.Where(text => text.Length > 0));
     }
 
@@ -28,7 +29,7 @@ internal static class Standing
     /// <summary>Says why a student of the roster has no submission that counts.</summary>
     public static string Of(Grade grade) => grade switch
     {
-        { State: GradeState.Unresolved, Recipient.Case: { } open } => $"unresolved: {open.Problem}",
+        { State: GradeState.Unresolved, Recipient.Question: { } open } => $"unresolved: {open.Problem}",
         { State: GradeState.Excused } => GradeState.Excused,
         _ => GradeState.NoSubmission,
     };

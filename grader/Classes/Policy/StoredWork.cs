@@ -1,23 +1,25 @@
 using Labs.Reporting;
-using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds all work of some students that a results folder has seen, whether or not the download still has it.</summary>
-/// <param name="import">The class.</param>
-/// <param name="log">The attempts of earlier downloads.</param>
-/// <param name="copies">Their sources.</param>
+/// <summary>Finds all work of some students that a results folder has recorded, whether or not the download still has it.</summary>
+/// <remarks>
+/// <para>For example, Moodle keeps only a student's latest upload. If Ana's punctual upload got 30 points, and she replaces it with a late
+/// one, only the results folder still knows the better work. It has three records of that work: an entry in the
+/// <see cref="AttemptLog"/>, a copy of the sources (<see cref="AttemptCopies"/>), and a result.</para>
+/// <para>Any of the three may be missing. A commit has only a result, a dry run stores no result, and earlier releases kept no copies.
+/// </para>
+/// </remarks>
 /// <param name="resultsOf">Reads the latest result of each version of a submission.</param>
 internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopies copies, Func<string, List<EarlierResult>> resultsOf)
 {
-    private readonly ILookup<string, ClassSubmission> _present = import.Listing.Submissions.ToLookup(submission => submission.Name);
+    private readonly ILookup<string, ClassSubmission> _downloaded = import.Listing.Submissions.ToLookup(submission => submission.Name);
 
     /// <summary>The attempts of earlier downloads.</summary>
     public AttemptLog Log => log;
 
+    // Such a class has no uploads: the instructor keeps a folder or a clone for each student.
     private bool IsOfFolders => import.Listing.Platform is FolderPlatform;
-
-    private Decisions Decisions => import.Settings.Decisions;
 
     /// <summary>Copies the attempts of some submissions into the results folder. A clone has its own history.</summary>
     /// <exception cref="GraderException">A copy can't be written.</exception>
@@ -35,118 +37,106 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
         return !IsOfFolders && Directory.Exists(copy) ? copy : null;
     }
 
-    /// <summary>Reads the work that has points, or may. Each version has its <see cref="SubmittedVersion.Former"/>.</summary>
-    /// <param name="own">The names of the submissions that count for the students, or may.</param>
-    /// <param name="members">The students.</param>
-    public List<SubmittedVersion> Read(IReadOnlyList<string> own, IEnumerable<RosterStudent> members)
+    /// <summary>Reads the work that has points, or may. Each version has its <see cref="SubmittedVersion.Recorded"/>.</summary>
+    /// <param name="counting">The names of the submissions that count for the students, or may.</param>
+    public List<SubmittedVersion> Read(IReadOnlyList<string> counting, IEnumerable<RosterStudent> students)
     {
-        var others = members.SelectMany(member => import.Authorship.OthersOf(member, counted: "")).Except(own).ToList();
-        var removed = members.SelectMany(member => log.ByLogin[member.Login]).Where(name => !_present.Contains(name));
-        var present = own.Concat(others).SelectMany(name => _present[name]).SelectMany(submission => submission.Versions).ToList();
-        bool hasClone = present.Exists(version => version.Git is not null);
-        List<SubmittedVersion> versions = [];
-        foreach (var seen in own.Union(others).Union(removed).SelectMany(SeenOf))
-        {
-            var (attempt, result) = seen;
-            var same = present.FindAll(version => result is null ? version.Hash == attempt.Hash : version.IsSourceOf(result));
-            var sources = same.FirstOrDefault() ?? copies.Read(attempt.Submission, attempt.Hash);
-            if (same.Count == 0) same = present.FindAll(version => version.Hash == sources?.Hash);
+        var notCounting = students.SelectMany(student => import.Authorship.OthersOf(student, counted: "")).Except(counting).ToList();
+        var removed = students.SelectMany(student => log.ByLogin[student.Login]).Where(IsRemoved);
+        var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name]).SelectMany(one => one.Versions).ToList();
+        bool hasClone = downloaded.Exists(version => version.Git is not null);
 
-            bool isUpload = !hasClone || (seen.IsLogged && !IsOfFolders);
-            if (same.Find(version => !seen.IsLogged || attempt.MayBe(version)) is { } now)
-                versions.Add(now with { Former = new FormerWork(result) });
-            else if (sources?.MayHaveWork ?? seen.MayHavePoints)
-                versions.Add(Gone(seen, sources, mayCount: isUpload && !others.Contains(attempt.Submission)));
+        List<SubmittedVersion> versions = [];
+        foreach (var past in counting.Union(notCounting).Union(removed).SelectMany(PastWorkOf))
+        {
+            var (sources, withSameSources) = FindSources(past, downloaded);
+            if (withSameSources.Find(past.MayBe) is { } stillDownloaded)
+            {
+                versions.Add(stillDownloaded with { Recorded = new RecordedWork(past.Result) });
+            }
+            else if (sources?.MayHaveWork ?? past.MayHavePoints)
+            {
+                // A clone's earlier states compete as its commits, and not as replaced uploads.
+                bool isUpload = !hasClone || (past.IsLogged && !IsOfFolders);
+                versions.Add(VersionOfGone(past, sources, mayCount: isUpload && !notCounting.Contains(past.Submission)));
+            }
         }
 
-        return [.. versions.OrderBy(version => version.Former?.Result is null).DistinctBy(version => version.Label)];
+        // Of several records with one label, one with a result is kept.
+        return [.. versions.OrderBy(version => version.Recorded?.Result is null).DistinctBy(version => version.Label)];
     }
 
     /// <summary>Lists the names by which a decision can ignore the submissions that only earlier downloads had.</summary>
     public IEnumerable<string> NamesOfRemoved() =>
-        log.BySubmission.Select(same => same.Key).Where(name => !_present.Contains(name)).SelectMany(SeenOf).SelectMany(seen => seen.Rows);
+        log.BySubmission.Select(attempts => attempts.Key).Where(IsRemoved).SelectMany(PastWorkOf).SelectMany(past => past.RowNames);
 
-    private static LoggedAttempt Unlogged(string name, LabResult result) =>
-        new(name, Login: "", Label: "", result.SubmissionHash, result.HandedInAt is { } at ? Moment.Of(at) : null, IsLate: null);
+    private bool IsRemoved(string submission) => !_downloaded.Contains(submission);
 
-    // An outdated result says nothing about today's points, so it stands in for the sources only if the instructor chooses it.
-    private static Inspection WithoutSources(Seen seen, bool isChosen)
+    private IEnumerable<PastWork> PastWorkOf(string submission) =>
+        PastWork.Join(submission, [.. log.BySubmission[submission]], resultsOf(submission));
+
+    // The sources come from the download if it has them, or else from the copy. They are null if that is missing, too.
+    private (Inspection? Sources, List<SubmittedVersion> WithSameSources) FindSources(PastWork past, List<SubmittedVersion> downloaded)
     {
-        string points = seen.Result is { } old ? $"an earlier release or suite gave it {Count(old.Score, "point")}" : "it was never graded";
-        string? refusal = seen.NeedsGrade && !isChosen ? $"the results folder lacks its sources, and {points}" : null;
-        return new Inspection { Hash = seen.Attempt.Hash, Refusal = refusal };
+        var withSameSources = downloaded.FindAll(past.HasSourcesOf);
+        if (withSameSources.Count > 0)
+            return (withSameSources[0], withSameSources);
+
+        // The copy may have another hash today than when it was logged, and that hash may be in the download.
+        var copy = copies.Read(past.Submission, past.Attempt.Hash);
+        return (copy, downloaded.FindAll(version => version.Hash == copy?.Hash));
     }
 
-    private IEnumerable<Seen> SeenOf(string name)
+    private SubmittedVersion VersionOfGone(PastWork past, Inspection? sources, bool mayCount)
     {
-        var results = resultsOf(name);
-        var logged = log.BySubmission[name].ToList();
-        var unlogged = results.Select(one => Unlogged(name, one.Result)).ExceptBy(logged.Select(one => one.Hash), one => one.Hash);
-        return
-            from one in unlogged.Concat(logged).Index()
-            let earlier = results.Find(stored => stored.Result.SubmissionHash == one.Item.Hash)
-            select new Seen(one.Item, earlier?.Result)
-            {
-                Age = int.MaxValue - one.Index,
-                IsLogged = logged.Contains(one.Item),
-                IsOutdated = earlier is not { IsOutdated: false },
-            };
-    }
+        var decisions = import.Settings.Decisions;
+        var attempt = past.Attempt;
+        var timeOverride = OverrideOf(past);
+        bool hasTime = attempt.At is not null || attempt.IsLate is not null || timeOverride is not null;
+        bool isIgnored = past.RowNames.Any(row => decisions.Ignoring(row) is not null);
+        bool canBeScored = sources is not null || past.Result is not null;
 
-    private SubmittedVersion Gone(Seen seen, Inspection? sources, bool mayCount)
-    {
-        var (attempt, result) = seen;
-        string name = attempt.Submission;
-        string label = seen.Label;
-        bool isIgnored = seen.Rows.Any(row => Decisions.Ignoring(row) is not null);
-        var choice = sources is null && result is null ? null : Decisions.ChoiceOf(label);
-        var decided = Decisions.TimeOf(label) is { } own ? new TimeOwner(attempt.Hash, own, TimeBasis.Sources) : TimeBesideName(attempt);
-        bool hasTime = attempt.At is not null || attempt.IsLate is not null || decided is not null;
-        return new SubmittedVersion(label, copies.PathOf(name, attempt.Hash), sources ?? WithoutSources(seen, isChosen: choice is not null))
+        // The instructor may have replaced a folder's files, or removed a submission, on purpose.
+        bool mayBeGoneOnPurpose = IsOfFolders || IsRemoved(past.Submission);
+        bool hasUnknownPoints = sources is null && past.LacksCurrentResult;
+        var recorded = new RecordedWork(past.Result)
         {
-            Age = seen.Age,
+            IsGone = true,
+            IsLate = attempt.At is null ? attempt.IsLate : null,
+            IsIgnored = isIgnored,
+            MayCount = mayCount && !isIgnored,
+            NeedsAnswer = !hasTime || mayBeGoneOnPurpose || hasUnknownPoints,
+            Choice = canBeScored ? decisions.ChoiceOf(past.Label) : null,
+        };
+
+        sources ??= past.WithoutSources(isChosen: recorded.Choice is not null);
+        return new SubmittedVersion(past.Label, copies.PathOf(past.Submission, attempt.Hash), sources)
+        {
+            AttemptsAgo = past.AttemptsAgo,
             At = attempt.At,
-            DecidedAt = decided?.At,
-            TimeBasis = decided?.Basis ?? TimeBasis.Entry,
+            TimeOverride = timeOverride?.At,
+            OverrideKind = timeOverride?.Kind ?? OverrideKind.ForEntry,
             HasOwnRow = true,
-            Former = new FormerWork(result)
-            {
-                IsGone = true,
-                IsLate = attempt.At is null ? attempt.IsLate : null,
-                IsIgnored = isIgnored,
-                MayCount = mayCount && !isIgnored,
-                // The instructor may have replaced a folder's files, or removed a submission, on purpose.
-                NeedsAnswer = !hasTime || IsOfFolders || !_present.Contains(name) || (sources is null && seen.IsOutdated),
-                Choice = choice,
-            },
+            Recorded = recorded,
         };
     }
 
-    private TimeOwner? TimeBesideName(LoggedAttempt attempt) => _present[attempt.Submission]
-        .Where(submission => submission.First.TimeOfReplaced is not null && attempt.IsLate != false)
-        .Select(submission => submission.TimeOwner).FirstOrDefault(owner => owner?.Hash == attempt.Hash);
-
-    // An attempt of the record, or other work that has a result.
-    private sealed record Seen(LoggedAttempt Attempt, LabResult? Result)
+    // An override in the attempt's own row comes before the one for the whole submission. Canvas's punctual attempts don't need that.
+    private OverrideTarget? OverrideOf(PastWork past)
     {
-        public int Age { get; init; }
+        if (import.Settings.Decisions.TimeOf(past.Label) is { } at)
+            return new OverrideTarget(past.Attempt.Hash, at, OverrideKind.ForSources);
 
-        public bool IsLogged { get; init; }
+        if (past.Attempt.IsLate == false)
+            return null;
 
-        public bool IsOutdated { get; init; }
-
-        public string Label => Result?.Commit is { } commit ? SubmittedVersion.NameWithHash(Attempt.Submission, commit) : Attempt.Name;
-
-        // The names beside which a decision can ignore it.
-        public string[] Rows => [Label, Attempt.Upload, Attempt.Upload.Split('/')[0], Attempt.Submission];
-
-        public bool NeedsGrade => IsLogged && IsOutdated && Result?.Refusal is null;
-
-        public bool MayHavePoints => NeedsGrade || Result?.Tests.Any(test => test.Verdict == TestVerdict.Passed) == true;
+        return _downloaded[past.Submission]
+            .Where(submission => submission.First.OverrideOfReplaced is not null)
+            .Select(submission => submission.OverrideTarget)
+            .FirstOrDefault(target => target?.Hash == past.Attempt.Hash);
     }
 }
 
 /// <summary>The latest result of some sources.</summary>
-/// <param name="Result">The result.</param>
 /// <param name="IsOutdated">Whether a later release or suite has graded other work of the submission, or is asked to.</param>
 internal sealed record EarlierResult(LabResult Result, bool IsOutdated);

@@ -39,7 +39,7 @@ internal sealed partial record BatchSettings(
     }
 
     /// <summary>Whether other settings have the same release and the same suite, except for its points.</summary>
-    public bool HasSameGrader(BatchSettings other) => Release == other.Release && (Suite == other.Suite || Code == other.Code);
+    public bool HasSameReleaseAndCode(BatchSettings other) => Release == other.Release && (Suite == other.Suite || Code == other.Code);
 
     /// <summary>Names the option in which earlier settings differ so much that their results belong to another batch; null if there is
     /// none.</summary>
@@ -50,7 +50,7 @@ internal sealed partial record BatchSettings(
         : Trials != earlier.Trials ? "a different number of trials (--trials)"
         : !Models.SequenceEqual(earlier.Models) ? "other models (--with-model, or withModel in lab.json)"
         : ReferenceLabs != earlier.ReferenceLabs ? "other reference solutions (--with-reference)"
-        : !HasSameGrader(earlier) ? null
+        : !HasSameReleaseAndCode(earlier) ? null
         : References != earlier.References ? "other reference solutions (--with-reference)"
         : Scenarios != earlier.Scenarios ? "other scenarios (--part) or trials (lab.json)"
         : Limit != earlier.Limit ? "another time limit (--time-limit)"

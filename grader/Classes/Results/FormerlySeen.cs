@@ -32,7 +32,7 @@ internal static class FormerlySeen
         // A share of this release may have graded newer work, without writing the record.
         var graded = folder.FindAll().Where(result => ReleaseOrder.OldestFirst.Compare(result.Framework, RecordedSince) < 0)
             .Select(result => result.SubmissionHash).Except([""]).ToHashSet();
-        bool hasAttempts = submission.Versions.DistinctBy(version => version.Age).Count() > 1;
+        bool hasAttempts = submission.Versions.DistinctBy(version => version.AttemptsAgo).Count() > 1;
         foreach (var version in submission.Versions.Where(one => one.Entries.All(entry => listed.Contains(entry.Trim()))))
         {
             // An attempt's name tells it from the others, but a student's own folder or clone changes under the same name.

@@ -42,7 +42,7 @@ internal static class Gradebook
             ("state", line => line.Grade?.State ?? GradeState.Unresolved),
             ("arithmetic", line => line.Grade?.Arithmetic),
             ("missing_points", line => line.Result?.HiddenPoints),
-            ("set_score", line => line.Grade?.Recipient.Override is { Excuses: false } set ? PointsText.Write(set.Points) : null),
+            ("set_score", line => line.Grade?.Recipient.ScoreOverride is { Excuses: false } set ? PointsText.Write(set.Points) : null),
             ("open_late_days", line => line.Grade?.OpenLateDays?.Days),
             ("open_question", line => line.Grade?.OpenLateDays?.Question is { } open ? $"{open.Problem}. To decide, {open.Fix}." : null),
             ("better_score", line => line.Grade?.BetterPoints is { } better ? PointsText.Write(better) : null),

@@ -93,10 +93,10 @@ internal sealed class MatchingTable
     {
         if (graded.Counted.Entries.Contains(entry)) return counted with { Item = entry };
         var own = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
-        var row = graded.Hold is { } question && own.Exists(version => question.Rows.Contains(version.Label))
+        var row = graded.Question is { } question && own.Exists(version => question.Rows.Contains(version.Label))
             ? counted with { Note = "this attempt may count instead" }
             : new MatchingRow(OfDownload, "", Outcome.Replaced) { Note = $"{graded.Counted.Label} counts" };
-        return row with { Item = entry, Time = $"{own[0].DecidedAt ?? own[0].At}" };
+        return row with { Item = entry, Time = $"{own[0].TimeOverride ?? own[0].At}" };
     }
 
     private static MatchingRow RowOf(GradedSubmission graded, Authorship authorship)
@@ -105,16 +105,16 @@ internal sealed class MatchingTable
         var claims = authorship.ClaimsOf(submission).ToList();
         string?[] notes =
         [
-            graded.Hold?.Problem,
-            graded.Hold?.Kind == QuestionKind.Content ? null : counted.Refusal,
-            counted.IsUnchanged && graded.Hold is null ? "the files are unchanged" : null,
+            graded.Question?.Problem,
+            graded.Question?.Kind == QuestionKind.Content ? null : counted.Refusal,
+            counted.IsUnchanged && graded.Question is null ? "the files are unchanged" : null,
             graded.Lateness.Days > 0 ? $"{Count(graded.Lateness.Days, "day")} late" : null,
             counted.Git?.Value.Note,
         ];
-        return new MatchingRow(OfDownload, "", graded.Hold is null ? Outcome.Graded : Outcome.Unresolved)
+        return new MatchingRow(OfDownload, "", graded.Question is null ? Outcome.Graded : Outcome.Unresolved)
         {
             Submission = submission.Name,
-            Students = claims.Count == 0 && graded.Hold?.Kind != QuestionKind.Author
+            Students = claims.Count == 0 && graded.Question?.Kind != QuestionKind.Author
                 ? submission.Name
                 : string.Join("; ", claims.Select(claim => claim.Member.Label + (claim.Kind == ClaimKind.Teammate ? " as a teammate" : ""))),
             By = claims.MinBy(claim => claim.Kind)?.By ?? "",

@@ -23,6 +23,9 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>Moodle's words for how late the submission is; empty if it is on time, and null if the row is not Moodle's.</summary>
     public string? LateMark { get; init; }
 
+    /// <summary>Whether the row is from a worksheet of Moodle.</summary>
+    public bool IsFromMoodle => LateMark is not null;
+
     /// <summary>Whether Moodle has the student's files only as a draft.</summary>
     public bool IsUnsent { get; init; }
 

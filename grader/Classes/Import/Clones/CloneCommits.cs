@@ -45,7 +45,7 @@ internal sealed class CloneCommits
     public IEnumerable<Decision> DecisionsAbout(Snapshot? snapshot) => _decisions[snapshot];
 
     /// <summary>Finds the commit that a time beside the clone's name is for: one with that time, or else the nearest chosen one.</summary>
-    public Snapshot? OwnerOf(Moment? time)
+    public Snapshot? TargetOf(Moment? time)
     {
         if (time is null) return null;
         var decided = Decided.OfType<Snapshot>().OrderBy(snapshot => (snapshot.First.At.UtcDateTime - time.SortKey).Duration()).ToList();
@@ -72,10 +72,10 @@ internal sealed class CloneCommits
         {
             IsOtherCommit = true,
             Git = new(Named(new CloneState(snapshot.First.Id, snapshot.First.At) { Snapshot = snapshot })),
-            Age = checkedOut.Age,
+            AttemptsAgo = checkedOut.AttemptsAgo,
             Uploads = checkedOut.Uploads,
             At = checkedOut.At,
-            DecidedAt = checkedOut.IsTimedByDownload || OwnerOf(checkedOut.DecidedAt) == snapshot ? checkedOut.DecidedAt : null,
+            TimeOverride = checkedOut.IsTimedByDownload || TargetOf(checkedOut.TimeOverride) == snapshot ? checkedOut.TimeOverride : null,
         };
 
     /// <summary>Returns the sources of a commit. They are read only once.</summary>

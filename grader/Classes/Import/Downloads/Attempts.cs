@@ -21,8 +21,8 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             new LeftOut(upload.Entry.Name, Decisions.Ignoring(upload.Entry.Name) ?? $"it is {upload.Aside}") { IsRoutine = true }));
         return
         [
-            .. work.GroupBy(upload => (Age: work.Count(later => upload.ReplacedBy.Contains(later.Entry.Name)), upload.At?.SortKey))
-                .OrderBy(attempt => attempt.Key.Age).ThenByDescending(attempt => attempt.Key.SortKey)
+            .. work.GroupBy(upload => (AttemptsAgo: work.Count(later => upload.ReplacedBy.Contains(later.Entry.Name)), upload.At?.SortKey))
+                .OrderBy(attempt => attempt.Key.AttemptsAgo).ThenByDescending(attempt => attempt.Key.SortKey)
                 .Select(attempt => attempt.ToArray()),
         ];
     }
@@ -36,14 +36,14 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         if (wanted[0].Sources.IsEmpty) wanted = [wanted[0]];
         var (kept, choice) = Chosen(name, wanted);
 
-        foreach (var other in all.ExceptBy(kept.Select(one => one.Age), one => one.Age))
+        foreach (var other in all.ExceptBy(kept.Select(one => one.AttemptsAgo), one => one.AttemptsAgo))
         {
-            leftOut.AddRange(other.Entries.Select(entry => other.Sources.IsEmpty && other.Age < kept[0].Age
+            leftOut.AddRange(other.Entries.Select(entry => other.Sources.IsEmpty && other.AttemptsAgo < kept[0].AttemptsAgo
                 ? new LeftOut(entry, "this attempt has no sources of the lab, so an earlier one counts")
                 : new LeftOut(entry, $"{kept[0].Label} counts", Outcome.Replaced) { IsRoutine = true }));
         }
 
-        int age = kept[0].Age;
+        int age = kept[0].AttemptsAgo;
         var uploads = attempts[age];
         return WithTimes(new ClassSubmission(name, [.. kept.Select(Planned)])
         {
@@ -54,38 +54,42 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             Labels = [.. all.Select(one => one.Label)],
         });
 
-        SubmittedVersion Planned(Found one) => VersionOf(one, copy: one.Age == age ? name : $"{name}~{one.Age + 1}");
+        SubmittedVersion Planned(Found one) => VersionOf(one, copy: one.AttemptsAgo == age ? name : $"{name}~{one.AttemptsAgo + 1}");
     }
 
     // A time beside the submission's name stays with its attempt. Canvas's punctual attempts need none.
     private ClassSubmission WithTimes(ClassSubmission submission)
     {
         var ofName = Decisions.TimeOf(submission.Name);
-        var latest = submission.Versions.OrderBy(version => version.Age).First();
+        var latest = submission.Versions.OrderBy(version => version.AttemptsAgo).First();
         var usual = ofName is not null && submission.First.IsLate == false ? latest : submission.First;
         var versions = submission.Versions.Prepend(usual).ToList();
         // The commits of a clone have their own rows.
         bool isClone = usual is { Git: not null, IsTimedByDownload: false };
-        var owner = isClone ? null : settings.OwnerOfTime(submission.Name, [.. versions.Select(version => version.Hash)]);
+        var owner = isClone ? null : settings.FindOverrideTarget(submission.Name, [.. versions.Select(version => version.Hash)]);
         var timed = owner is null ? usual : versions.Find(version => version.Hash == owner.Hash);
         return submission with
         {
             Candidates = [.. submission.Candidates.Select(WithTime)],
             SetAside = [.. submission.SetAside.Select(WithTime)],
-            TimeOwner = owner,
+            OverrideTarget = owner,
         };
 
         SubmittedVersion WithTime(SubmittedVersion version)
         {
-            version = version with { HasOwnRow = version.Age != timed?.Age, TimeOfReplaced = timed is null ? owner?.At : null };
+            version = version with
+            {
+                HasOwnRow = version.AttemptsAgo != timed?.AttemptsAgo,
+                OverrideOfReplaced = timed is null ? owner?.At : null,
+            };
             if (Decisions.TimeOf(version.LastingName) is { } ofSources)
-                return version with { DecidedAt = ofSources, TimeBasis = TimeBasis.Sources };
+                return version with { TimeOverride = ofSources, OverrideKind = OverrideKind.ForSources };
 
             if (!version.HasOwnRow && ofName is not null)
-                return version with { DecidedAt = ofName, TimeBasis = owner?.Basis ?? TimeBasis.Name };
+                return version with { TimeOverride = ofName, OverrideKind = owner?.Kind ?? OverrideKind.ForSubmission };
 
             var rows = version.Entries.Prepend(version.Label).Except([submission.Name]);
-            return version with { DecidedAt = rows.Select(Decisions.TimeOf).FirstOrDefault(decided => decided is not null) };
+            return version with { TimeOverride = rows.Select(Decisions.TimeOf).FirstOrDefault(decided => decided is not null) };
         }
     }
 
@@ -101,8 +105,8 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         if (choices.Count == 0) return (wanted, null);
 
         int round = choices.Max(one => one.Decision.Round);
-        var ages = choices.Where(one => one.Decision.Round == round).Select(one => one.Version.Age).ToHashSet();
-        var strongest = choices.Where(one => ages.Contains(one.Version.Age))
+        var ages = choices.Where(one => one.Decision.Round == round).Select(one => one.Version.AttemptsAgo).ToHashSet();
+        var strongest = choices.Where(one => ages.Contains(one.Version.AttemptsAgo))
             .GroupBy(one => (one.IsOfFolder, one.Decision.Round)).MaxBy(same => same.Key)!;
         return ([.. strongest.Select(one => one.Version).Distinct()], strongest.First().Decision);
     }
@@ -147,7 +151,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             : unpacker.Plan(copy, uploads);
         var version = new SubmittedVersion(label, path, sources)
         {
-            Age = age,
+            AttemptsAgo = age,
             Uploads = uploads,
             // A receipt names the zone of the time in a file's name.
             At = uploads[0] is { At: { } at, ReceiptAt: { } receipt } && receipt.Clock == at.Clock ? receipt : uploads[0].At,
@@ -161,7 +165,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         };
     }
 
-    private sealed record Found(string Label, Upload[] Uploads, int Age, SourceVersion Sources, int Number)
+    private sealed record Found(string Label, Upload[] Uploads, int AttemptsAgo, SourceVersion Sources, int Number)
     {
         public string[] Entries { get; } = [.. Uploads.Select(upload => upload.Entry.Name)];
     }

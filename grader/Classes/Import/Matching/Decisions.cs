@@ -79,7 +79,7 @@ internal sealed class Decisions
     public string? Ignoring(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: true } ? $"{FileName} says so" : null;
 
     /// <summary>Returns the file with a row for each open question; null if it needs no change.</summary>
-    public byte[]? With(IEnumerable<OpenQuestion> questions)
+    public byte[]? ToCsv(IEnumerable<OpenQuestion> questions)
     {
         var (table, head) = _columns;
         var (name, question) = (_columns.IndexOf("submission"), _columns.IndexOf("question"));

@@ -68,8 +68,8 @@ internal sealed class SeenWork
         return answer.Choices <= rows ? round : Math.Max(_lastRound, 1);
     }
 
-    /// <summary>Returns the file with the versions and the answers that are new.</summary>
-    public string With(IEnumerable<ClassSubmission> submissions, Decisions decisions)
+    /// <summary>Returns the file's text, with the recorded versions, those of this run, and all answers.</summary>
+    public string ToCsv(IEnumerable<ClassSubmission> submissions, Decisions decisions)
     {
         var versions = new Dictionary<(string Submission, string Key), int>(_versions);
         foreach (var submission in submissions)

@@ -1,11 +1,9 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The commits of one clone, as versions of a submission.</summary>
+/// <summary>The commits of one clone, as versions of a submission. It grades nothing.</summary>
+/// <remarks>A <see cref="Snapshot"/> stands for all commits with the same sources, and each snapshot is one version.</remarks>
 /// <param name="head">The clone's checked-out commit. The clone may be a teammate's, because a team has one score.</param>
-/// <param name="commits">The clone's commits.</param>
 /// <param name="checkedOut">The submission's version with the same sources as the clone.</param>
-/// <param name="latenessOf">Returns the time of a version.</param>
-/// <param name="results">The results of the submission's versions.</param>
 internal sealed class CommitVersions(
     CloneState head, CloneCommits commits, WorkVersion checkedOut, Func<SubmittedVersion, Lateness> latenessOf, VersionResults results)
 {
@@ -17,104 +15,65 @@ internal sealed class CommitVersions(
     /// <summary>The checked-out commit.</summary>
     public CloneState Head => head;
 
+    /// <summary>The version with the checked-out sources.</summary>
+    public WorkVersion CheckedOut => checkedOut;
+
     /// <summary>All commits, the latest first.</summary>
     public IEnumerable<WorkVersion> All => VersionsOf(History.All);
 
-    /// <summary>The commits beside which the instructor has written 'counts', each with that decision.</summary>
-    public IEnumerable<(WorkVersion Version, Decision Decision)> Chosen =>
-        from snapshot in commits.Decided
-        from decision in commits.DecisionsAbout(snapshot)
-        where decision.Chooses && (snapshot is not null || head.Snapshot is null)
-        select (snapshot is null ? checkedOut : VersionOf(snapshot), decision);
-
     /// <summary>The later work on other branches; none for most clones.</summary>
-    public IEnumerable<WorkVersion> Later => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
+    public IEnumerable<WorkVersion> LaterOnBranches => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
 
     /// <summary>The work that only the upstream branch has, the latest first; none for most clones.</summary>
     public IEnumerable<WorkVersion> Unpulled => head.Unpulled is { } upstream ? VersionsOf(History.OnlyOn(upstream).Distinct()) : [];
 
     private CloneHistory History => commits.History;
 
-    // With any other time, no commit counts unless the instructor chooses it.
-    private bool CommitsCompete => checkedOut.Lateness.IsOfCommit;
+    // If the roster, the download or an override has the time, no other commit counts unless the instructor chooses it.
+    private bool CommitsCompete => checkedOut.Lateness.Times.IsCommitDateOnly;
 
-    /// <summary>Lists the commits with which the work stood at the deadline and at the end of each late day.</summary>
-    public IEnumerable<WorkVersion> LastOfEachDay()
+    /// <summary>Lists the versions for which the instructor has written 'counts', each with that decision.</summary>
+    public IEnumerable<ChosenVersion> Chosen()
     {
-        if (!CommitsCompete) return [];
-        var ends = History.LastOfEach(checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
-        var last = VersionsOf(ends).Except([checkedOut]).ToList();
-        var unmerged = last.Where(version => version.Branch is not null && version.Lateness.Days < checkedOut.Lateness.Days)
-            .OrderBy(version => version.Lateness.Days).ThenByDescending(version => version.Lateness.At);
-        return last.Where(version => version.Branch is null).Concat(unmerged.Take(UnmergedMax));
+        foreach (var snapshot in commits.Decided)
+        {
+            // A decision about uncommitted sources has no snapshot. It lapses once the clone has no such sources.
+            if (snapshot is null && head.Snapshot is not null) continue;
+            foreach (var decision in commits.DecisionsAbout(snapshot).Where(decision => decision.Chooses))
+                yield return new ChosenVersion(snapshot is null ? checkedOut : VersionOf(snapshot), decision);
+        }
     }
+
+    /// <summary>Lists the commits that compete with the checked-out one: the last of each penalty period.</summary>
+    /// <remarks>Of unmerged branches, only a few commits take part, and only if they are less late than the checked-out one.</remarks>
+    public IEnumerable<WorkVersion> Competing()
+    {
+        if (!CommitsCompete)
+            return [];
+
+        var ends = History.LastOfEach(checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
+        var others = VersionsOf(ends).Except([checkedOut]).ToList();
+        var merged = others.Where(commit => commit.Branch is null);
+        var unmerged = others.Where(commit => commit.Branch is not null && commit.Lateness.Days < checkedOut.Lateness.Days)
+            .OrderBy(commit => commit.Lateness.Days)
+            .ThenByDescending(commit => commit.Lateness.At);
+        return merged.Concat(unmerged.Take(UnmergedMax));
+    }
+
+    /// <summary>Lists the last commit of each penalty period, by the commits' own dates, whatever the instructor has overridden.</summary>
+    public List<WorkVersion> PeriodEndsByDate() =>
+        [.. VersionsOf(History.LastOfEach(checkedOut.Lateness.PeriodOf, snapshot => snapshot.First.At))];
 
     /// <summary>Lists the commits that the checked-out one has replaced.</summary>
-    public IEnumerable<WorkVersion> BeforeHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
+    public IEnumerable<WorkVersion> ParentsOfHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
 
-    /// <summary>Grades the commits that a time beside the clone's name may be meant for, or may hide.</summary>
-    /// <returns>These commits and the checked-out one; none without such a time, or if the choice changes no score.</returns>
-    public List<WorkVersion> GradeOtherMeanings(AttemptPolicy policy)
-    {
-        var time = checkedOut.Lateness;
-        if (!time.IsBesideNameOf(head) || time.At is not { } at) return [];
-
-        var ends = Merged(History.LastOfEach(time.PeriodOf, snapshot => snapshot.First.At));
-        var meanings = new TimeMeanings(checkedOut, at, commit => commit.CommittedAt);
-        List<WorkVersion> meant = [];
-        if (meanings.IsExcuse)
-        {
-            // A time may also say when the commit before it was pushed.
-            var all = Merged(History.All);
-            bool isNextNear = meanings.NextOf(all).Append(checkedOut).First().CommittedAt < at.AddDays(1);
-            var before = all.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(commit => meanings.IsMoved(commit) || !isNextNear);
-            meant = [.. before.Union(meanings.NextOf(all)).Union(meanings.NextOf(ends)).Where(commit => commit.Open().MayHaveWork)];
-        }
-
-        bool matters = TimeMeanings.GradeAndCompare(checkedOut, meant);
-        if (!matters) meant.Clear();
-        int score = checkedOut.Recall().Score;
-        if (policy == AttemptPolicy.Best && !time.IsInRoster)
-            meant = [.. meant.Union(ends.Where(commit => commit.GradeToBeat(time.ScoreOf(score), lateDays: 0)))];
-
-        meant.RemoveAll(commit => !commit.Recall().HasResult);
-        return meant.Count == 0 ? [] : [.. meant, checkedOut];
-    }
-
-    /// <summary>Grades the commits of the upstream branch that a pull would bring into the choice, if they are early enough.</summary>
-    /// <returns>Those that would change the points, or still could.</returns>
-    public List<WorkVersion> GradeUnpulled(WorkVersion counted, AttemptPolicy policy, int lateDays)
-    {
-        var all = Unpulled.ToList();
-        if (all.Count == 0) return [];
-        decimal points = counted.RecallPoints(lateDays) ?? counted.Ceiling(lateDays);
-        if (policy != AttemptPolicy.Best)
-            return [.. all.Take(1).Where(tip => tip.Ceiling(lateDays) > 0 && tip.GradeForPoints(lateDays) != points)];
-
-        var time = checkedOut.Lateness;
-        var ends = History.LastOfEach(time.PeriodOf, snapshot => snapshot.First.At).ToList();
-        List<WorkVersion> found = [];
-        foreach (var day in all.GroupBy(commit => time.PeriodOf(commit.Lateness.At ?? commit.CommittedAt)).Reverse())
-        {
-            // A commit replaces the earlier ones of its day, even if it gets fewer points.
-            bool replaces = counted == checkedOut && points > 0 && day.Key == time.PeriodOf(checkedOut.CommittedAt);
-            var inTime = day.Where(commit => replaces || commit.Ceiling(lateDays) > points).ToList();
-            var last = inTime.Where(commit => !commit.Grade().IsUnfinished).Take(1).ToList();
-            if (replaces) found.AddRange(last.Where(commit => commit.RecallPoints(lateDays) != points && !GradeForTie()));
-            found.AddRange(last.Union(inTime.Intersect(VersionsOf(ends))).Where(commit => commit.GradeToBeat(points, lateDays)));
-        }
-
-        return [.. found.Distinct()];
-
-        bool GradeForTie() => Merged(ends).Concat(all.Intersect(VersionsOf(ends)))
-            .Any(commit => commit.Ceiling(lateDays) >= points && commit.GradeForPoints(lateDays) == points);
-    }
-
-    private List<WorkVersion> Merged(IEnumerable<Snapshot> snapshots) =>
-        [.. VersionsOf(snapshots).Where(commit => commit != checkedOut && commit.Branch is null).OrderBy(commit => commit.CommittedAt)];
+    /// <summary>Picks those of some commits that are in the checked-out commit's history, and sorts them, the earliest first.</summary>
+    public List<WorkVersion> AncestorsAmong(IEnumerable<WorkVersion> some) =>
+        [.. some.Where(commit => commit != checkedOut && commit.Branch is null).OrderBy(commit => commit.CommittedAt)];
 
     private IEnumerable<WorkVersion> VersionsOf(IEnumerable<Snapshot> snapshots) => snapshots.Select(VersionOf);
 
+    // Versions are compared by reference, so each snapshot must always give the same object.
     private WorkVersion VersionOf(Snapshot snapshot)
     {
         if (snapshot == head.Snapshot) return checkedOut;
@@ -131,3 +90,6 @@ internal sealed class CommitVersions(
         return version;
     }
 }
+
+/// <summary>A commit or a replaced upload, and the instructor's decision that it counts.</summary>
+internal sealed record ChosenVersion(WorkVersion Version, Decision Decision);

@@ -17,7 +17,7 @@ internal static class UploadDoubts
         }
 
         // The same sources can only lose by being handed in again.
-        bool isSameAttempt = other.Open().Age == latest.Open().Age;
+        bool isSameAttempt = other.Open().AttemptsAgo == latest.Open().AttemptsAgo;
         if (!isSameAttempt && other.Open().Key == latest.Open().Key)
         {
             int score = latest.Grade().Score;
@@ -33,7 +33,7 @@ internal static class UploadDoubts
 
     /// <summary>Whether the latest attempt may only add or correct some files of another. That matters if it loses points.</summary>
     public static bool MayComplete(WorkVersion other, WorkVersion latest) =>
-        other.Open().Age > latest.Open().Age && latest.Open().Refusal is null && Lacks(latest, other);
+        other.Open().AttemptsAgo > latest.Open().AttemptsAgo && latest.Open().Refusal is null && Lacks(latest, other);
 
     private static bool Lacks(WorkVersion latest, WorkVersion other) => !other.Open().FileNames.IsSubsetOf(latest.Open().FileNames);
 }

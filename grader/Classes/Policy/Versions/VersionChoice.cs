@@ -1,85 +1,106 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Decides which version of a submission counts, or which other versions the instructor must be asked about.</summary>
-/// <remarks>It grades a version only if that can change the choice, so most submissions are graded once.</remarks>
+/// <remarks>The policies <see cref="AttemptPolicy.Ask"/> and <see cref="AttemptPolicy.Latest"/> both choose the latest version, and look
+/// for rivals in the same way. They differ only in where they look: the second one doesn't see earlier attempts and commits.</remarks>
 internal static class VersionChoice
 {
     /// <summary>Grades the versions that matter, and chooses one.</summary>
-    /// <param name="versions">The versions.</param>
-    /// <param name="policy">What the instructor says about attempts.</param>
     /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
     public static Choice GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
-        var search = SearchIn(versions);
-        var choice = policy == AttemptPolicy.Best ? Best(search, lateDays) : Latest(search, lateDays);
+        var search = SearchIn(versions, policy, lateDays);
+        var choice = policy == AttemptPolicy.Best ? ChooseBest(search) : ChooseLatest(search);
         if (choice.Counted.RecallPoints(lateDays) is not { } points)
             return choice;
 
-        // The work that the instructor should choose may be on a branch.
+        // If the instructor must choose anyway, the right work may be on a branch.
         if (choice.Rivals.Count > 0)
-            return choice with { Rivals = [.. choice.Rivals.Union(GradeForWinners(search.GradeBranches(points), points, lateDays))] };
+            return choice with { Rivals = [.. choice.Rivals.Union(search.GradeForWinners(search.GradeBranches(points), points))] };
 
         foreach (var answer in versions.Answers)
         {
-            var newer = SearchIn(answer.Others) with { Includes = version => version != choice.Counted && answer.IsNewer(version) };
-            var (_, tried) = newer.GradeContenders(choice.Counted);
-            var all = tried.Union(newer.GradeBranches(points)).Union(newer.GradeEarlier(points));
-            var rivals = GradeForWinners(all, points, lateDays);
-            if (rivals.Count > 0) return choice with { Rivals = rivals, Outdated = answer };
+            var rivals = GradeNewerWork(answer, SearchIn(answer.LeftOut, policy, lateDays), choice.Counted, points);
+            if (rivals.Count > 0) return choice with { Rivals = rivals, OvertakenAnswer = answer };
         }
 
         return choice;
-
-        VersionSearch SearchIn(VersionList list) => new(policy == AttemptPolicy.Latest ? list.OnlyLatest() : list, lateDays);
     }
 
-    private static Choice Latest(VersionSearch search, int lateDays)
+    private static VersionSearch SearchIn(VersionList versions, AttemptPolicy policy, int lateDays) =>
+        new(policy == AttemptPolicy.Latest ? versions.OnlyLatest() : versions, lateDays);
+
+    // An answer is not about work that arrived after it. So such work is a rival if it beats the chosen version's points.
+    private static List<WorkVersion> GradeNewerWork(Answer answer, VersionSearch leftOut, WorkVersion chosen, decimal points)
+    {
+        var newer = leftOut with { Includes = version => version != chosen && answer.IsNewer(version) };
+        var (_, tried) = newer.GradeContenders(chosen);
+        var onBranches = newer.GradeBranches(points);
+        var earlier = newer.GradeEarlier(points);
+        return newer.GradeForWinners(tried.Union(onBranches).Union(earlier), points);
+    }
+
+    private static Choice ChooseLatest(VersionSearch search)
     {
         var latest = search.Versions.Latest;
-        decimal? points = latest.GradeForPoints(lateDays);
-        var rivals = search.Versions.HandedIn.Skip(1).Where(other => UploadDoubts.GradeToCompare(other, latest, lateDays)).ToList();
-        if (points is not 0)
-            return new Choice(latest, rivals) { IsClearUnderBest = true };
+        decimal? points = latest.GradeForPoints(search.LateDays);
+        List<WorkVersion> rivals = [];
+        foreach (var other in search.Versions.HandedIn.Skip(1))
+        {
+            bool mayBeMeantInstead = UploadDoubts.GradeToCompare(other, latest, search.LateDays);
+            if (mayBeMeantInstead) rivals.Add(other);
+        }
 
-        var best = Best(search, lateDays);
-        var winners = GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0, lateDays);
-        return new Choice(latest, [.. rivals.Union(winners)])
+        if (points is not 0)
+            return new Choice(latest, rivals) { BestWouldSettle = true };
+
+        // The latest version gets nothing, so any version with points is a rival. The search for the best version finds these.
+        var best = ChooseBest(search);
+        var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
+        return new Choice(latest, [.. rivals.Union(withPoints)])
         {
             Tried = best.Tried,
-            IsClearUnderBest = best.Rivals.All(rival => rival.Recall().Stage == VersionStage.NotGradedYet),
+            BestWouldSettle = best.Rivals.All(rival => rival.Recall().Stage == VersionStage.NotGradedYet),
         };
     }
 
-    private static Choice Best(VersionSearch search, int lateDays)
+    private static Choice ChooseBest(VersionSearch search)
     {
         var (best, tried) = search.GradeContenders(chosen: null);
-        if (best.RecallPoints(lateDays) is not { } points)
+        if (best.RecallPoints(search.LateDays) is not { } points)
             return new Choice(best, Rivals: []);
 
-        // A rival can't be opened, is not graded, has an unclear time, or is on an unmerged branch.
-        var rivals = GradeForWinners(tried.Except([best]), points, lateDays);
+        // A version that could still beat the best one can't be opened, is not graded, has an unclear time, or is on an unmerged branch.
+        var rivals = search.GradeForWinners(tried.Except([best]), points);
+        bool ignoresUngradedCommits = GradeToAcceptCommitLimit(search.Versions.Latest, points);
+        if (ignoresUngradedCommits)
+            rivals.RemoveAll(rival => rival.Recall().Stage == VersionStage.BeyondLimit);
 
-        // Many commits are no reason to ask about a student who is on time with a long extension, or who has skipped this week.
-        var latest = search.Versions.Latest;
-        bool isLimitFinal = points > 0 ? latest.Lateness.Days == 0 : latest.Grade().Score == 0;
-        if (isLimitFinal)
-            rivals.RemoveAll(other => other.Recall().Stage == VersionStage.BeyondLimit);
+        return points == 0 && rivals.Count == 0 ? ConfirmZero(search, best, tried) : new Choice(best, rivals);
+    }
 
-        if (points > 0 || rivals.Count > 0)
-            return new Choice(best, rivals);
+    // Only a few commits are graded (VersionResults.CommitsMax). The others are no reason to ask about these two kinds of student.
+    private static bool GradeToAcceptCommitLimit(WorkVersion latest, decimal bestPoints)
+    {
+        // The student is on time, with an extension that is so long that it has many competing commits.
+        if (bestPoints > 0)
+            return latest.Lateness.Days == 0;
 
-        // A 0 is final if no attempt, no branch and none of the latest commits could get points.
-        var branches = search.GradeBranches(points);
-        rivals = GradeForWinners(search.Versions.HandedIn.Concat(branches).Except([best]), points, lateDays);
+        // The student has skipped the graded parts: even without a penalty, the latest work gets nothing.
+        return latest.Grade().Score == 0;
+    }
+
+    // A 0 is final if no attempt, no branch and none of the latest commits could get points.
+    private static Choice ConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
+    {
+        var onBranches = search.GradeBranches(points: 0);
+        var rivals = search.GradeForWinners(search.Versions.HandedIn.Concat(onBranches).Except([best]), points: 0);
         if (rivals.Count > 0)
             return new Choice(best, rivals);
 
-        var earlier = search.GradeEarlier(points);
-        return new Choice(best, GradeForWinners(earlier, points, lateDays)) { Tried = [.. tried.Union(branches).Union(earlier)] };
+        var earlier = search.GradeEarlier(points: 0);
+        return new Choice(best, search.GradeForWinners(earlier, points: 0)) { Tried = [.. tried.Union(onBranches).Union(earlier)] };
     }
-
-    private static List<WorkVersion> GradeForWinners(IEnumerable<WorkVersion> versions, decimal points, int lateDays) =>
-        [.. versions.Where(version => version.GradeToBeat(points, lateDays))];
 }
 
 /// <summary>The outcome of a choice among versions.</summary>
@@ -87,14 +108,15 @@ internal static class VersionChoice
 /// <param name="Rivals">The versions that should perhaps count instead. If there are any, the instructor must decide.</param>
 internal sealed record Choice(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
 {
-    /// <summary>The answer that the rivals are newer than; null if the instructor has not been asked yet.</summary>
-    public Answer? Outdated { get; init; }
+    /// <summary>The instructor's answer that the rivals are newer than; null if the instructor has not been asked yet.</summary>
+    public Answer? OvertakenAnswer { get; init; }
 
     /// <summary>The versions that were tried before a 0 became final; none if the version that counts gets points.</summary>
     public IReadOnlyList<WorkVersion> Tried { get; init; } = [];
 
-    /// <summary>Whether the rule that the best version counts would find one with points, as far as the results show.</summary>
-    public bool IsClearUnderBest { get; init; }
+    /// <summary>Whether <c>--attempts best</c> would choose without rivals, as far as the results show. The batch then suggests
+    /// it.</summary>
+    public bool BestWouldSettle { get; init; }
 }
 
 /// <summary>The rules for a student with several attempts.</summary>

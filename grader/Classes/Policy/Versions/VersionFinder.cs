@@ -1,94 +1,136 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Lists the versions of a submission, and sets those aside that the instructor's answers leave out.</summary>
-/// <param name="submission">The submission.</param>
-/// <param name="team">It, and the copies that teammates have handed in.</param>
-/// <param name="latenessOf">Returns the time of a version.</param>
-/// <param name="results">The results of the versions.</param>
-/// <param name="seen">The versions that the answers are about.</param>
+/// <remarks>
+/// <para>The import has already applied the answers that choose one of the downloaded attempts or folders
+/// (<see cref="ClassSubmission.Choice"/>). This class adds the commits and the replaced uploads, which an answer can choose, too.</para>
+/// <para>Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round (<see cref="SeenWork"/>). For
+/// example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A third upload gets round 2, so it is
+/// newer than the answer. If two answers differ, the one of the later round holds.</para>
+/// </remarks>
+/// <param name="copies">The submission itself, and the copies that teammates have handed in.</param>
 internal sealed class VersionFinder(
-    ClassSubmission submission, ClassSubmission[] team, Func<SubmittedVersion, Lateness> latenessOf, VersionResults results, SeenWork seen)
+    ClassSubmission submission,
+    ClassSubmission[] copies,
+    Func<SubmittedVersion, Lateness> latenessOf,
+    VersionResults results,
+    SeenWork seen)
 {
-    // In Moodle, a new upload has the name of the old one. So an older answer beside that name doesn't choose it.
-    private bool IsCurrentChosen => submission.Choice is ({ NamesStudents: false } or { Choices: > 1 }) and var choice
-        && choice.Round >= seen.RoundOf(submission.Name, submission.First.ListSources().First());
-
     /// <summary>Lists the versions that may count.</summary>
     /// <param name="replaced">The uploads that the download no longer has.</param>
-    /// <param name="policy">What the instructor says about attempts.</param>
     public VersionList Find(IReadOnlyList<WorkVersion> replaced, AttemptPolicy policy)
     {
-        var kept = submission.Candidates.Select(VersionsIn).ToList();
-        var setAside = submission.SetAside.Select(VersionsIn).ToList();
+        var eligible = submission.Candidates.Select(WithClones).ToList();
+        var setAside = submission.SetAside.Select(WithClones).ToList();
+        if (IsDownloadedVersionChosen())
+            setAside.AddRange(replaced.Select(WithoutClones));
+        else
+            eligible.AddRange(replaced.Where(upload => Competes(upload, policy)).Select(WithoutClones));
 
-        // A commit of a folder that was set aside can be chosen only by a later answer.
-        var chosen = ChosenIn(kept).Concat(ChosenIn(setAside).Where(one => one.Decision.Round > submission.Choice?.Round)).ToList();
-        foreach (var upload in replaced)
+        if (ChosenCommitOrReplacedUpload(eligible, setAside, replaced) is { } chosen)
         {
-            if (upload.Former?.Choice is { } own && own.Round >= (submission.Choice?.Round ?? 0)) chosen.Add((upload, own));
-            bool isOrdinary = !upload.NeedsAnswer && upload.Open().OnlyResult is null;
-            if (IsCurrentChosen) setAside.Add(new HandedInVersion(upload, Clones: []));
-            else if (isOrdinary || policy == AttemptPolicy.Best) kept.Add(new HandedInVersion(upload, Clones: []));
-        }
-
-        if (chosen.Count > 0)
-        {
-            // The latest answer holds. Of several that were given together, the checked-out commit counts, or else the latest.
-            var (commit, decision) =
-                chosen.MaxBy(one => (one.Decision.Round, !one.Version.Open().IsOtherCommit, one.Version.Lateness.At));
-            var answer = AnswerOf(decision, [.. kept, .. setAside]);
-            return new VersionList([commit], Commits: []) { IsDecided = true, HasParents = false, Answers = [answer] };
+            return new VersionList([chosen.Version], CompetingCommits: [])
+            {
+                IsChosenByInstructor = true,
+                TriesParents = false,
+                Answers = [AnswerOf(chosen.Decision, leftOut: [.. eligible, .. setAside])],
+            };
         }
 
         if (submission.Choice is { } choice && setAside.Count > 0)
-            return ListOf(kept) with { Answers = [AnswerOf(choice, setAside)] };
+            return ListOf(eligible) with { Answers = [AnswerOf(choice, leftOut: setAside)] };
 
-        return ListOf(kept);
+        return ListOf(eligible);
     }
 
     /// <summary>Lists all versions as left out by a decision for another submission.</summary>
     public Answer LeftOutBy(Decision decision) =>
-        AnswerOf(decision, [.. submission.Versions.Select(VersionsIn)]) with { Submission = submission.Name };
+        AnswerOf(decision, [.. submission.Versions.Select(WithClones)]) with { Submission = submission.Name };
 
-    private static IEnumerable<(WorkVersion Version, Decision Decision)> ChosenIn(List<HandedInVersion> handedIn) =>
-        handedIn.SelectMany(one => one.Clones).SelectMany(clone => clone.Chosen);
+    // A replaced upload that is doubtful, or whose sources are lost, takes part only if the best version is wanted. Otherwise it is on no
+    // list, and only BetterWork can name it.
+    private static bool Competes(WorkVersion replaced, AttemptPolicy policy) =>
+        policy == AttemptPolicy.Best || (!replaced.NeedsAnswer && replaced.Open().OnlyResult is null);
+
+    private static IEnumerable<ChosenVersion> ChosenCommitsIn(List<HandedInVersion> handedIn) =>
+        handedIn.SelectMany(one => one.Clones).SelectMany(clone => clone.Chosen());
 
     private static VersionList ListOf(List<HandedInVersion> handedIn)
     {
         var clones = handedIn.SelectMany(one => one.Clones).ToList();
-        var ofDays = clones.SelectMany(clone => clone.LastOfEachDay()).OrderBy(version => version.Lateness.At);
-        return new VersionList([.. handedIn.Select(one => one.Own).OrderBy(version => version.Open().Age)], [.. ofDays])
+        var latestFirst = handedIn.Select(one => one.Version).OrderBy(version => version.Open().AttemptsAgo);
+        var competing = clones.SelectMany(clone => clone.Competing()).OrderBy(commit => commit.Lateness.At);
+        return new VersionList([.. latestFirst], [.. competing])
         {
             Clones = clones,
-            Later = clones.SelectMany(clone => clone.Later),
-            History = clones.SelectMany(clone => clone.All).OrderByDescending(version => version.Lateness.At),
+            LaterOnBranches = clones.SelectMany(clone => clone.LaterOnBranches),
+            AllCommits = clones.SelectMany(clone => clone.All).OrderByDescending(commit => commit.Lateness.At),
         };
     }
 
-    private Answer AnswerOf(Decision decision, List<HandedInVersion> others) => new(
-        decision.Submission,
-        ListOf(others),
-        version => HasRound(version) && team.Min(copy => seen.RoundOf(copy.Name, version.NameSources())) > decision.Round);
+    private static HandedInVersion WithoutClones(WorkVersion upload) => new(upload, Clones: []);
 
-    // An attempt may have been replaced before the folder began to count rounds.
-    private bool HasRound(WorkVersion version) => version.Former is null || team.Any(copy => seen.Has(copy.Name, version.Open()));
+    // Whether the instructor has preferred the downloaded version to the uploads that it has replaced.
+    private bool IsDownloadedVersionChosen()
+    {
+        if (submission.Choice is not { } choice)
+            return false;
 
-    private HandedInVersion VersionsIn(SubmittedVersion submitted)
+        // A single row with a login only says whose work it is. A choice takes the word 'counts', or a second row that confirms it.
+        bool isAboutVersion = !choice.NamesStudents || choice.Choices > 1;
+
+        // In Moodle, a new upload has the name of the old one. So an answer for that name chooses it only if it is not older.
+        int roundOfUpload = seen.RoundOf(submission.Name, submission.First.ListSources().First());
+        return isAboutVersion && choice.Round >= roundOfUpload;
+    }
+
+    private ChosenVersion? ChosenCommitOrReplacedUpload(
+        List<HandedInVersion> eligible, List<HandedInVersion> setAside, IReadOnlyList<WorkVersion> replaced)
+    {
+        // Only a later answer brings back a commit of a folder that was set aside. For a replaced upload, the same round is enough.
+        int roundOfChoice = submission.Choice?.Round ?? 0;
+        var broughtBack = ChosenCommitsIn(setAside).Where(chosen => submission.Choice is not null && chosen.Decision.Round > roundOfChoice);
+        var uploads =
+            from upload in replaced
+            let decision = upload.Recorded?.Choice
+            where decision is not null && decision.Round >= roundOfChoice
+            select new ChosenVersion(upload, decision);
+
+        // The latest answer holds. Of several that were given together, the checked-out commit counts, or else the latest version.
+        return ChosenCommitsIn(eligible).Concat(broughtBack).Concat(uploads)
+            .MaxBy(chosen => (chosen.Decision.Round, !chosen.Version.Open().IsOtherCommit, chosen.Version.Lateness.At));
+    }
+
+    private Answer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
+        new(decision.Submission, ListOf(leftOut), version => IsNewer(version, decision));
+
+    private bool IsNewer(WorkVersion version, Decision answer)
+    {
+        // A replaced upload without a round is from before the folder began to count rounds, so it is not new.
+        if (version.Recorded is not null && !copies.Any(copy => seen.Has(copy.Name, version.Open())))
+            return false;
+
+        return copies.Min(copy => seen.RoundOf(copy.Name, version.NameSources())) > answer.Round;
+    }
+
+    // Each teammate's copy may be a clone with a history of its own.
+    private HandedInVersion WithClones(SubmittedVersion submitted)
     {
         List<CommitVersions> clones = [];
-        var own = new WorkVersion(latenessOf(submitted), () => submitted, results)
+        var version = new WorkVersion(latenessOf(submitted), () => submitted, results)
         {
             Git = submitted.Git?.Value,
-            Parents = () => clones.SelectMany(clone => clone.BeforeHead()),
+            Parents = () => clones.SelectMany(clone => clone.ParentsOfHead()),
         };
-        foreach (var copy in team.Select(one => one.Name == submission.Name ? submitted : one.First))
+        foreach (var copy in copies.Select(copy => copy.Name == submission.Name ? submitted : copy.First))
         {
-            if (copy.Git?.Value is { Commits: { } commits } head) clones.Add(new CommitVersions(head, commits, own, latenessOf, results));
+            if (copy.Git?.Value is { Commits: { } commits } head)
+                clones.Add(new CommitVersions(head, commits, version, latenessOf, results));
         }
 
-        return new HandedInVersion(own, clones);
+        return new HandedInVersion(version, clones);
     }
 
     // An attempt or a folder, and the commits of the clones that have it checked out.
-    private sealed record HandedInVersion(WorkVersion Own, IReadOnlyList<CommitVersions> Clones);
+    private sealed record HandedInVersion(WorkVersion Version, IReadOnlyList<CommitVersions> Clones);
 }

@@ -1,49 +1,51 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>The versions of a submission that may count: its attempts, their folders, and their commits.</summary>
+/// <remarks>The choice is made among <see cref="HandedIn"/> and <see cref="CompetingCommits"/>. The other lists are searched only for
+/// rivals, and for work to tell the instructor about. Without clones, all lists of commits are empty.</remarks>
 /// <param name="HandedIn">The attempts and folders, the latest first.</param>
-/// <param name="Commits">The commits that compete with them, the earliest first.</param>
-internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnlyList<WorkVersion> Commits)
+/// <param name="CompetingCommits">The last commit of each penalty period, the earliest first.</param>
+internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnlyList<WorkVersion> CompetingCommits)
 {
     /// <summary>The version that counts if nothing speaks against it.</summary>
     public WorkVersion Latest => HandedIn[0];
 
-    /// <summary>The later work on other branches, the latest first.</summary>
-    public IEnumerable<WorkVersion> Later { get; init; } = [];
-
-    /// <summary>All commits, the latest first.</summary>
-    public IEnumerable<WorkVersion> History { get; init; } = [];
-
-    /// <summary>The clones that have these commits; none if the instructor has chosen one commit.</summary>
+    /// <summary>The clones that have the commits; none if the instructor has chosen one version.</summary>
     public IReadOnlyList<CommitVersions> Clones { get; init; } = [];
 
-    /// <summary>All work of the students that the results folder has graded or kept.</summary>
-    public IReadOnlyList<WorkVersion> Stored { get; init; } = [];
+    /// <summary>All commits of these clones, the latest first. Git is asked only when they are needed.</summary>
+    public IEnumerable<WorkVersion> AllCommits { get; init; } = [];
 
-    /// <summary>Whether an unfinished commit is replaced by those that it builds on.</summary>
-    public bool HasParents { get; init; } = true;
+    /// <summary>The commits of unmerged branches that are later than the checked-out one, the latest first.</summary>
+    public IEnumerable<WorkVersion> LaterOnBranches { get; init; } = [];
 
-    /// <summary>Whether the instructor has chosen a commit, so that the list has no other.</summary>
-    public bool IsDecided { get; init; }
+    /// <summary>All work of the students that earlier runs have recorded, for <see cref="BetterWork"/>.</summary>
+    public IReadOnlyList<WorkVersion> Recorded { get; init; } = [];
+
+    /// <summary>Whether the search falls back on a commit's parents if the commit has no work, or doesn't compile.</summary>
+    public bool TriesParents { get; init; } = true;
+
+    /// <summary>Whether the instructor has chosen a commit or a replaced upload, so that the list has no other version.</summary>
+    public bool IsChosenByInstructor { get; init; }
 
     /// <summary>The instructor's answers that have taken other versions off the list.</summary>
     public IReadOnlyList<Answer> Answers { get; init; } = [];
 
-    /// <summary>Leaves out the earlier attempts and commits.</summary>
+    /// <summary>Leaves out the earlier attempts and commits. Later work stays, because it may be the student's real latest work.</summary>
     public VersionList OnlyLatest() => this with
     {
-        HandedIn = [.. HandedIn.Where(version => version.Open().Age == Latest.Open().Age)],
-        Commits = [],
-        History = [],
-        HasParents = false,
+        HandedIn = [.. HandedIn.Where(version => version.Open().AttemptsAgo == Latest.Open().AttemptsAgo)],
+        CompetingCommits = [],
+        AllCommits = [],
+        TriesParents = false,
     };
 }
 
-/// <summary>A 'counts' of the instructor, with the versions that it leaves out.</summary>
-/// <param name="Row">The name beside which it stands.</param>
-/// <param name="Others">The versions that it leaves out.</param>
+/// <summary>The instructor's choice of a version, which is usually the word 'counts' in a row of <c>decisions.csv</c>.</summary>
+/// <param name="RowName">The name in that row.</param>
+/// <param name="LeftOut">The versions that the answer leaves out.</param>
 /// <param name="IsNewer">Whether a version arrived after the answer, so that the answer is not about it.</param>
-internal sealed record Answer(string Row, VersionList Others, Func<WorkVersion, bool> IsNewer)
+internal sealed record Answer(string RowName, VersionList LeftOut, Func<WorkVersion, bool> IsNewer)
 {
     /// <summary>The other submission that has these versions; null if they are the submission's own.</summary>
     public string? Submission { get; init; }

@@ -41,7 +41,7 @@ internal static class VersionText
 
     /// <summary>Asks which attempt the time beside a submission's name is meant for.</summary>
     public static OpenQuestion WhichAttemptHasTime(string name, List<WorkVersion> attempts, AttemptPolicy policy) => WhichHasTime(
-        name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LastingName, TimeMeanings.OwnTimeOf(one)))], policy);
+        name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LastingName, CandidateAttempts.OwnTimeOf(one)))], policy);
 
     /// <summary>Asks about a student whose work only earlier downloads had. The latest version comes first.</summary>
     public static OpenQuestion Missing(RosterStudent member, List<WorkVersion> gone)
@@ -64,8 +64,8 @@ internal static class VersionText
         bool mayComplete = policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.MayComplete(other, choice.Counted));
 
         string fix = Choose;
-        if (lost.Exists(version => version.Former is null)) fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
-        if (all.Exists(version => version.Open() is { Former: not null, Refusal: not null })) fix += Restore;
+        if (lost.Exists(version => version.Recorded is null)) fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
+        if (all.Exists(version => version.Open() is { Recorded: not null, Refusal: not null })) fix += Restore;
         if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
         if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
@@ -73,8 +73,8 @@ internal static class VersionText
         bool areAllEligible = choice.Rivals.All(rival => rival.Branch is null && rival.Open().Refusal is null);
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(lost).Select(RowOf)])
         {
-            IsRepeated = all.Exists(version => version.Former is not null),
-            IsSettledByBest = policy == AttemptPolicy.Ask && choice.IsClearUnderBest && areAllEligible && !mayComplete,
+            IsRepeated = all.Exists(version => version.Recorded is not null),
+            IsSettledByBest = policy == AttemptPolicy.Ask && choice.BestWouldSettle && areAllEligible && !mayComplete,
         };
 
         string RowOf(WorkVersion version) => hasCommits ? NameOf(version) : version.Open().Label;
@@ -84,10 +84,11 @@ internal static class VersionText
     public static OpenQuestion WhichCountsNow(string name, Choice choice, Answer answer, int lateDays)
     {
         var newer = choice.Rivals.DistinctBy(NameOf).ToList();
-        string old = $"you chose {PlainText.Line(answer.Row)}, which {Outcome(choice.Counted, lateDays)}";
+        string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(choice.Counted, lateDays)}";
         string problem = $"{name} has newer work than your answer: {old}, but {Outcomes(newer, NameOf, lateDays)}";
         var rows = newer.Where(version => !IsLost(version)).Select(version => answer.Submission ?? NameOf(version));
-        return new OpenQuestion(QuestionKind.Score, problem, ChooseAgain, [.. rows.Prepend(answer.Row).Distinct()]) { IsRepeated = true };
+        string[] rowNames = [.. rows.Prepend(answer.RowName).Distinct()];
+        return new OpenQuestion(QuestionKind.Score, problem, ChooseAgain, rowNames) { IsRepeated = true };
     }
 
     /// <summary>Names the commit that counts, the commits that were tried for a 0, or those with a smaller penalty.</summary>
@@ -95,10 +96,10 @@ internal static class VersionText
     public static Fact? AboutCommits(VersionList versions, Choice choice, AttemptPolicy policy)
     {
         var counted = choice.Counted;
-        if (versions.IsDecided)
+        if (versions.IsChosenByInstructor)
             return new Fact($"{NameOf(counted)} counts ({Decisions.FileName})", Reasons.Version);
 
-        if (counted.Former is not null)
+        if (counted.Recorded is not null)
             return new Fact($"{PlainText.Line(counted.Name)} from an earlier download counts, as the best attempt", Reasons.Version);
 
         if (counted.Open().IsOtherCommit)
@@ -108,7 +109,7 @@ internal static class VersionText
         if (tried.Count > 0)
             return new Fact(HowFar(tried), Reasons.Version);
 
-        var earlier = versions.Commits.Where(commit => IsEarlier(commit, counted) && commit.Open().MayHaveWork)
+        var earlier = versions.CompetingCommits.Where(commit => IsEarlier(commit, counted) && commit.Open().MayHaveWork)
             .DistinctBy(commit => commit.Open().Label).Take(NamedMax).ToList();
         if (earlier.Count == 0)
             return null;
@@ -127,9 +128,9 @@ internal static class VersionText
     /// <summary>Names the latest work of a submission if an answer leaves it out; otherwise returns null.</summary>
     public static Fact? AboutLaterWork(VersionList versions, WorkVersion counted)
     {
-        var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.Others.Latest;
+        var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.LeftOut.Latest;
         if (latest is null) return null;
-        bool isLater = latest.Open().Age < counted.Open().Age || latest.Lateness.At > counted.Lateness.At;
+        bool isLater = latest.Open().AttemptsAgo < counted.Open().AttemptsAgo || latest.Lateness.At > counted.Lateness.At;
         if (!isLater) return null;
 
         string name = PlainText.Line(NameOf(latest));
@@ -140,14 +141,14 @@ internal static class VersionText
     public static string WouldGet(WorkVersion version, int score, decimal points)
     {
         bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null
-            || (version.Git is { } head && version.Lateness.IsBesideNameOf(head));
+            || (version.Git is { } head && version.Lateness.Times.CommitWithCloneOverride == head);
         return $"{PlainText.Line(version.Name)}{When(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
 
     private static OpenQuestion WhichHasTime(
         string name, string kind, List<(WorkVersion Version, string Row, DateTimeOffset? At)> meant, AttemptPolicy policy)
     {
-        var outcomes = meant.Select(one => $"{one.Row} ({(one.At is { } at ? one.Version.Lateness.Describe(at) : "time unknown")}) "
+        var outcomes = meant.Select(one => $"{one.Row} ({(one.At is { } at ? one.Version.Lateness.DescribeTime(at) : "time unknown")}) "
             + $"has {Count(one.Version.Recall().Score, "point")} before any penalty");
         string fix = $"in {Decisions.FileName}, move the time from the submission's name to the row of that {kind}";
         if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
@@ -156,7 +157,7 @@ internal static class VersionText
     }
 
     private static bool HasLostItsTime(WorkVersion version) =>
-        version is { Former: not null, Lateness.At: null } && version.Open().IsLate != false;
+        version is { Recorded: not null, Lateness.At: null } && version.Open().IsLate != false;
 
     private static string Points(decimal points) => $"{PointsText.Write(points)} {(points == 1 ? "point" : "points")}";
 
@@ -165,7 +166,7 @@ internal static class VersionText
     private static string Describe(WorkVersion commit) => commit.Open().Label + When(commit);
 
     private static bool IsLost(WorkVersion version) =>
-        version.Open() is { Refusal: not null } and ({ IsOtherCommit: true } or { Former.Result: null });
+        version.Open() is { Refusal: not null } and ({ IsOtherCommit: true } or { Recorded.Result: null });
 
     private static bool IsMissing(WorkVersion version) => version.Git?.Snapshot?.First == GitCommit.Missing;
 
@@ -197,17 +198,17 @@ internal static class VersionText
     private static string When(WorkVersion version)
     {
         var lateness = version.Lateness;
-        if (version.Former is { IsGone: true } former)
+        if (version.Recorded is { IsGone: true } former)
         {
             string known = former.Result is null ? "seen earlier" : "graded earlier";
-            return lateness.At is { } then ? $" ({known}; {lateness.Describe(then)})" : $" ({known})";
+            return lateness.At is { } then ? $" ({known}; {lateness.DescribeTime(then)})" : $" ({known})";
         }
 
         if (version.Git is null || IsMissing(version) || lateness.At is not { } at)
             return lateness.Days == 0 ? "" : $" ({Count(lateness.Days, "day")} late)";
 
         string branch = version.Branch is null ? "" : $", on the branch {version.Branch}";
-        return $" ({lateness.Describe(at)}{branch})";
+        return $" ({lateness.DescribeTime(at)}{branch})";
     }
 
     // A long list is cut, so the versions without a result come last.

@@ -18,14 +18,14 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <summary>The branch that has it; null unless that branch was never merged.</summary>
     public string? Branch => Git?.Snapshot?.Branch;
 
-    /// <inheritdoc cref="SubmittedVersion.Former"/>
-    public FormerWork? Former { get; init; }
+    /// <inheritdoc cref="SubmittedVersion.Recorded"/>
+    public RecordedWork? Recorded { get; init; }
 
     /// <summary>Its name in decisions.</summary>
     public string Name => Git?.Name ?? Open().Label;
 
     /// <summary>Whether it counts only if the instructor says so.</summary>
-    public bool NeedsAnswer => Branch is not null || Former is { NeedsAnswer: true };
+    public bool NeedsAnswer => Branch is not null || Recorded is { NeedsAnswer: true };
 
     /// <summary>The date of its commit, whatever the instructor has decided.</summary>
     public DateTimeOffset CommittedAt => Git?.At ?? default;

@@ -82,7 +82,7 @@ internal sealed class StudentTable(
 
         public IEnumerable<string> Sections => Grades.Select(grade => grade.Recipient.Member?.Section ?? "");
 
-        public string State => Work is not null ? Work.Hold is null ? Standing.StateOf(Work).Name : GradeState.Unresolved
+        public string State => Work is not null ? Work.Question is null ? Standing.StateOf(Work).Name : GradeState.Unresolved
             : Grades[0].State == GradeState.Graded ? GradeState.NoSubmission : Grades[0].State;
     }
 }

@@ -125,7 +125,7 @@ public sealed class CourseRulesTests
         var twice = Ana with { Candidates = [Ana.First with { At = Moment.Parse("2026-10-16 10:00") }] };
         var sample = new SampleGradebook([Member("ana", "2026-10-17 10:00")], [twice], "2026-10-15 23:59 UTC, 10 points a day");
 
-        Assert.That(sample.Rules.Apply(twice, SampleResult.Of(passed, points: 10)).Hold is not null, Is.EqualTo(isAsked));
+        Assert.That(sample.Rules.Apply(twice, SampleResult.Of(passed, points: 10)).Question is not null, Is.EqualTo(isAsked));
     }
 
     [Test]
@@ -140,7 +140,7 @@ public sealed class CourseRulesTests
         ];
         var sample = new SampleGradebook(members, [Ana, Work("ben"), Work("flo"), Work("gus"), Work("hal")], Due);
 
-        Assert.That(string.Join('\n', new Checklist(sample.Rows, sample.Rules.Others()).Lines()), Is.EqualTo($"""
+        Assert.That(string.Join('\n', new Checklist(sample.Rows, sample.Rules.GradesWithoutSubmission()).Lines()), Is.EqualTo($"""
             Check before you upload:
               Excused (1):
                 IDA: excused (roster.csv)
@@ -193,7 +193,7 @@ public sealed class CourseRulesTests
 
         var row = sample.Rules.Apply(Ana, SampleResult.Of("", points: 10));
 
-        Assert.That((row.FinalScore, row.Hold?.Problem), Is.EqualTo(((decimal?)null, problem)));
+        Assert.That((row.FinalScore, row.Question?.Problem), Is.EqualTo(((decimal?)null, problem)));
         Assert.That(sample.Rows[0].FinalScore, Is.EqualTo(30));
     }
 
@@ -240,5 +240,5 @@ public sealed class CourseRulesTests
     }
 
     private static string Page(SampleGradebook sample, IReadOnlyList<GradedSubmission>? rows = null) =>
-        new OverviewPage(AnyLab, rows ?? sample.Rows, sample.Rules.Others(maxScore: 30), sample.Rules).Write();
+        new OverviewPage(AnyLab, rows ?? sample.Rows, sample.Rules.GradesWithoutSubmission(maxScore: 30), sample.Rules).Write();
 }

@@ -58,7 +58,7 @@ internal sealed partial class EchoClass : IDisposable
         var course = new SubmissionChoice(catalog, Given: null, WithReference: []);
         var folder = new ResultsFolder(PathOf(results));
         var listing = ClassFolder.List(PathOf("class"), folder.Layout, new ImportSettings().For(catalog, suite.Suite.Lab, []));
-        var request = new BatchRequest
+        var options = new BatchOptions
         {
             Suite = suite,
             Course = course,
@@ -71,6 +71,8 @@ internal sealed partial class EchoClass : IDisposable
             Jobs = 1,
             Limits = WorkerLimits.Default,
         };
+        var rules = new CourseRules(new Authorship(Roster.None, []), deadline: null) { MaxScore = 0 };
+        var request = new BatchRequest(options, rules, new KeptResults(options, folder));
         var grading = new SubmissionGrading(request, folder, new VersionGrader(request, folder, compiler));
         return grading.Run(listing.Submissions.Single(one => one.Name == name), out _, CancellationToken.None);
     }

@@ -20,9 +20,9 @@ public sealed class LatenessTests
     public void The_best_attempt_is_the_one_with_the_most_points_after_its_penalty(int punctualScore, bool lateCounts)
     {
         var late = Attempt(day: 18);
-        var punctual = Attempt(day: 15) with { Age = 1 };
-        var results = new VersionResults(maxScore: 100, one => SampleResult.Of("a", one.Age == 0 ? 60 : punctualScore));
-        var versions = new VersionFinder(new ClassSubmission("ana", [late, punctual]), team: [], LatenessOf, results, SeenWork.None)
+        var punctual = Attempt(day: 15) with { AttemptsAgo = 1 };
+        var results = new VersionResults(maxScore: 100, one => SampleResult.Of("a", one.AttemptsAgo == 0 ? 60 : punctualScore));
+        var versions = new VersionFinder(new ClassSubmission("ana", [late, punctual]), copies: [], LatenessOf, results, SeenWork.None)
             .Find(replaced: [], AttemptPolicy.Ask);
 
         var counted = VersionChoice.GradeAndChoose(versions, AttemptPolicy.Best, lateDays: 0).Counted.Open();
@@ -32,5 +32,5 @@ public sealed class LatenessTests
 
     private static SubmittedVersion Attempt(int day) => new($"day {day}", "") { At = Moment.Parse($"2026-10-{day} 12:00") };
 
-    private static Lateness LatenessOf(SubmittedVersion attempt) => new("ana", attempt, authors: [], team: [], Due, KnownTimes.None);
+    private static Lateness LatenessOf(SubmittedVersion attempt) => new("ana", attempt, authors: [], team: [], Due, TimeBindings.None);
 }

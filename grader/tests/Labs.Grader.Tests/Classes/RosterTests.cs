@@ -150,7 +150,7 @@ public sealed class RosterTests
         var roster = Read("name,sid,email\nAna Rivera,4006831,ana@example.org\n");
         var rules = new CourseRules(new Authorship(roster, []), deadline: null) { MaxScore = 30 };
 
-        string gradebook = Gradebook.Write([], rules.Others());
+        string gradebook = Gradebook.Write([], rules.GradesWithoutSubmission());
 
         Assert.That(gradebook, Does.Contain(",\"4006831\",\"ana\",\"Ana Rivera\",\"ana@example.org\","));
     }

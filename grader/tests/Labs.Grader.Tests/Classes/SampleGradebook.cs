@@ -27,7 +27,7 @@ internal sealed class SampleGradebook
     public IReadOnlyList<GradedSubmission> Rows { get; }
 
     /// <summary>The content of <c>gradebook.csv</c>.</summary>
-    public string Text => Gradebook.Write(Rows, Rules.Others());
+    public string Text => Gradebook.Write(Rows, Rules.GradesWithoutSubmission());
 
     /// <summary>Makes a student of the roster.</summary>
     public static RosterStudent Member(string login, string submitted = "", string group = "") =>

@@ -86,18 +86,19 @@ public sealed class TruthTests
         {
             var (earlier, itsRules) = Read("earlier", truth.EarlierFiles);
             folder.Write(
-                ResultsLayout.Times, itsRules.KnownTimes.With(earlier.Submissions.Select(one => itsRules.Apply(one, stored: null))) ?? "");
+                ResultsLayout.Times, itsRules.TimeBindings.ToCsv(earlier.Submissions.Select(one => itsRules.Apply(one, stored: null))) ?? "");
         }
 
         var (import, rules) = Read("class", truth.Files);
         import.Listing.Unpacker.Write();
         var rows = import.Submissions.Select(one => import.Authorship.Of(one).Any(IsNotGraded)
             ? rules.Apply(one, stored: null, absence: GradeState.NotGraded)
-            : rules.Apply(one, ResultOf(rules.Choose(one, ResultOf).Counted), ResultOf)).ToList();
-        var byPlace = rows.SelectMany(row => row.Grades).Concat(rules.Others()).ToDictionary(grade => grade.Recipient.Member!.Place);
+            : rules.Apply(one, ResultOf(rules.GradeAndChoose(one, ResultOf).Counted.Open()), ResultOf)).ToList();
+        var byPlace = rows.SelectMany(row => row.Grades).Concat(rules.GradesWithoutSubmission())
+            .ToDictionary(grade => grade.Recipient.Member!.Place);
         Grade[] grades = [.. roster.Members.Select(member => byPlace[member.Place])];
         if (truth.HasUngraded || truth.Assignments.Length > 0 || truth.Students.Any(one => one.IsExcused))
-            CheckUpload(truth, folder, Gradebook.Write(rows, rules.Others()), grades);
+            CheckUpload(truth, folder, Gradebook.Write(rows, rules.GradesWithoutSubmission()), grades);
         return (grades, [.. rules.Questions(rows).Select(question => question.Problem)]);
 
         bool IsNotGraded(RosterStudent member) =>
@@ -110,7 +111,7 @@ public sealed class TruthTests
             foreach (var student in truth.Students.Where(one => one.History.Length > 0 && name == "class"))
                 Commit(Path.Combine(download, truth.PathOf(student)), student);
             var read = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
-            return (read, RulesOf(truth, read.Authorship, KnownTimes.Read(folder.Path)));
+            return (read, RulesOf(truth, read.Authorship, TimeBindings.Read(folder.Path)));
         }
 
         LabResult ResultOf(SubmittedVersion version) => version.Refusal is { } refusal
@@ -127,12 +128,12 @@ public sealed class TruthTests
     }
 
     // If a team's name has two meanings, the instructor is told so, and names the members.
-    private static CourseRules RulesOf(TrueClass truth, Authorship authorship, KnownTimes known, bool namesTeams = true)
+    private static CourseRules RulesOf(TrueClass truth, Authorship authorship, TimeBindings known, bool namesTeams = true)
     {
         var file = AdjustmentFile.Read("adjustments.csv", Table.Parse("", Encoding.UTF8.GetBytes(truth.Adjustments(namesTeams))));
         try
         {
-            return new CourseRules(authorship, Due, file) { MaxScore = 30, KnownTimes = known };
+            return new CourseRules(authorship, Due, file) { MaxScore = 30, TimeBindings = known };
         }
         catch (InputException error) when (namesTeams && error.Message.Contains(", but also the group of ", StringComparison.Ordinal))
         {
@@ -147,7 +148,7 @@ public sealed class TruthTests
         folder.Write("echo/gradebook.csv", gradebook);
         folder.Write("course.csv", "results,weight\necho,30\n");
         folder.Write("canvas.csv", truth.GradeFile);
-        var (lab, canvas) = (CourseLab.ReadAll(Path.Combine(folder.Path, "course.csv"))[0], Path.Combine(folder.Path, "canvas.csv"));
+        var (lab, canvas) = (CourseFile.Read(Path.Combine(folder.Path, "course.csv"))[0], Path.Combine(folder.Path, "canvas.csv"));
         string? own = truth.Assignments.FirstOrDefault(name => name.Contains("echo", StringComparison.Ordinal));
         if (own is not null) Assert.That(GradeFile.Read(canvas, CourseLabs, column: null)!.Plan, Does.Contain($"'{own} ("), $"{truth}");
         else Assert.That(() => GradeFile.Read(canvas, CourseLabs, column: null), Throws.TypeOf<InputException>(), $"{truth}");

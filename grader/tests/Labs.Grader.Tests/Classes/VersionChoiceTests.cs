@@ -97,11 +97,15 @@ public sealed class VersionChoiceTests
         });
         List<WorkVersion> all = [];
         foreach (var (name, outcome) in outcomes) all.Add(VersionOf(name, outcome, all, results));
-        var versions = new VersionList(Of("u"), [.. Of("d").Reverse()]) { Later = Of("b"), History = Of("dcbo") };
+        var versions = new VersionList(Of("u"), [.. Of("d").Reverse()]) { LaterOnBranches = Of("b"), AllCommits = Of("dcbo") };
         if (chosen is not null)
         {
             var answer = new Answer(chosen, versions, version => string.CompareOrdinal(NameOf(version)[1..], "15") > 0);
-            versions = new VersionList([all.Single(one => NameOf(one) == chosen)], Commits: []) { HasParents = false, Answers = [answer] };
+            versions = new VersionList([all.Single(one => NameOf(one) == chosen)], CompetingCommits: [])
+            {
+                TriesParents = false,
+                Answers = [answer],
+            };
         }
 
         var choice = VersionChoice.GradeAndChoose(versions, policy, lateDays);
@@ -119,12 +123,12 @@ public sealed class VersionChoiceTests
         var submitted = new SubmittedVersion(name, "")
         {
             At = Moment.Parse($"2026-10-{name[1..]} 12:00"),
-            Age = name[0] == 'u' ? index : 0,
+            AttemptsAgo = name[0] == 'u' ? index : 0,
             IsOtherCommit = name[0] != 'u',
             IsUnchanged = outcome == "skeleton",
         };
         var snapshot = new Snapshot(GitCommit.Missing, Doubt: null, Branch: name[0] is 'b' or 'o' ? name[..1] : null);
-        return new WorkVersion(new Lateness("ana", submitted, authors: [], team: [], Due, KnownTimes.None), () => submitted, results)
+        return new WorkVersion(new Lateness("ana", submitted, authors: [], team: [], Due, TimeBindings.None), () => submitted, results)
         {
             Git = new CloneState(name, At: null) { Snapshot = snapshot },
             Parents = () => all.Skip(index + 1).Where(older => NameOf(older)[0] is 'c' or 'd').Take(1),

@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// <param name="times">Its times.</param>
 /// <param name="ofClass">The class's deadline.</param>
 /// <param name="own">The deadline after the team's extensions.</param>
-internal sealed class TimeDoubts(string name, SubmittedVersion version, SubmissionTimes times, Deadline ofClass, Deadline own)
+internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionTimes times, Deadline ofClass, Deadline own)
 {
     private const string WriteTime = $"write its time in the column 'submitted' of {Decisions.FileName}";
 
@@ -25,15 +25,15 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
     /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
     public OpenQuestion? WithoutTime(bool othersHaveTimes)
     {
-        var unread = times.Rows.SelectMany(row => row.UnreadTimes)
+        var unread = times.RosterRows.SelectMany(row => row.UnreadTimes)
             .FirstOrDefault(cell => cell.Value is null || ChangesScore(cell.Value.In(ofClass.Zone)));
         string fix = unread is null ? WriteTime : $"{WriteTime}; or {unread.Fix}";
 
         if (version.IsLate == false)
             return null;
 
-        if (version.TimeOfReplaced is { } old)
-            return Ask($"has changed since its time {old} was read from the {WrittenTime.OfDecision}", $"keep the old row, and {fix}");
+        if (version.OverrideOfReplaced is { } old)
+            return Ask($"has changed since its time {old} was read from the {DeclaredTime.FromDecision}", $"keep the old row, and {fix}");
 
         if (version.IsLate == true)
             return Ask("is marked as late, but the time is unknown", fix);
@@ -47,20 +47,20 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         if (version.Git is not null)
             return Ask("has no known time, because its clone has no commit with these sources that Git can read", fix);
 
-        return othersHaveTimes && version.Former is null ? Ask("has no known time, although most submissions have one", fix) : null;
+        return othersHaveTimes && version.Recorded is null ? Ask("has no known time, although most submissions have one", fix) : null;
     }
 
     /// <summary>Returns the question about the time that counts; null if nothing speaks against it.</summary>
     public OpenQuestion? AboutTime(DateTimeOffset at)
     {
-        if (times.Outdated() is { } old)
+        if (times.BoundToOtherSources is { } old)
         {
-            string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Student} in {ResultsLayout.Times}";
-            if (old.Source != WrittenTime.OfDecision)
+            string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
+            if (old.Origin != DeclaredTime.FromDecision)
                 fix = $"use a roster that is as new as the download, or {fix}";
-            if (times.TimedByName is not null)
-                fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Row}";
-            return Ask($"has changed since its time {old.Clock} was read from the {old.Source}", fix);
+            if (times.CommitWithCloneOverride is not null)
+                fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.OverrideRowName}";
+            return Ask($"has changed since its time {old.Clock} was read from the {old.Origin}", fix);
         }
 
         if (Contradiction(at) is { } problem)
@@ -79,7 +79,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
             return new OpenQuestion(QuestionKind.Score, $"{name} is late, but {unread.Problem}", unread.Fix, []);
 
         // Moodle lists everyone's due date, and has its own marks.
-        foreach (var row in team.Where(row => row.LateMark is null))
+        foreach (var row in team.Where(row => !row.IsFromMoodle))
         {
             foreach (var extension in row.Extensions)
             {
@@ -100,14 +100,14 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
         if (AboutExtensions(at, team) is not null)
             return Score;
 
-        if (times.Doubt is { } doubt)
+        if (times.DoubtAboutCommit is { } doubt)
             return Math.Max(Kept, own.ScoreOf(Score, doubt.At));
 
         return AboutTime(at) is null ? Kept : Score;
     }
 
     private OpenQuestion Ask(string problem, string fix) =>
-        new(QuestionKind.Score, $"{name} {problem}", fix, [times.Row]) { AsksForTime = true };
+        new(QuestionKind.Score, $"{name} {problem}", fix, [times.OverrideRowName]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => own.ScoreOf(Score, other) != Kept;
 
@@ -122,11 +122,11 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
             return $"has only a date ({first.Source}), but the penalty depends on the time of day";
 
         bool isLongBefore = ofClass.End - at > DistanceMax;
-        bool isLongAfter = at - ofClass.End > DistanceMax && times.Decided is null;
-        if ((times.Written.Any() || version.TimeBasis == TimeBasis.Sources) && (isLongBefore || isLongAfter))
+        bool isLongAfter = at - ofClass.End > DistanceMax && times.Override is null;
+        if ((times.Declared.Any() || version.OverrideKind == OverrideKind.ForSources) && (isLongBefore || isLongAfter))
             return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
 
-        if (times.Doubt is { } doubt && ChangesScore(doubt.At))
+        if (times.DoubtAboutCommit is { } doubt && ChangesScore(doubt.At))
             return $"has the time {first}, but {doubt.Reason}";
 
         return null;
@@ -135,21 +135,21 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, Submissi
     // A platform may have another due date than the grader. It knows no grace, and counts the seconds of the deadline's minute.
     private string? PlatformsMark(DateTimeOffset at)
     {
-        if (times.Decided is not null)
+        if (times.Override is not null)
             return null;
 
         if (version.IsLate == false && CostsPoints)
             return "Canvas doesn't mark it as late";
 
         // The other marks are about the latest attempt.
-        if (version.Age > 0 || version.IsOtherCommit)
+        if (version.AttemptsAgo > 0 || version.IsOtherCommit)
             return null;
 
         bool isEarly = (ofClass with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;
         if (version.IsLate == true && isEarly)
             return "Canvas marks it as late";
 
-        if (times.Rows.Max(row => row.LateMark) is not { } moodle)
+        if (times.RosterRows.Max(row => row.LateMark) is not { } moodle)
             return null;
 
         if (moodle.Length == 0)

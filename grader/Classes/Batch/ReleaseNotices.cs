@@ -1,0 +1,69 @@
+using Labs.Reporting;
+using Labs.Testing;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Tells the instructor about results that another release, or an earlier version of the suite, has graded.</summary>
+internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results)
+{
+    private readonly KeptResults _kept = request.Kept;
+    private readonly EarlierPoints _points = new(results, request.Scenarios);
+
+    /// <summary>Says what this run will do with such results; null if there are none.</summary>
+    public string? BeforeGrading()
+    {
+        if (results.Batches.All(request.Settings().HasSameReleaseAndCode))
+            return null;
+
+        LabResult[] older = [.. _kept.AllCounted().Where(result => !_kept.IsCurrent(result))];
+        if (older.Length == 0)
+            return null;
+
+        string found = $"{results.Folder} has {Count(older.Length, "result")} of {string.Join(" and ", older.Select(OriginOf).Distinct())}";
+        return request.Regrade
+            ? $"{found}. Release {Release.Current} grades these submissions again, and keeps each old result as NAME/result-RELEASE.json."
+            : $"{found}. Release {Release.Current} keeps existing results, and grades only new and changed submissions.";
+    }
+
+    /// <summary>Says which release graded which results, in sentences; none if this one graded all.</summary>
+    public IEnumerable<string> AfterGrading(IReadOnlyList<GradedSubmission> rows)
+    {
+        var withoutSources = rows.Where(row => row.Counted.OnlyResult is { } only && !_kept.IsCurrent(only)).ToList();
+        var aboutLostSources = NameList.Note(
+            "These results are from an earlier release or suite, and can't be regraded, because the folder lacks their sources",
+            withoutSources.Select(row => row.Submission.Name));
+        var aboutOrigins = DescribeOrigins([.. rows.Except(withoutSources).Where(row => row.Result is not null)]);
+        var aboutPoints = _points.Explain(rows.Select(row => row.Result).OfType<LabResult>());
+        return aboutOrigins.Concat(aboutLostSources).Concat(aboutPoints);
+    }
+
+    private IEnumerable<string> DescribeOrigins(GradedSubmission[] graded)
+    {
+        if (graded.All(row => _kept.IsCurrent(row.Result!)))
+            return [];
+
+        var byOrigin = graded.GroupBy(row => OriginOf(row.Result!))
+            .OrderBy(rows => rows.First().Result!.Framework, ReleaseOrder.OldestFirst)
+            .ThenBy(rows => rows.Key, StringComparer.Ordinal)
+            .ToList();
+        string origins = byOrigin is [var only]
+            ? $"All results are from {only.Key}, and this is release {Release.Current}; --regrade grades them again."
+            : "These results are mixed, so the students were not all graded in the same way: "
+                + string.Join(", and ", byOrigin.Select(rows => $"{rows.Key} graded {NameList.Of(rows.Select(row => row.Submission.Name))}"))
+                + $". --regrade grades all of them with release {Release.Current}.";
+        var aboutMissingHashes = NameList.Note(
+            "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have resubmitted, add --only NAME",
+            graded.Where(row => SubmittedVersion.LacksHash(row.Result!)).Select(row => row.Submission.Name));
+        return aboutMissingHashes.Prepend(origins);
+    }
+
+    private string OriginOf(LabResult result)
+    {
+        if (result.Framework == Release.Current && !_kept.IsCurrent(result))
+            return "an earlier version of the suite";
+
+        string release = $"release {result.Framework}";
+        return _points.IsFromEarlierSuite(result) ? $"{release} with the earlier suite {string.Concat(result.SuiteHash.Take(8))}" : release;
+    }
+}

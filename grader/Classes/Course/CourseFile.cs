@@ -1,0 +1,96 @@
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Reads the file for <c>labs course</c>: a table with a row for each lab, which names the lab's results folder.</summary>
+/// <remarks>Only the column <c>results</c> is needed. The optional ones are <c>weight</c>, <c>name</c> and <c>repeat</c>.</remarks>
+internal sealed class CourseFile
+{
+    /// <summary>The most labs of a course.</summary>
+    public const int LabsMax = 100;
+
+    private readonly UserPath _path;
+    private readonly NamedColumns _columns;
+
+    private CourseFile(UserPath path, NamedColumns columns) => (_path, _columns) = (path, columns);
+
+    private bool HasWeights => _columns.IndexOf("weight", "weights") is not null;
+
+    /// <summary>Reads the file, and the gradebook of each lab.</summary>
+    /// <exception cref="InputException">The file or one of the gradebooks is wrong.</exception>
+    public static IReadOnlyList<CourseLab> Read(UserPath path)
+    {
+        var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("results") is not null)
+            ?? throw new InputException($"{path} has no column 'results'; write results,weight in its first line, and one line for each lab");
+        return new CourseFile(path, columns).ReadLabs();
+    }
+
+    private static decimal? NumberIn(string cell) => PointsText.Read(cell.TrimEnd('%', ' '));
+
+    private List<CourseLab> ReadLabs()
+    {
+        TableRow[] rows = [.. _columns.Rows];
+        if (rows.Length is 0 or > LabsMax)
+            throw new InputException($"{_path} has {rows.Length:N0} labs; write 1 to {LabsMax} below its header");
+
+        if (!HasWeights) RefuseMisnamedWeights(rows);
+
+        List<CourseLab> labs = [];
+        foreach (var row in rows)
+        {
+            var lab = ReadLab(row);
+            if (labs.Exists(other => other.Name == lab.Name))
+                throw Wrong(row, $"{lab.Name} is listed twice; if that is right, add a column 'name' with different names");
+
+            labs.Add(lab);
+        }
+
+        return labs.Sum(lab => lab.Weight) > 0 ? labs : throw new InputException($"{_path}: all weights are 0; give at least one lab a weight");
+    }
+
+    // Other columns may have remarks, but numbers in one may be the weights.
+    private void RefuseMisnamedWeights(TableRow[] rows)
+    {
+        foreach (var (index, heading) in _columns.Head.Cells.Index())
+        {
+            bool isUnknown = index != _columns.IndexOf("results") && index != _columns.IndexOf("name") && heading.Trim().Length > 0;
+            if (isUnknown && rows.Any(row => NumberIn(row[index]) is not null))
+                throw new InputException($"{_path} has numbers in the column '{PlainText.Line(heading)}'; if they are the weights, call it 'weight', or else add that column");
+        }
+    }
+
+    private CourseLab ReadLab(TableRow row)
+    {
+        var folder = _path.Change(file => Path.GetDirectoryName(file) ?? "").Combine(_columns.Cell(row, "results").Replace('\\', '/'));
+        var results = new ResultsFolder(folder);
+        if (!results.HasBatch)
+            throw Wrong(row, $"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
+
+        decimal? weight = HasWeights ? WeightIn(row) : null;
+        string name = PlainText.Line(_columns.Cell(row, "name"));
+        return LabGradebook.Read(results, name.Length > 0 ? name : results.Batches[0].Lab, weight) with
+        {
+            LineNumber = row.Line,
+            IsRepeatMeant = _columns.Cell(row, RepeatedParts.Column).Equals("yes", StringComparison.OrdinalIgnoreCase),
+        };
+    }
+
+    private decimal WeightIn(TableRow row)
+    {
+        string cell = _columns.Cell(row, "weight", "weights");
+
+        // A decimal comma without quotes, as in 12,5, gives the row one cell too many.
+        bool hasExtraCells = row.Cells.Skip(_columns.Head.Cells.Count).Any(extra => extra.Length > 0);
+        if (NumberIn(cell) is not { } weight || weight < 0 || hasExtraCells)
+            throw Wrong(row, $"the weight '{PlainText.Line(cell)}' is not one number; write one such as 20 or 12.5");
+
+        bool hasPercentages = _columns.Rows.Any(other => _columns.Cell(other, "weight", "weights").EndsWith('%'));
+        if (hasPercentages && weight is > 0 and < 1 && !cell.EndsWith('%'))
+            throw Wrong(row, $"the weight '{PlainText.Line(cell)}' may be a share or a percentage, because other weights have a %; write all weights in the same way");
+
+        return weight;
+    }
+
+    private InputException Wrong(TableRow row, string problem) => new($"{_path}, line {row.Line}: {problem}");
+}

@@ -1,0 +1,109 @@
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Reads back the <see cref="Gradebook"/> that a batch has written, as one lab of a course.</summary>
+internal sealed class LabGradebook
+{
+    private readonly ResultsFolder _results;
+    private readonly UserPath _path;
+    private readonly NamedColumns _columns;
+
+    private LabGradebook(ResultsFolder results, UserPath path, NamedColumns columns) =>
+        (_results, _path, _columns) = (results, path, columns);
+
+    /// <summary>Reads the scores of a results folder.</summary>
+    /// <param name="name">The lab's name in the course.</param>
+    /// <param name="weight">The lab's weight; null for its maximum points.</param>
+    /// <exception cref="InputException">The gradebook is missing, damaged, or older than the files that it was calculated from.</exception>
+    public static CourseLab Read(ResultsFolder results, string name, decimal? weight)
+    {
+        var path = results.Folder.Combine(ResultsLayout.GradebookName);
+        var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null;
+        if (columns is null)
+            throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
+
+        if (BatchInputs.ChangeIn(results.Folder) is { } change)
+            throw new InputException($"{path} is out of date: {change}; run its 'labs batch' again with --resume, which keeps all results");
+
+        return new LabGradebook(results, path, columns).ToLab(name, weight);
+    }
+
+    private CourseLab ToLab(string name, decimal? weight)
+    {
+        var withStudent = _columns.Rows.Where(row => LabScore.HasStudent(_columns, row));
+        var withoutStudent = _columns.Rows.Where(row => !LabScore.HasStudent(_columns, row));
+        LabScore[] scores = [.. withStudent.Select(ScoreIn)];
+
+        // All results of a batch are for the same parts, so any one shows them.
+        var sample = FirstReadableResult();
+        return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
+        {
+            Unresolved = [.. withoutStudent.Select(row => PlainText.Line(_columns.Cell(row, "student")))],
+            Notes = [.. NotesAboutPoints(name, scores, sample), .. NotesAboutReleases(name)],
+            Parts = sample?.Tests.Where(test => test.Points > 0).Select(test => test.Part).Distinct().ToList(),
+            IsWhole = sample?.Coverage is null,
+            Results = _results,
+        };
+    }
+
+    private static IEnumerable<string> NotesAboutPoints(string name, LabScore[] scores, LabResult? sample)
+    {
+        if (scores.Any(score => score.Note == IncompleteGrade.Mark))
+            yield return $"{name} has incomplete grades, which lack the hidden scenarios and are left out of the totals. {IncompleteGrade.Fix}";
+
+        if (sample?.Coverage is { } coverage)
+            yield return $"The results of {name} cover {coverage.Describe(sample.MaxScore + sample.HiddenPoints)}.";
+    }
+
+    private IEnumerable<string> NotesAboutReleases(string name)
+    {
+        string[] releases =
+            [.. _columns.Rows.Select(row => PlainText.Line(_columns.Cell(row, "framework"))).Except([""]).Order(ReleaseOrder.OldestFirst)];
+        if (releases.Length > 1)
+            yield return $"The results of {name} come from the releases {string.Join(" and ", releases)}.";
+
+        if (releases is [var release] && HasResultsOfSeveralSuites(release))
+            yield return $"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades them all with the current one.";
+
+        if (!File.Exists(ResultsLayout.Find(_results.Folder, ResultsLayout.Inputs)))
+            yield return $"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.";
+    }
+
+    // Suites that differ only in their points count as one.
+    private bool HasResultsOfSeveralSuites(string release)
+    {
+        var suites = _columns.Rows.Select(row => _columns.Cell(row, "suite_hash")).ToHashSet();
+        var used = _results.Batches.Where(settings => settings.Release == release && suites.Contains(settings.Suite)).ToList();
+        return !used.TrueForAll(settings => settings.HasSameReleaseAndCode(used[0]));
+    }
+
+    private LabResult? FirstReadableResult()
+    {
+        foreach (string student in _results.Graded())
+        {
+            try
+            {
+                return new SubmissionFolder(_results, student).Find();
+            }
+            catch (InputException)
+            {
+                // The scores come from the gradebook, so a damaged result must not stop the totals.
+            }
+        }
+
+        return null;
+    }
+
+    private LabScore ScoreIn(TableRow row)
+    {
+        var score = LabScore.Read(_path.Shown, _results.Batches[0].Lab, _columns, row);
+
+        // Before release 1.5.0, only the result said that it lacks the hidden scenarios.
+        decimal? missingPoints = _columns.IndexOf("missing_points") is null
+            ? new SubmissionFolder(_results, _columns.Text(row, "student")).Find()?.HiddenPoints
+            : PointsText.Read(_columns.Cell(row, "missing_points"));
+        return missingPoints > 0 && !score.IsExcused ? score with { Scores = [], Note = IncompleteGrade.Mark } : score;
+    }
+}

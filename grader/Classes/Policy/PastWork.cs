@@ -1,0 +1,70 @@
+using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Work that an earlier run has seen, with its entry in the <see cref="AttemptLog"/> and its latest result.</summary>
+/// <param name="Attempt">The log's entry. For work that has only a result, such as a commit, it is made from that result.</param>
+/// <param name="Result">Null if the work was never graded.</param>
+internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
+{
+    /// <summary>The name of the submission that had it.</summary>
+    public string Submission => Attempt.Submission;
+
+    /// <summary>Its place among the attempts. The number is huge, so that it counts as earlier than all downloaded attempts.</summary>
+    public int AttemptsAgo { get; private init; }
+
+    /// <summary>Whether the log has it.</summary>
+    public bool IsLogged { get; private init; }
+
+    /// <summary>Whether it has no result, or an outdated one.</summary>
+    public bool LacksCurrentResult { get; private init; }
+
+    /// <summary>Its name in messages and decisions, such as <c>lab.zip~3f2a91c</c>.</summary>
+    public string Label => Result?.Commit is { } commit ? SubmittedVersion.NameWithHash(Submission, commit) : Attempt.LastingName;
+
+    /// <summary>The names of the rows in which a decision can ignore it: its own, its folder's, its upload's and its
+    /// submission's.</summary>
+    public string[] RowNames => [Label, Attempt.LabelOrSubmission, Attempt.LabelOrSubmission.Split('/')[0], Submission];
+
+    /// <summary>Whether it may be worth points, as far as that can be told without its sources.</summary>
+    public bool MayHavePoints => NeedsGrade || Result?.Tests.Any(test => test.Verdict == TestVerdict.Passed) == true;
+
+    private bool NeedsGrade => IsLogged && LacksCurrentResult && Result?.Refusal is null;
+
+    /// <summary>Pairs a submission's logged attempts with their results. Results that the log lacks come first, as the oldest
+    /// work.</summary>
+    public static IEnumerable<PastWork> Join(string submission, List<LoggedAttempt> logged, List<EarlierResult> results)
+    {
+        var unlogged = results.Select(earlier => EntryFor(submission, earlier.Result))
+            .ExceptBy(logged.Select(attempt => attempt.Hash), attempt => attempt.Hash);
+        foreach (var (index, attempt) in unlogged.Concat(logged).Index())
+        {
+            var earlier = results.Find(stored => stored.Result.SubmissionHash == attempt.Hash);
+            yield return new PastWork(attempt, earlier?.Result)
+            {
+                AttemptsAgo = int.MaxValue - index,
+                IsLogged = logged.Contains(attempt),
+                LacksCurrentResult = earlier is null || earlier.IsOutdated,
+            };
+        }
+    }
+
+    /// <summary>Whether a downloaded version has the same sources.</summary>
+    public bool HasSourcesOf(SubmittedVersion version) => Result is null ? version.Hash == Attempt.Hash : version.IsSourceOf(Result);
+
+    /// <inheritdoc cref="LoggedAttempt.MayBe"/>
+    public bool MayBe(SubmittedVersion version) => !IsLogged || Attempt.MayBe(version);
+
+    /// <summary>Returns what takes the place of its sources if these are lost: either its result counts, or it can't be opened.</summary>
+    /// <param name="isChosen">Whether the instructor has chosen it. Only then does an outdated result count.</param>
+    public Inspection WithoutSources(bool isChosen)
+    {
+        string points = Result is null ? "it was never graded" : $"an earlier release or suite gave it {Count(Result.Score, "point")}";
+        string? refusal = NeedsGrade && !isChosen ? $"the results folder lacks its sources, and {points}" : null;
+        return new Inspection { Hash = Attempt.Hash, Refusal = refusal };
+    }
+
+    private static LoggedAttempt EntryFor(string submission, LabResult result) =>
+        new(submission, Login: "", Label: "", result.SubmissionHash, result.HandedInAt is { } at ? Moment.Of(at) : null, IsLate: null);
+}

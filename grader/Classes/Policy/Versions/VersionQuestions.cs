@@ -1,0 +1,85 @@
+namespace Labs.Grader.Classes;
+
+/// <summary>Decides what the instructor must be asked about a <see cref="Choice"/>. <see cref="VersionText"/> words the
+/// questions.</summary>
+/// <remarks>A submission gets one question at a time, so each method returns the first one that applies, or null.</remarks>
+/// <param name="submission">The submission's name.</param>
+/// <param name="othersHaveTimes">Whether most submissions have a time.</param>
+internal sealed class VersionQuestions(
+    string submission, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
+{
+    /// <summary>Asks which version a <see cref="SubmissionOverride"/> is for, if that matters. A dry run can't know this yet.</summary>
+    public OpenQuestion? GradeAndAskAboutOverride(Choice choice)
+    {
+        foreach (var clone in versions.Clones)
+        {
+            var commits = CandidateCommits.Grade(clone, policy);
+            if (commits.Count > 0 && !results.IsWaiting) return VersionText.WhichCommitHasTime(submission, commits, policy);
+        }
+
+        foreach (var attempt in versions.HandedIn)
+        {
+            var attempts = CandidateAttempts.Grade(attempt, versions.HandedIn, choice.Counted);
+            if (attempts.Count > 0 && !results.IsWaiting) return VersionText.WhichAttemptHasTime(submission, attempts, policy);
+        }
+
+        return null;
+    }
+
+    /// <summary>Asks about a clone that needs a pull, an unclear time, the rivals, or sources that can't be opened.</summary>
+    /// <param name="lateDays">The shared late days with which the choice was made.</param>
+    public OpenQuestion? GradeAndAsk(Choice choice, int lateDays)
+    {
+        var aboutPull = GradeAndAskAboutPull(choice, lateDays);
+        if (aboutPull is not null)
+            return aboutPull;
+
+        bool asksAboutRivals = choice.Rivals.Count > 0 && !ResultsMaySettle(choice);
+
+        // The answer about a rival's time may settle the choice, so it comes first. But confirming an old answer must take only one step.
+        var needTimes = asksAboutRivals && choice.OvertakenAnswer is null ? choice.Rivals : [];
+        var aboutTime = GradeAndAskAboutTime(needTimes.Prepend(choice.Counted), lateDays);
+        if (aboutTime is not null)
+            return aboutTime;
+
+        if (asksAboutRivals)
+        {
+            return choice.OvertakenAnswer is { } answer
+                ? VersionText.WhichCountsNow(submission, choice, answer, lateDays)
+                : VersionText.WhichCounts(submission, choice, policy, lateDays);
+        }
+
+        var counted = choice.Counted.Open();
+        return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.Unopened(submission, counted);
+    }
+
+    // Such rivals are only versions that could get more points. While results are missing, as in a dry run, they need no decision.
+    private bool ResultsMaySettle(Choice choice) =>
+        results.IsWaiting && (policy == AttemptPolicy.Best || choice.OvertakenAnswer is not null);
+
+    private OpenQuestion? GradeAndAskAboutPull(Choice choice, int lateDays)
+    {
+        foreach (var clone in versions.Clones)
+        {
+            var unpulled = new UnpulledCommits(clone, choice.Counted, lateDays).Grade(policy);
+            if (unpulled.Count > 0) return VersionText.OutOfDate(submission, clone.Head, choice, unpulled, lateDays);
+        }
+
+        return null;
+    }
+
+    private OpenQuestion? GradeAndAskAboutTime(IEnumerable<WorkVersion> contenders, int lateDays)
+    {
+        foreach (var version in contenders)
+        {
+            // The time of work without points doesn't matter.
+            var grade = version.Grade();
+            if (grade.Stage == VersionStage.Unreadable || grade.Score == 0) continue;
+
+            var question = version.Lateness.Question(grade.Score, othersHaveTimes, lateDays);
+            if (question is not null) return question;
+        }
+
+        return null;
+    }
+}
