@@ -46,7 +46,8 @@ internal sealed partial class BatchCommand
         if (hasBatch && isOtherLab)
             throw new InputException($"{folder} is the results folder of another lab, {lastLab}; name another folder with --out");
 
-        // A full command line stands for itself unless it refers to the last run. The options of another lab's dry run never carry over.
+        // A command line with LAB and DIR gets no remembered options, unless it has --resume, --regrade, --only or --forget. The options
+        // of another lab's dry run never carry over.
         bool standsForItself = parsed.GetValue(_class) is not null && (!RefersToLastRun(parsed) || isOtherLab);
         if (standsForItself)
         {

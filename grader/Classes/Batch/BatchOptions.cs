@@ -1,7 +1,6 @@
 using System.Text;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
-using Labs.Reporting;
 using Labs.Testing;
 
 namespace Labs.Grader.Classes;

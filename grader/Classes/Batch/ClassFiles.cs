@@ -4,7 +4,8 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Classes;
 
 /// <summary>Writes the files about a whole class.</summary>
-/// <remarks>They are written only after all grading, so interrupting and resuming the batch doesn't change them.</remarks>
+/// <remarks>Apart from the preview, they are written only after all grading, so interrupting and resuming the batch doesn't change
+/// them.</remarks>
 internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
 {
     private readonly UndueParts? _undue = UndueParts.Of(request);
@@ -26,7 +27,8 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         DroppedOptions.Concat(_undue is { IsWarning: true } ? [_undue.Text] : []).Concat(GradeFile?.Warnings ?? []);
 
     /// <summary>Lists what a dry run knows of the scores to check.</summary>
-    public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };
+    public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) =>
+        new(rows, GradesWithoutSubmission(rows)) { Notes = Checks(filled: null) };
 
     /// <summary>Says which grades are incomplete, or will be, in one message; there is none if all are complete.</summary>
     public IEnumerable<string> Incomplete(IReadOnlyList<GradedSubmission> rows)
@@ -48,26 +50,19 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             Write(row, report with { Terms = [notice, .. report.Terms] }, new Dictionary<string, string>());
         }
 
-        results.Write(ResultsLayout.PageName, Overview(rows, Others(rows), [notice], filled: null));
+        results.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filled: null));
     }
 
     /// <summary>Writes the final files of a class, and returns the lines to print about them.</summary>
     public IEnumerable<string> Write(IReadOnlyList<GradedSubmission> rows)
     {
         results.Tidy();
-        var others = Others(rows);
-        FinalScore[] scores =
-        [
-            .. rows.Where(row => !row.IsIncomplete).SelectMany(row => row.Grades).Concat(request.MissingPoints > 0 ? [] : others)
-                .Where(grade => grade.Score is not null)
-                .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
-        ];
-        var filled = GradeFile?.Fill(scores, Teams(rows));
+        var others = GradesWithoutSubmission(rows);
+        var filled = GradeFile?.Fill(ScoresForGradeFile(rows, others), Teams(rows));
         var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
         string gradebook = Gradebook.Write(rows, others);
-        var known = rows.Where(row => row.Counted.Recorded is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted))
-            .Select(row => row.Submission.Name).ToHashSet();
-        notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: known));
+        var seenInEarlierRun = rows.Where(WasSeenInEarlierRun).Select(row => row.Submission.Name).ToHashSet();
+        notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: seenInEarlierRun));
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.Report(row))).ToList();
         foreach (var (row, report) in graded) Write(row, report, results.Of(row.Submission).PicturesOf(report.Result));
         if (filled is not null) results.Write(filled.Name, filled.Content);
@@ -75,11 +70,24 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         string[] outdated = Outdated([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filled);
         notes.AddRange(outdated);
         results.Write(ResultsLayout.PageName, Overview(rows, others, outdated, filled));
-        // The gradebook is written last. If this is interrupted, the next run can still find all changes.
+
+        // The gradebook comes after the reports. If this is interrupted, the next run can still find all changes.
         results.Write(ResultsLayout.GradebookName, gradebook);
+        // This file marks the batch as finished.
         results.WriteShared(ResultsLayout.Inputs, Inputs);
         return notes;
     }
+
+    // An incomplete grade must not reach the platform.
+    private FinalScore[] ScoresForGradeFile(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> withoutSubmission) =>
+    [
+        .. rows.Where(row => !row.IsIncomplete).SelectMany(row => row.Grades).Concat(request.MissingPoints > 0 ? [] : withoutSubmission)
+            .Where(grade => grade.Score is not null)
+            .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
+    ];
+
+    private bool WasSeenInEarlierRun(GradedSubmission row) =>
+        row.Counted.Recorded is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted);
 
     // The members of a team may each have a copy of its submission. Canvas's download shows this even if the roster has no teams.
     private IEnumerable<Person[]> Teams(IReadOnlyList<GradedSubmission> rows)
@@ -108,18 +116,26 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     }
 
     private string[] Checks(FilledGradeFile? filled) =>
-    [
-        .. request.Trials is { } trials && request.Scenarios.Any(scenario => scenario.Trials > trials)
-            ? (string[])[$"--trials {trials} runs fewer trials than a full grade, so rare bugs may go unnoticed. For the final scores, grade into a new folder without it. {ResultsLayout.CopyAdvice}."]
-            : [],
-        .. Coverage(),
-        .. Disclosures(),
-        .. filled?.Notes ?? [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."],
-        request.Rules.Deadline is null
-            ? "There is no --deadline, so late work loses no points."
-            : "Labs can't see extensions that were granted by mail or inside a platform such as Canvas, except in Moodle's worksheet. "
-                + "Write them in a column 'extension' of the roster, which may be the exported gradebook. Turn off the platform's own late policy.",
-    ];
+        [.. FewerTrials(), .. Coverage(), .. Disclosures(), .. WhereScoresGo(filled), AboutLateness()];
+
+    private IEnumerable<string> FewerTrials()
+    {
+        if (request.Trials is { } trials && request.Scenarios.Any(scenario => scenario.Trials > trials))
+            yield return $"--trials {trials} runs fewer trials than a full grade, so rare bugs may go unnoticed. For the final scores, grade into a new folder without it. {ResultsLayout.CopyAdvice}.";
+    }
+
+    private IEnumerable<string> WhereScoresGo(FilledGradeFile? filled)
+    {
+        if (filled is not null)
+            return filled.Notes;
+
+        return [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."];
+    }
+
+    private string AboutLateness() => request.Rules.Deadline is null
+        ? "There is no --deadline, so late work loses no points."
+        : "Labs can't see extensions that were granted by mail or inside a platform such as Canvas, except in Moodle's worksheet. "
+            + "Write them in a column 'extension' of the roster, which may be the exported gradebook. Turn off the platform's own late policy.";
 
     private IEnumerable<string> Coverage()
     {
@@ -141,7 +157,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             yield return "Students' reports show the names and failures of the hidden scenarios, because of \"releaseHidden\" in lab.json.";
     }
 
-    private IReadOnlyList<Grade> Others(IReadOnlyList<GradedSubmission> rows) =>
+    private IReadOnlyList<Grade> GradesWithoutSubmission(IReadOnlyList<GradedSubmission> rows) =>
         request.Rules.GradesWithoutSubmission(rows.Max(row => row.Result?.MaxScore));
 
     private string Overview(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, string[] notices, FilledGradeFile? filled) =>

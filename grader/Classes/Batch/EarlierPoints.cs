@@ -8,7 +8,8 @@ namespace Labs.Grader.Classes;
 /// <para>A result of this release gets the points that <c>lab.json</c> has today. A result of an earlier release usually keeps the points
 /// that are stored in it, because a new release may move points between scenarios.</para>
 /// <para>There is one exception. Suppose that release 1.10.0 graded a class, and the instructor then raised a scenario from 2 to 5 points,
-/// and resumed. The gradebook had 5, but the stored results still have 2. After an upgrade, only <c>lab.json</c> knows the 5.</para>
+/// and resumed. The gradebook had 5, but the stored results still have 2. After an upgrade, only <c>lab.json</c> knows the 5. So such
+/// results get today's points, provided that they contain every scenario that has points today.</para>
 /// <para>A suite's hash covers its points and its code. <see cref="BatchSettings"/> also has a hash of the code alone.</para>
 /// </remarks>
 /// <param name="scenarios">The scenarios that this release grades.</param>
@@ -48,7 +49,7 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
         if (LastSettingsOf(result) is not { } last)
             return false;
 
-        // The folder lists each setting only once, so it doesn't show whether the instructor has gone back to earlier points.
+        // The folder lists each version of the suite only once, so it doesn't show whether the instructor went back to earlier points.
         bool hadOtherPoints = results.Batches.Any(settings => settings.Suite != last.Suite && settings.HasSameReleaseAndCode(last));
         return last.Suite != result.SuiteHash || hadOtherPoints;
     }

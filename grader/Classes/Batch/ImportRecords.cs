@@ -1,10 +1,9 @@
-using Labs.Reporting;
-
 namespace Labs.Grader.Classes;
 
 /// <summary>Writes what a run has seen of a class into the results folder, and adds its questions to <c>decisions.csv</c>.</summary>
-/// <remarks>Later runs depend on these records, because the next download may differ. So a batch writes them before its first trial, and
-/// so does a dry run. After the grading, a batch writes them again, because results can raise questions and settle times.</remarks>
+/// <remarks>Later runs depend on these records, because the next download may differ. So a batch writes them before its first trial,
+/// unless it grades only a share. A dry run with a results folder writes them, too. After the grading, a batch writes them again, because
+/// results can raise questions and settle times.</remarks>
 internal sealed class ImportRecords(ClassImport import, CourseRules rules, ResultsFolder results)
 {
     /// <summary>Writes the table of the matching, and the records of the versions, times and attempts.</summary>

@@ -1,5 +1,4 @@
 using Labs.Grader.Files;
-using Labs.Grader.Grading;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -8,7 +7,7 @@ namespace Labs.Grader.Classes;
 internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, IVersionGrader grader)
 {
     /// <summary>Grades the versions of a submission that may count, unless they have results for their current sources.</summary>
-    /// <param name="existed">Whether the result of the last run still counts, so that no file was written.</param>
+    /// <param name="existed">Whether the result of the last run still counts, so that it was not written again.</param>
     /// <returns>The result that counts.</returns>
     public LabResult Run(ClassSubmission submission, out bool existed, CancellationToken cancel)
     {
@@ -17,7 +16,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var cache = new ResultCache(submission, folder, request, grader, cancel);
 
         var counted = GradeAndChoose(submission, cache);
-        // The first choice may have saved newer results of other versions. These outdate a result whose sources are lost.
+        // The chosen version has only a stored result. If this run has saved newer results of other versions, that one is outdated now.
         if (counted.OnlyResult is not null) counted = GradeAndChoose(submission, cache);
 
         var (graded, origin) = cache.GetOrGrade(counted);

@@ -6,12 +6,11 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds the students whom a platform's grade file excuses from the labs of a course.</summary>
-/// <param name="gradeFile">The file.</param>
 /// <param name="labs">The names of the labs, and of the lines of the course file.</param>
 internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
 {
-    // A column's name may have the letter of a part that was not graded. But the results list only the graded parts, and the lab itself
-    // may have left the course. So any letter from A to H is taken for a part.
+    // A column's name may have the letter of a part that was not graded. But the results list only the graded parts, and the course may
+    // no longer contain the lab. So any letter from A to H is taken for a part.
     private static readonly LabPart[] PossibleParts = [.. "ABCDEFGH".Select(letter => new LabPart($"{letter}", $"part {letter}"))];
 
     private readonly GradeSheet? _sheet = GradeSheet.Of(Table.Read(gradeFile));

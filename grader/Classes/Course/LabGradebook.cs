@@ -36,7 +36,7 @@ internal sealed class LabGradebook
         var withoutStudent = _columns.Rows.Where(row => !LabScore.HasStudent(_columns, row));
         LabScore[] scores = [.. withStudent.Select(ScoreIn)];
 
-        // All results of a batch are for the same parts, so any one shows them.
+        // The results of a batch are for the same parts, unless a later suite has added one. So one result serves as a sample.
         var sample = FirstReadableResult();
         return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
         {
@@ -61,10 +61,11 @@ internal sealed class LabGradebook
     {
         string[] releases =
             [.. _columns.Rows.Select(row => PlainText.Line(_columns.Cell(row, "framework"))).Except([""]).Order(ReleaseOrder.OldestFirst)];
+        var batches = _results.Batches;
         if (releases.Length > 1)
             yield return $"The results of {name} come from the releases {string.Join(" and ", releases)}.";
 
-        if (releases is [var release] && HasResultsOfSeveralSuites(release))
+        if (releases is [var release] && HasResultsOfSeveralSuites(release, batches))
             yield return $"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades them all with the current one.";
 
         if (!File.Exists(ResultsLayout.Find(_results.Folder, ResultsLayout.Inputs)))
@@ -72,10 +73,10 @@ internal sealed class LabGradebook
     }
 
     // Suites that differ only in their points count as one.
-    private bool HasResultsOfSeveralSuites(string release)
+    private bool HasResultsOfSeveralSuites(string release, IReadOnlyList<BatchSettings> batches)
     {
         var suites = _columns.Rows.Select(row => _columns.Cell(row, "suite_hash")).ToHashSet();
-        var used = _results.Batches.Where(settings => settings.Release == release && suites.Contains(settings.Suite)).ToList();
+        var used = batches.Where(settings => settings.Release == release && suites.Contains(settings.Suite)).ToList();
         return !used.TrueForAll(settings => settings.HasSameReleaseAndCode(used[0]));
     }
 

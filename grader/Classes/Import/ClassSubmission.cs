@@ -99,7 +99,7 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
     public Lazy<CloneState>? Git { get; init; }
 
-    /// <summary>What the results folder knows about it; null for a version that was found in the download.</summary>
+    /// <summary>What earlier runs have recorded about it; null unless <see cref="StoredWork"/> has supplied this version.</summary>
     public RecordedWork? Recorded { get; init; }
 
     /// <summary>The result that stands in for its sources if these are gone, as before release 1.14.0; null for most.</summary>
@@ -114,17 +114,20 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>The key of its result, which versions with the same sources share.</summary>
     public string Key => Hash.Length > 0 ? Hash : Label;
 
+    /// <summary>A text that identifies the sources, and that a commit has without being opened.</summary>
+    public string Fingerprint => Git?.Value.Snapshot?.First.Sources ?? Key;
+
     /// <summary>Reads a student's own folder or archive again, and returns whether it now lacks these sources.</summary>
     public Func<bool> HasChanged { get; init; } = () => false;
 
     /// <summary>Returns a name such as <c>lab.zip~3f2a91c</c>.</summary>
     public static string NameWithHash(string name, string hash) => $"{name.Trim()}~{hash[..Math.Min(hash.Length, IdLength)]}";
 
-    /// <summary>Lists a text that identifies these sources, and then one for each commit of their clone.</summary>
+    /// <summary>Lists the fingerprint of these sources, and then that of each commit of their clone.</summary>
     public IEnumerable<string> ListSources()
     {
         var commits = Git?.Value.History?.Snapshots.Select(snapshot => snapshot.First.Sources) ?? [];
-        return commits.Prepend(Git?.Value.Snapshot?.First.Sources ?? Key);
+        return commits.Prepend(Fingerprint);
     }
 
     /// <summary>Whether a result is for these sources. Older releases had other hashes for them, and 1.0.0 sometimes had none.</summary>

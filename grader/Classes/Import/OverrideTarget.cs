@@ -14,10 +14,9 @@ internal enum OverrideKind
     /// <summary>The row names the submission, so the override may be meant for an earlier attempt.</summary>
     ForSubmission,
 
-    /// <summary>The row names the submission, and is later than the attempt's logged time, so it may be meant for a later
-    /// attempt.</summary>
+    /// <summary>The row names the submission, and its time is after the attempt's, so it may be meant for a later attempt.</summary>
     Postponement,
 
-    /// <summary>The row names the sources, as <c>FILE~HASH</c>.</summary>
+    /// <summary>A row <c>FILE~HASH</c> names the attempt: it has the time, or it says 'counts' and the time is plausible.</summary>
     ForSources,
 }

@@ -2,8 +2,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Finds the students whom each row of <c>adjustments.csv</c> is about.</summary>
 /// <remarks>A row's column <c>student</c> may have an id, a student's name, a group or a submission. If the text is several of these, all
-/// must stand for the same students. For example, <c>lee</c> is refused if it is one student's login, and also the name of a group.
-/// </remarks>
+/// must stand for the same students. For example, <c>lee</c> is refused if it is one student's login, and also the name of a group
+/// with other members.</remarks>
 internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship authorship, AdjustmentFile file)
 {
     private PersonIndex<Recipient> Index => field ??= new(recipients, recipient => recipient.Person);
@@ -12,7 +12,7 @@ internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship autho
     /// <exception cref="InputException">A row fits no student, has several meanings, or contradicts another row.</exception>
     public IReadOnlyList<Recipient> AddAdjustments()
     {
-        // The other rows change the points of a scenario, for everybody.
+        // A row without a student changes the points of a scenario, and Rubric applies it.
         var rowsOf = file.Rows.Where(row => row.Student.Length > 0)
             .SelectMany(StudentsOf, (row, recipient) => (Row: row, Recipient: recipient))
             .ToLookup(match => match.Recipient, match => match.Row);

@@ -23,7 +23,7 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
         var path = ResultsLayout.Find(folder, ResultsLayout.Attempts);
         var rows = File.Exists(path)
             ? TimeRecord.Read(path, deadline, needsTimes: false)
-            : TimeRecord.ReadGradebook(folder, deadline).FindAll(row => row.Text("final_score") != "" && row.Text("set_score") == "");
+            : TimeRecord.ReadGradebook(folder, deadline).FindAll(WasScoredFromWork);
         var read =
             from row in rows
             where row.Hash.Length > 0
@@ -42,6 +42,8 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
                select new CurrentAttempt(row, work, IsTimeSettled(work, row, maxScore)),
         ];
         var downloaded = attempts.FindAll(attempt => attempt.Version is { Recorded: null, Hash.Length: > 0 });
+
+        // The downloaded attempts move to the end, because the order of the entries is the order of the attempts.
         var allEntries = entries.Except(downloaded.SelectMany(OldEntriesOf)).Union(downloaded.SelectMany(NewEntriesOf));
         var overrides = OverridesOfGoneAttempts(attempts);
 
@@ -53,11 +55,19 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
         return "\uFEFF" + CsvFile.Write(lines.Prepend(Header).Select(line => line.Select(CsvFile.Plain)));
     }
 
+    // In an old gradebook, only such a row shows that its time was settled, and was used.
+    private static bool WasScoredFromWork(TimedRow row) => row.Text("final_score") != "" && row.Text("set_score") == "";
+
     // A time that is in question is not logged, because a later run would take it for certain.
-    private static bool IsTimeSettled(WorkVersion work, GradedSubmission row, int maxScore) =>
-        CandidateAttempts.Find(work, row.HandedIn).Count == 0
-        && work.Lateness.Times.BoundToOtherSources is null
-        && work.Lateness.Question(maxScore, othersHaveTimes: false) is null;
+    private static bool IsTimeSettled(WorkVersion work, GradedSubmission row, int maxScore)
+    {
+        bool overrideMayBeForOtherAttempt = CandidateAttempts.Find(work, row.HandedIn).Count > 0;
+        bool wasReadWithOtherSources = work.Lateness.Times.BoundToOtherSources is not null;
+        if (overrideMayBeForOtherAttempt || wasReadWithOtherSources)
+            return false;
+
+        return work.Lateness.Question(maxScore, othersHaveTimes: false) is null;
+    }
 
     // The instructor may reuse the submission's row in decisions.csv for the next attempt. So the log takes over that row's time.
     private static Dictionary<string, Moment?> OverridesOfGoneAttempts(List<CurrentAttempt> attempts)
@@ -66,14 +76,14 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
         foreach (var attempt in attempts.Where(attempt => attempt.IsTimeSettled && attempt.Version.Recorded is not null))
         {
             var lateness = attempt.Work.Lateness;
-            if (lateness.Times.IsAttemptWithSubmissionOverride) byLastingName[attempt.Version.Label] = lateness.Time;
+            if (lateness.Times.Overrides.IsAttemptWithSubmissionOverride) byLastingName[attempt.Version.Label] = lateness.Time;
         }
 
         return byLastingName;
     }
 
-    private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) =>
-        BySubmission[attempt.Row.Submission.Name].Where(entry => entry.Hash == attempt.Version.Hash && entry.MayBe(attempt.Version));
+    private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) => BySubmission[attempt.Row.Submission.Name]
+        .Where(entry => entry.Hash == attempt.Version.Hash && entry.MayBeSameAttemptAs(attempt.Version));
 
     private IEnumerable<LoggedAttempt> NewEntriesOf(CurrentAttempt attempt)
     {
@@ -103,12 +113,13 @@ internal sealed record LoggedAttempt(string Submission, string Login, string Lab
     public string LastingName => SubmittedVersion.NameWithHash(LabelOrSubmission, Hash);
 
     /// <summary>Whether a version with the same sources may be this attempt, and not a late repetition of it.</summary>
-    public bool MayBe(SubmittedVersion version)
+    public bool MayBeSameAttemptAs(SubmittedVersion version)
     {
         if (version.IsLate != true)
             return true;
 
-        // In Canvas, only the file's name shows a late repetition. Without a label, a time shows that the logged attempt was late, too.
+        // Canvas has no times, so only another file name shows that the same sources were uploaded again, late. An old entry has no file
+        // name. If it has a time, the instructor has entered that for a late upload.
         bool wasLateWithoutLabel = Label.Length == 0 && At is not null;
         return Label == version.Label.Trim() || wasLateWithoutLabel;
     }

@@ -11,48 +11,49 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
 {
     /// <summary>Lists the work that beats some points, the best first. It grades nothing.</summary>
     /// <param name="pointsToBeat">The points after the penalty, or the score that the instructor has set.</param>
-    /// <param name="recorded">All work of the student that earlier runs have recorded.</param>
+    /// <param name="allRecorded">All work of the student that earlier runs have recorded.</param>
     /// <param name="versions">The current versions, which have the exact times; null if no submission counts.</param>
-    public static List<BetterWork> Find(decimal pointsToBeat, IEnumerable<WorkVersion> recorded, VersionList? versions, CourseRules rules)
+    public static List<BetterWork> Find(
+        decimal pointsToBeat, IEnumerable<WorkVersion> allRecorded, VersionList? versions, CourseRules rules)
     {
         List<BetterWork> found = [];
-        foreach (var work in recorded)
+        foreach (var recorded in allRecorded)
         {
-            if (work.Recorded?.Result is not { } result) continue;
+            if (recorded.Recorded is not { Result: { } result, IsIgnored: var isIgnored }) continue;
             int storedScore = rules.Rubric.Apply(result).Score;
             if (storedScore <= pointsToBeat) continue;
 
-            foreach (var version in CurrentVersionsOf(work, result, versions).DefaultIfEmpty(work))
+            foreach (var current in CurrentVersionsOf(recorded, result, versions).DefaultIfEmpty(recorded))
             {
                 // If this run has graded the version again, its new score replaces the stored one.
-                int score = version.Recall() is { HasResult: true } grade ? grade.Score : storedScore;
-                decimal afterPenalty = version.Lateness.HighestScoreOf(score, lateDays: 0);
+                int score = current.Recall() is { HasResult: true } grade ? grade.Score : storedScore;
+                decimal afterPenalty = current.Lateness.HighestScoreOf(score, lateDays: 0);
                 if (afterPenalty <= pointsToBeat) continue;
 
-                bool isOnPurpose = work.Recorded.IsIgnored || IsExcluded(version, versions, rules.Attempts);
-                found.Add(new BetterWork(afterPenalty, VersionText.WouldGet(version, score, afterPenalty), isOnPurpose));
+                bool isOnPurpose = isIgnored || WasPassedOverKnowingly(current, versions, rules.Attempts);
+                found.Add(new BetterWork(afterPenalty, VersionText.WouldGet(current, score, afterPenalty), isOnPurpose));
             }
         }
 
-        return [.. found.Distinct().OrderByDescending(work => work.Points).ThenBy(work => work.Text, StringComparer.Ordinal)];
+        return [.. found.Distinct().OrderByDescending(better => better.Points).ThenBy(better => better.Text, StringComparer.Ordinal)];
     }
 
-    // An answer excludes only the versions that the instructor could see when giving it.
-    private static bool IsExcluded(WorkVersion version, VersionList? versions, AttemptPolicy policy) =>
+    // The instructor has asked for the latest attempt, or has chosen another version at a time when this one was known.
+    private static bool WasPassedOverKnowingly(WorkVersion version, VersionList? versions, AttemptPolicy policy) =>
         versions is not null && (policy == AttemptPolicy.Latest || versions.Answers.Any(answer => !answer.IsNewer(version)));
 
     // Finds the versions of this run that have the sources of some recorded work: uploads or folders, or else a commit.
-    private static IEnumerable<WorkVersion> CurrentVersionsOf(WorkVersion work, LabResult result, VersionList? versions)
+    private static IEnumerable<WorkVersion> CurrentVersionsOf(WorkVersion recorded, LabResult result, VersionList? versions)
     {
         if (versions is null)
             return [];
 
         VersionList[] lists = [versions, .. versions.Answers.Select(answer => answer.LeftOut)];
         var handedIn = lists.SelectMany(list => list.HandedIn);
-        if (work.Recorded is { IsGone: false })
-            return handedIn.Where(version => version.Open().Key == work.Open().Key);
+        if (recorded.Recorded is { IsGone: false })
+            return handedIn.Where(version => version.Open().Key == recorded.Open().Key);
 
-        // Opening a commit runs Git, so the likely ones come first.
+        // Opening a commit runs Git, so the likely ones come first. A commit that the instructor has chosen is among those handed in.
         var commits = handedIn.Concat(lists.SelectMany(list => list.CompetingCommits)).Concat(lists.SelectMany(list => list.AllCommits));
         return commits.Where(version => version.Open().IsOtherCommit && version.Open().IsSourceOf(result)).Take(1);
     }

@@ -13,16 +13,15 @@ namespace Labs.Grader.Classes;
 /// that all labs share are spent later, by <c>labs course</c>.</item>
 /// <item><see cref="BetterWork"/> names all graded work that would get more points.</item>
 /// </list>
-/// <para>A change must preserve this: if information is missing, the instructor gets an <see cref="OpenQuestion"/>, and the score stays
-/// empty. <see cref="Grade.Of"/> is the only code that calculates a score, and it keeps the facts behind it (<see cref="ScoreFacts"/>), so
-/// the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on generated terms.</para>
+/// <para>A change must preserve this: if information is missing, the instructor is told, usually by an <see cref="OpenQuestion"/>, which
+/// leaves the score empty. <see cref="Grade.Of"/> is the only code that calculates a final score, and it keeps the facts behind it
+/// (<see cref="ScoreFacts"/>), so the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on randomly
+/// generated semesters.</para>
 /// </remarks>
 internal sealed class CourseRules
 {
     private readonly bool _mostHaveTimes;
-
-    // By the name of the submission that counts for them.
-    private readonly ILookup<string, Recipient> _authors;
+    private readonly ILookup<string, Recipient> _authorsBySubmission;
     private readonly List<Recipient> _withoutSubmission;
 
     /// <summary>Makes the rules of a class.</summary>
@@ -32,7 +31,8 @@ internal sealed class CourseRules
         (Authorship, Deadline) = (authorship, deadline);
         _mostHaveTimes = authorship.Submissions.Count(HasTime) * 2 > authorship.Submissions.Count;
         var recipients = Recipient.All(authorship, adjustments ?? AdjustmentFile.None);
-        _authors = recipients.Where(recipient => recipient.Submission is not null).ToLookup(recipient => recipient.Submission!.Name);
+        _authorsBySubmission = recipients.Where(recipient => recipient.Submission is not null)
+            .ToLookup(recipient => recipient.Submission!.Name);
         _withoutSubmission = [.. recipients.Where(recipient => recipient.Submission is null)];
     }
 
@@ -51,7 +51,7 @@ internal sealed class CourseRules
     /// <summary>The versions that the instructor's answers are about.</summary>
     public SeenWork Seen { get; init; } = SeenWork.None;
 
-    /// <summary>The work that earlier runs have recorded; null without a results folder.</summary>
+    /// <summary>The work that earlier runs have recorded; null only in tests.</summary>
     public StoredWork? Stored { get; init; }
 
     /// <summary>The points of the scenarios.</summary>
@@ -62,7 +62,8 @@ internal sealed class CourseRules
 
     private TeamTimes TeamTimes => new(Authorship, Deadline, TimeBindings, MaxScore);
 
-    private List<Recipient> WithoutSubmissionAndAsked => field ??=
+    // Each has the question about their work, if there is one. That needs Stored, which is not set yet in the constructor.
+    private List<Recipient> StudentsWithoutSubmission => field ??=
         [.. _withoutSubmission.Select(student => student with { Question = student.Question ?? QuestionAboutVanishedWork(student) })];
 
     /// <summary>Chooses the version of a submission that counts.</summary>
@@ -71,20 +72,21 @@ internal sealed class CourseRules
     /// <param name="lastResult">The result that counted in the last run, which has the time that its sources had then; or null.</param>
     public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
-        ClassSubmission[] copies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
+        ClassSubmission[] teamCopies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.OnlyResult));
-        var recorded = ReadRecorded([.. copies.Select(copy => copy.Name)], [.. copies.SelectMany(Authorship.Of)], results);
+        var recorded = ReadRecorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(Authorship.Of)], results);
 
-        var finder = new VersionFinder(submission, copies, LatenessOf, results, Seen);
+        var finder = new VersionFinder(submission, teamCopies, LatenessOf, results, Seen);
         var versions = finder.Find(replaced: recorded.FindAll(version => version.Recorded is { MayCount: true }), Attempts);
         versions = versions with { Recorded = recorded, Answers = [.. versions.Answers, .. AnswersThatOverrule(submission, results)] };
         return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _mostHaveTimes);
 
         Lateness LatenessOf(SubmittedVersion version) =>
-            TeamTimes.LatenessOf(submission, copies, version, TimeWhenGraded(submission, version, lastResult));
+            TeamTimes.LatenessOf(submission, teamCopies, version, TimeWhenGraded(submission, version, lastResult));
     }
 
-    /// <summary>Gives the authors of a submission their grades, from the results that exist. It runs no trials.</summary>
+    /// <summary>Gives the authors of a submission their grades, from the results that exist.</summary>
+    /// <remarks>It repeats the choice of the version, but only looks up stored results, and so runs no trials.</remarks>
     /// <param name="stored">The result that counts; null before the grading, or if the grader failed.</param>
     /// <param name="storedResultOf">Returns the stored result of one of several versions, or null.</param>
     /// <param name="absence">Why there is no result; see <see cref="GradedSubmission.Absence"/>.</param>
@@ -97,7 +99,7 @@ internal sealed class CourseRules
 
         var authorQuestion = Authorship.CaseOf(submission.Name);
         var scoreQuestion = QuestionAboutScore(submission, work, score);
-        var authors = _authors[submission.Name].ToList();
+        var authors = _authorsBySubmission[submission.Name].ToList();
         bool areAllScoresSet = authors.Count > 0 && authors.TrueForAll(author => author.IsSet);
         var row = RowOf(submission, work, result) with
         {
@@ -106,6 +108,7 @@ internal sealed class CourseRules
             Question = authorQuestion ?? (areAllScoresSet ? null : scoreQuestion),
         };
 
+        // A score that the instructor has set ignores these points.
         int? points = scoreQuestion is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
         string stateWithoutScore = row.Absence ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
@@ -121,7 +124,7 @@ internal sealed class CourseRules
     /// <summary>Lists the grades of the students for whom no submission counts. They get points only by an adjustment.</summary>
     /// <param name="maxScore">The maximum points of the other students' results; null for those of the lab.</param>
     public IReadOnlyList<Grade> GradesWithoutSubmission(int? maxScore = null) =>
-        [.. WithoutSubmissionAndAsked.Select(student => WithBetterWork(GradeWithoutWork(student, maxScore ?? MaxScore), work: null))];
+        [.. StudentsWithoutSubmission.Select(student => WithBetterWork(GradeWithoutWork(student, maxScore ?? MaxScore), work: null))];
 
     /// <summary>Lists all that the instructor must decide: first the authors, then the scores, and then work that has vanished.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
@@ -129,10 +132,10 @@ internal sealed class CourseRules
         .. Authorship.Unresolved.Where(question => !IsSettledBySetScores(question)),
         .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
-        .. WithoutSubmissionAndAsked.Select(student => student.Question).OfType<OpenQuestion>().Except(Authorship.Unresolved),
+        .. StudentsWithoutSubmission.Select(student => student.Question).OfType<OpenQuestion>().Except(Authorship.Unresolved),
     ];
 
-    // A class that is known only by its names has no hashes to compare.
+    // Tests import classes without opening any sources. Such a version has no hash, and any result is taken to be its own.
     private static bool IsFor(LabResult? result, SubmittedVersion version) =>
         result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
 
@@ -215,10 +218,13 @@ internal sealed class CourseRules
         return gone.Count == 0 ? null : VersionText.Missing(student, gone);
     }
 
-    // A question that holds back no submission is only about the scores of its students.
-    private bool IsSettledBySetScores(OpenQuestion question) =>
-        question.Rows.All(name => Authorship.CaseOf(name) is null)
-        && _withoutSubmission.Where(student => ReferenceEquals(student.Question, question)).All(student => student.IsSet);
+    // A question that holds back no submission affects only students without one. It needs no answer once all their scores are set.
+    private bool IsSettledBySetScores(OpenQuestion question)
+    {
+        bool holdsBackSubmission = question.Rows.Any(name => Authorship.CaseOf(name) is not null);
+        var affected = _withoutSubmission.Where(student => ReferenceEquals(student.Question, question));
+        return !holdsBackSubmission && affected.All(student => student.IsSet);
+    }
 
     private Grade GradeWithoutWork(Recipient student, int maxScore)
     {

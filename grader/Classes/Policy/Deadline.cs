@@ -11,7 +11,7 @@ internal sealed record Deadline(Moment Due)
     public Penalty Cost { get; init; } = new(0, IsPercent: true);
 
     /// <summary>The time that <see cref="Cost"/> is for.</summary>
-    public PenaltyPeriod Period { get; init; }
+    public PenaltyUnit Period { get; init; }
 
     /// <summary>The most that is lost; null for no limit.</summary>
     public Penalty? Cap { get; init; }
@@ -54,7 +54,7 @@ internal sealed record Deadline(Moment Due)
     public Deadline WithLateDays(int days) => this with { FreeDays = FreeDays + days };
 
     /// <summary>Returns the late day of a time, and its hour if the penalty is by the hour.</summary>
-    public LatePeriod LatePeriodOf(DateTimeOffset at) => new(DaysLate(at), Period == PenaltyPeriod.Hour ? HoursLate(at) : 0);
+    public LatePeriod LatePeriodOf(DateTimeOffset at) => new(DaysLate(at), Period == PenaltyUnit.Hour ? HoursLate(at) : 0);
 
     /// <summary>Counts the late days of a submission, including the day that has begun.</summary>
     public int DaysLate(DateTimeOffset handedIn)
@@ -73,8 +73,8 @@ internal sealed record Deadline(Moment Due)
         if (days <= FreeDays) return score;
         decimal periods = Period switch
         {
-            PenaltyPeriod.Hour => HoursLate(handedIn),
-            PenaltyPeriod.Day => days - FreeDays,
+            PenaltyUnit.Hour => HoursLate(handedIn),
+            PenaltyUnit.Day => days - FreeDays,
             _ => 1,
         };
         decimal lostMax = Math.Min(score, Cap?.Of(score, 1) ?? score);
@@ -86,7 +86,7 @@ internal sealed record Deadline(Moment Due)
     {
         string grace = GraceMinutes == 0 ? "" : $", with {Count(GraceMinutes, "minute")} of grace";
         string free = FreeDays == 0 ? "" : $" after the first {Count(FreeDays, "day")}";
-        string what = Period switch { PenaltyPeriod.Hour => "Each hour late", PenaltyPeriod.Day => "Each day late", _ => "Being late" };
+        string what = Period switch { PenaltyUnit.Hour => "Each hour late", PenaltyUnit.Day => "Each day late", _ => "Being late" };
         string cap = Cap is null ? "" : $", but at most {Cap} in all";
         string cost = Cost.Amount == 0 ? "Late submissions keep their points" : $"{what} costs {Cost}{free}{cap}";
         string end = DaysMax is { } max ? $"; after {Count(max, "day")} no points are left" : "";
@@ -141,7 +141,7 @@ internal sealed record Penalty(decimal Amount, bool IsPercent)
 }
 
 /// <summary>The times for which a penalty applies.</summary>
-internal enum PenaltyPeriod
+internal enum PenaltyUnit
 {
     Day,
     Hour,

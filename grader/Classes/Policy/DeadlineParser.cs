@@ -15,12 +15,13 @@ internal static partial class DeadlineParser
     private const string Limit = @"at most|up to|max\.?|maximum|cap|capped at";
 
     // An offset may have a leading zero, but a penalty has none.
-    private const string Negative = "-(0|[1-9][0-9]?|100)";
+    private const string NegativeAmount = "-(0|[1-9][0-9]?|100)";
     private const int LengthMax = 10_000;
+    private const int DateTermsMax = 5;
 
     private static readonly (Regex Form, Func<Deadline, Match, Deadline> Apply)[] Rules =
     [
-        (CostRule(), (deadline, rule) => deadline with { Cost = PenaltyOf(rule), Period = PeriodOf(rule) }),
+        (CostRule(), (deadline, rule) => deadline with { Cost = PenaltyOf(rule), Period = UnitOf(rule) }),
         (CapRule(), (deadline, rule) => deadline with { Cap = PenaltyOf(rule) }),
         (Free(), (deadline, rule) => deadline with { FreeDays = (int)AmountOf(rule) }),
         (LastDay(), (deadline, rule) => deadline with { DaysMax = (int)AmountOf(rule) }),
@@ -32,12 +33,12 @@ internal static partial class DeadlineParser
     public static Deadline Parse(string text)
     {
         if (text.Length > LengthMax) throw new FormatException($"this is too long for a deadline; write one such as {Example}");
-        var terms = TermsOf(text).ToLookup(term => Rules.Any(rule => rule.Form.IsMatch(term)));
-        var due = DueOf([.. terms[false]]);
+        string[] terms = TermsOf(text);
+        var due = DueOf([.. terms.Where(term => !Rules.Any(rule => rule.Form.IsMatch(term)))]);
         var deadline = new Deadline(due with { Clock = due.Clock.PlusSeconds(-due.Clock.Second) });
         foreach (var (form, apply) in Rules)
         {
-            string[] same = [.. terms[true].Where(term => form.IsMatch(term))];
+            string[] same = [.. terms.Where(term => form.IsMatch(term))];
             if (same.Length > 1) throw new FormatException($"'{same[0]}' and '{same[1]}' are rules for the same thing; keep one of them");
             if (same is [var term]) deadline = apply(deadline, form.Match(term));
         }
@@ -67,13 +68,15 @@ internal static partial class DeadlineParser
             throw new FormatException($"'{number}' may be a penalty or a part of the time; write a penalty as in '5% a day', and a time as in '00:30 UTC-5'");
         if (terms.Length == 0) throw new FormatException($"the date is missing; write a deadline such as {Example}");
         if (Moment.TryParse(string.Join(", ", terms)) is { } due) return due;
-        int dated = Enumerable.Range(1, Math.Min(terms.Length - 1, 5))
+
+        // The rest only chooses the message. It blames the first term after those that make up a date.
+        int termsInDate = Enumerable.Range(1, Math.Min(terms.Length - 1, DateTermsMax))
             .LastOrDefault(count => Moment.TryParse(string.Join(", ", terms[..count])) is not null);
-        if (dated == 0 && terms[0].Contains('%', StringComparison.Ordinal))
+        if (termsInDate == 0 && terms[0].Contains('%', StringComparison.Ordinal))
             throw new FormatException($"'{PlainText.Line(terms[0], most: 100)}' needs a comma between the date and each rule, as in {Example}");
-        if (dated == 0 || TimeOrZone().IsMatch(terms[dated])) return Moment.Parse(string.Join(", ", terms));
+        if (termsInDate == 0 || TimeOrZone().IsMatch(terms[termsInDate])) return Moment.Parse(string.Join(", ", terms));
         throw new FormatException(
-            $"'{PlainText.Line(terms[dated], most: 100)}' is not a rule for late submissions; write '10% a day', '1 point an hour' or '20%' for the penalty, "
+            $"'{PlainText.Line(terms[termsInDate], most: 100)}' is not a rule for late submissions; write '10% a day', '1 point an hour' or '20%' for the penalty, "
             + "'at most 50%' for its limit, '3 days' for the last day with points, '2 free days', or '15 minutes grace'");
     }
 
@@ -81,45 +84,58 @@ internal static partial class DeadlineParser
 
     private static Penalty PenaltyOf(Match rule) => new(AmountOf(rule), rule.Groups["percent"].Success);
 
-    private static PenaltyPeriod PeriodOf(Match rule) =>
-        rule.Groups["hour"].Success ? PenaltyPeriod.Hour : rule.Groups["day"].Success ? PenaltyPeriod.Day : PenaltyPeriod.Once;
+    private static PenaltyUnit UnitOf(Match rule)
+    {
+        if (rule.Groups["hour"].Success)
+            return PenaltyUnit.Hour;
+
+        return rule.Groups["day"].Success ? PenaltyUnit.Day : PenaltyUnit.Once;
+    }
 
     // The commas of '12,5% a day' and 'at most -7,5 points', but not that of '23:59,10% a day'.
     [GeneratedRegex(
-        $@"(?<=(^|[,;\n、]) *(({Limit}|flat) )?({Negative}|[0-9]{{1,2}})),(?=[0-9]{{1,2}} ?(%|p))",
+        $@"(?<=(^|[,;\n、]) *(({Limit}|flat) )?({NegativeAmount}|[0-9]{{1,2}})),(?=[0-9]{{1,2}} ?(%|p))",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalComma();
 
     // '23:59 -2,5%' and '23:59,-2,5%' may have the offset -2 and a penalty of 5%. In '23:59, ,5%', a zero may be missing.
     [GeneratedRegex(
-        $@"(?<=,|[^,;\n、 ] +)(?<!({Limit}|flat) ){Negative},[0-9]+|(?<=[,;\n、] +-?),[0-9]+", Options, matchTimeoutMilliseconds: 60_000)]
+        $@"(?<=,|[^,;\n、 ] +)(?<!({Limit}|flat) ){NegativeAmount},[0-9]+|(?<=[,;\n、] +-?),[0-9]+",
+        Options,
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex UnclearComma();
 
     // As a part of the time, '-5' would be an offset, and '0.25' a time of day.
-    [GeneratedRegex($@"^({Negative}|0\.[0-9]+)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex($@"^({NegativeAmount}|0\.[0-9]+)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex PenaltyWithoutUnit();
 
+    // '23:59' or 'Europe/Berlin'.
     [GeneratedRegex(@"[0-9]:[0-9]|^\p{L}+/\p{L}", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeOrZone();
 
+    // '10% a day', '1 point per hour' or '20% flat'.
     [GeneratedRegex(
         $@"^(flat )?-?{Amount}( off)?( ?((an?|per|each|/) ?)?((?<day>day)|(?<hour>hour|h))| flat| once)?( (if )?late)?\.?$",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CostRule();
 
+    // 'at most 50%' or '10 points max'.
     [GeneratedRegex(
         $@"^(({Limit}) -?{Amount}( off| in all| in total)?|{Amount} (at most|max))\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CapRule();
 
+    // '2 free days'.
     [GeneratedRegex(@"^(?<amount>[0-9]{1,3}) (free( days?)?|days? free)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Free();
 
+    // '3 days' or 'up to 3 days'.
     [GeneratedRegex(
         @"^((at most|up to|max\.?) )?(?<amount>[0-9]{1,3}) days?( at most| max)?\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LastDay();
 
+    // '15 minutes grace' or 'grace period of 1 h'.
     [GeneratedRegex(
         @"^(?=.*grace)(grace( period)?( of|:)? )?(?<amount>[0-9]{1,4})[ -]?(m|mins?|minutes?|(?<hour>h|hours?))'?( (of )?grace( period)?)?\.?$",
         Options,

@@ -4,7 +4,7 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Classes;
 
 /// <summary>Work that an earlier run has seen, with its entry in the <see cref="AttemptLog"/> and its latest result.</summary>
-/// <param name="Attempt">The log's entry. For work that has only a result, such as a commit, it is made from that result.</param>
+/// <param name="Attempt">The log's entry. For work that has only a result, such as an earlier commit, it is made from that result.</param>
 /// <param name="Result">Null if the work was never graded.</param>
 internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
 {
@@ -23,13 +23,15 @@ internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Its name in messages and decisions, such as <c>lab.zip~3f2a91c</c>.</summary>
     public string Label => Result?.Commit is { } commit ? SubmittedVersion.NameWithHash(Submission, commit) : Attempt.LastingName;
 
-    /// <summary>The names of the rows in which a decision can ignore it: its own, its folder's, its upload's and its
-    /// submission's.</summary>
+    /// <summary>The names of the rows in which a decision can ignore it.</summary>
+    /// <remarks>For example, these are <c>lab.zip/v2~3f2a91c</c> for its sources, <c>lab.zip/v2</c> for its folder, <c>lab.zip</c> for its
+    /// upload, and <c>ana</c> for its submission.</remarks>
     public string[] RowNames => [Label, Attempt.LabelOrSubmission, Attempt.LabelOrSubmission.Split('/')[0], Submission];
 
     /// <summary>Whether it may be worth points, as far as that can be told without its sources.</summary>
     public bool MayHavePoints => NeedsGrade || Result?.Tests.Any(test => test.Verdict == TestVerdict.Passed) == true;
 
+    // Work that is not logged was only tried in the search for a better version, so nothing is lost without a new grade of it.
     private bool NeedsGrade => IsLogged && LacksCurrentResult && Result?.Refusal is null;
 
     /// <summary>Pairs a submission's logged attempts with their results. Results that the log lacks come first, as the oldest
@@ -53,10 +55,10 @@ internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Whether a downloaded version has the same sources.</summary>
     public bool HasSourcesOf(SubmittedVersion version) => Result is null ? version.Hash == Attempt.Hash : version.IsSourceOf(Result);
 
-    /// <inheritdoc cref="LoggedAttempt.MayBe"/>
-    public bool MayBe(SubmittedVersion version) => !IsLogged || Attempt.MayBe(version);
+    /// <summary>Whether a version with the same sources may be this work. Only the log could show that it is a late repetition.</summary>
+    public bool MayBeSameAttemptAs(SubmittedVersion version) => !IsLogged || Attempt.MayBeSameAttemptAs(version);
 
-    /// <summary>Returns what takes the place of its sources if these are lost: either its result counts, or it can't be opened.</summary>
+    /// <summary>Returns a stand-in for its lost sources. Unless its stored result can be used, the stand-in can't be opened.</summary>
     /// <param name="isChosen">Whether the instructor has chosen it. Only then does an outdated result count.</param>
     public Inspection WithoutSources(bool isChosen)
     {

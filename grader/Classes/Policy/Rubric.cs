@@ -43,7 +43,7 @@ internal sealed class Rubric
         return result with { Tests = [.. result.Tests.Select(test => Apply(test, getsTodays))] };
     }
 
-    /// <summary>Returns a scenario's points in this release.</summary>
+    /// <summary>Returns a scenario's points in this release, after the instructor's adjustments.</summary>
     public int PointsOf(string scenario) => PointsOf(scenario, getsTodays: true) ?? 0;
 
     /// <summary>Explains the instructor's changes of a result's scenarios, one sentence each.</summary>

@@ -58,7 +58,7 @@ internal static class ScoreFacts
         else if (authorship.CopiesOf(row.Submission).Skip(1).Any())
             yield return new("the team submitted the same sources several times, and the earliest time counts", Reasons.Team);
 
-        foreach (string other in authorship.OthersOf(student, name))
+        foreach (string other in authorship.OthersOf(student).Except([name]))
             yield return new($"{name} counts, and {other} doesn't", Reasons.Version);
 
         foreach (var draft in student.Rows().Where(rosterRow => rosterRow.IsUnsent))

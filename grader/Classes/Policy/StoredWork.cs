@@ -7,11 +7,12 @@ namespace Labs.Grader.Classes;
 /// <para>For example, Moodle keeps only a student's latest upload. If Ana's punctual upload got 30 points, and she replaces it with a late
 /// one, only the results folder still knows the better work. It has three records of that work: an entry in the
 /// <see cref="AttemptLog"/>, a copy of the sources (<see cref="AttemptCopies"/>), and a result.</para>
-/// <para>Any of the three may be missing. A commit has only a result, a dry run stores no result, and earlier releases kept no copies.
-/// </para>
+/// <para>Any of the three may be missing. A commit that was never checked out has only a result, a dry run stores no result, and earlier
+/// releases kept no copies.</para>
 /// </remarks>
 /// <param name="resultsOf">Reads the latest result of each version of a submission.</param>
-internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopies copies, Func<string, List<EarlierResult>> resultsOf)
+internal sealed class StoredWork(
+    ClassImport import, AttemptLog log, AttemptCopies savedSources, Func<string, List<EarlierResult>> resultsOf)
 {
     private readonly ILookup<string, ClassSubmission> _downloaded = import.Listing.Submissions.ToLookup(submission => submission.Name);
 
@@ -23,7 +24,7 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
 
     /// <summary>Copies the attempts of some submissions into the results folder. A clone has its own history.</summary>
     /// <exception cref="GraderException">A copy can't be written.</exception>
-    public void Keep(IEnumerable<ClassSubmission> submissions) => copies.Write(
+    public void Keep(IEnumerable<ClassSubmission> submissions) => savedSources.Write(
         from submission in submissions
         from version in submission.Versions
         where version.Hash.Length > 0 && (version.Git is null || !IsOfFolders)
@@ -33,15 +34,17 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
     /// <summary>Returns the copy of an upload to a platform; null for a student's own folder or commit.</summary>
     public UserPath? CopyOf(ClassSubmission submission, SubmittedVersion version)
     {
-        var copy = copies.PathOf(submission.Name, version.Hash);
+        var copy = savedSources.PathOf(submission.Name, version.Hash);
         return !IsOfFolders && Directory.Exists(copy) ? copy : null;
     }
 
     /// <summary>Reads the work that has points, or may. Each version has its <see cref="SubmittedVersion.Recorded"/>.</summary>
+    /// <remarks>Each record has one of three outcomes. If the download still has its sources, that version is returned. If not, a version
+    /// is built from the record. But a record that can't be worth any points, such as that of a skeleton, is dropped.</remarks>
     /// <param name="counting">The names of the submissions that count for the students, or may.</param>
     public List<SubmittedVersion> Read(IReadOnlyList<string> counting, IEnumerable<RosterStudent> students)
     {
-        var notCounting = students.SelectMany(student => import.Authorship.OthersOf(student, counted: "")).Except(counting).ToList();
+        var notCounting = students.SelectMany(import.Authorship.OthersOf).Except(counting).ToList();
         var removed = students.SelectMany(student => log.ByLogin[student.Login]).Where(IsRemoved);
         var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name]).SelectMany(one => one.Versions).ToList();
         bool hasClone = downloaded.Exists(version => version.Git is not null);
@@ -50,16 +53,18 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
         foreach (var past in counting.Union(notCounting).Union(removed).SelectMany(PastWorkOf))
         {
             var (sources, withSameSources) = FindSources(past, downloaded);
-            if (withSameSources.Find(past.MayBe) is { } stillDownloaded)
+            if (withSameSources.Find(past.MayBeSameAttemptAs) is { } stillDownloaded)
             {
                 versions.Add(stillDownloaded with { Recorded = new RecordedWork(past.Result) });
+                continue;
             }
-            else if (sources?.MayHaveWork ?? past.MayHavePoints)
-            {
-                // A clone's earlier states compete as its commits, and not as replaced uploads.
-                bool isUpload = !hasClone || (past.IsLogged && !IsOfFolders);
-                versions.Add(VersionOfGone(past, sources, mayCount: isUpload && !notCounting.Contains(past.Submission)));
-            }
+
+            bool mayBeWorthPoints = sources?.MayHaveWork ?? past.MayHavePoints;
+            if (!mayBeWorthPoints) continue;
+
+            // A clone's earlier states compete as its commits, and not as replaced uploads.
+            bool isUpload = !hasClone || (past.IsLogged && !IsOfFolders);
+            versions.Add(VersionOfGone(past, sources, mayCount: isUpload && !notCounting.Contains(past.Submission)));
         }
 
         // Of several records with one label, one with a result is kept.
@@ -83,7 +88,7 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
             return (withSameSources[0], withSameSources);
 
         // The copy may have another hash today than when it was logged, and that hash may be in the download.
-        var copy = copies.Read(past.Submission, past.Attempt.Hash);
+        var copy = savedSources.Read(past.Submission, past.Attempt.Hash);
         return (copy, downloaded.FindAll(version => version.Hash == copy?.Hash));
     }
 
@@ -110,7 +115,7 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
         };
 
         sources ??= past.WithoutSources(isChosen: recorded.Choice is not null);
-        return new SubmittedVersion(past.Label, copies.PathOf(past.Submission, attempt.Hash), sources)
+        return new SubmittedVersion(past.Label, savedSources.PathOf(past.Submission, attempt.Hash), sources)
         {
             AttemptsAgo = past.AttemptsAgo,
             At = attempt.At,
@@ -121,15 +126,17 @@ internal sealed class StoredWork(ClassImport import, AttemptLog log, AttemptCopi
         };
     }
 
-    // An override in the attempt's own row comes before the one for the whole submission. Canvas's punctual attempts don't need that.
+    // An override in the attempt's own row comes before the one for the whole submission.
     private OverrideTarget? OverrideOf(PastWork past)
     {
         if (import.Settings.Decisions.TimeOf(past.Label) is { } at)
             return new OverrideTarget(past.Attempt.Hash, at, OverrideKind.ForSources);
 
+        // An attempt that Canvas has shown as on time never takes the submission's override.
         if (past.Attempt.IsLate == false)
             return null;
 
+        // The submission's override applies only if the import has found that it is for this attempt, and for none in the download.
         return _downloaded[past.Submission]
             .Where(submission => submission.First.OverrideOfReplaced is not null)
             .Select(submission => submission.OverrideTarget)

@@ -109,7 +109,7 @@ internal sealed class Authorship
         .FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
 
     /// <summary>Returns the names of the replaced and the shared submissions of a student, apart from the one that counts.</summary>
-    public IEnumerable<string> OthersOf(RosterStudent member, string counted) => _others[member.Login].Except([counted]);
+    public IEnumerable<string> OthersOf(RosterStudent member) => _others[member.Login].Distinct();
 
     /// <summary>Returns a submission, and those in which other members of its team have handed in the same sources.</summary>
     public IEnumerable<ClassSubmission> CopiesOf(ClassSubmission submission) => _counted[submission.Name]

@@ -156,6 +156,10 @@ internal sealed record Decision(string Place, string Submission, string Students
     /// <summary>Whether the decision says whose submission it is, and not only which of its versions counts.</summary>
     public bool NamesStudents => !Ignores && Students.ToLowerInvariant() is not ("" or "counts");
 
+    /// <summary>Whether it chooses a version. A single row with a login only says whose work it is; a second row confirms the
+    /// version.</summary>
+    public bool IsAboutVersion => !NamesStudents || Choices > 1;
+
     /// <summary>Adds a second row with the same name; returns null if the two contradict each other.</summary>
     public Decision? With(Decision other)
     {

@@ -59,7 +59,7 @@ internal sealed class SeenWork
         _versions.GetValueOrDefault((submission.Trim(), KeyOf(sources)), _lastRound + 1);
 
     /// <summary>Whether an earlier run has seen a version of a submission.</summary>
-    public bool Has(string submission, SubmittedVersion version) => RoundOf(submission, version.ListSources().First()) <= _lastRound;
+    public bool Has(string submission, SubmittedVersion version) => RoundOf(submission, version.Fingerprint) <= _lastRound;
 
     /// <summary>Returns the round that an answer is about. One more row with the same name renews the answer.</summary>
     public int RoundOf(Decision answer)

@@ -5,8 +5,8 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Classes;
 
 /// <summary>How late one version of a submission is, and what that costs.</summary>
-/// <remarks>It compares the version's time (<see cref="VersionTimes"/>) with the team's deadline, which is the class's deadline plus the
-/// extensions of all who share the score. If the time or an extension is unclear, <see cref="TimeDoubts"/> makes the question.</remarks>
+/// <remarks>It compares the version's time (<see cref="VersionTimes"/>) with the team's deadline, which is the class's deadline, moved by
+/// the longest extension of any member. If the time or an extension is unclear, <see cref="TimeDoubts"/> makes the question.</remarks>
 /// <param name="submission">The submission's name.</param>
 /// <param name="authors">The students who have handed in the version, and whose times in the roster are about it.</param>
 /// <param name="team">The students who share its score, and so their extensions.</param>
@@ -69,8 +69,8 @@ internal sealed class Lateness(
     }
 
     /// <summary>Returns the <i>penalty period</i> of a time: a day or an hour in which the penalty stays the same.</summary>
-    /// <remarks>All time before the deadline is one period. The class's deadline ends periods, too, so that an extension takes no commit
-    /// out of the choice.</remarks>
+    /// <remarks>All time before the deadline is one period. Periods are counted from both deadlines. Otherwise an extension would merge
+    /// periods, and the last commit before the class's deadline would no longer compete.</remarks>
     public (LatePeriod? OfClass, LatePeriod? OfTeam) PeriodOf(DateTimeOffset at) =>
         (classDeadline?.LatePeriodOf(at), _teamDeadline?.LatePeriodOf(at));
 
@@ -150,7 +150,7 @@ internal sealed class Lateness(
         if (isAfterDeadline)
             return Reasons.Waived;
 
-        return Times.Override is null ? null : Reasons.DecidedTime;
+        return Times.Overrides.Time is null ? null : Reasons.DecidedTime;
     }
 
     private string TimeText(DateTimeOffset at, Deadline classDeadline)

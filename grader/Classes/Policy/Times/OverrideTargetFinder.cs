@@ -4,17 +4,24 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>For example, the instructor waives Ana's delay by entering a time in the row <c>ana</c> of <c>decisions.csv</c>. Then Ana uploads
 /// again. The override must stay with the first upload, or else the new one would count as on time, too.</para>
-/// <para>The first rule that applies decides: another row names the attempt; an earlier run has bound the override to an attempt; or the
-/// override is new, and the latest attempt that it fits gets it. The import calls this class for each submission. Later,
-/// <see cref="CandidateAttempts"/> checks whether the instructor must be asked, because the override fits other attempts, too.</para>
+/// <para>The <i>default version</i> is the one that gets the override if nothing speaks against it, usually the latest attempt. The first
+/// of these rules that applies decides:</para>
+/// <list type="number">
+/// <item>An attempt's own row, <c>FILE~HASH</c>, repeats the time, or says 'counts' and the time is plausible for that attempt.</item>
+/// <item>An earlier run has bound the override to an attempt.</item>
+/// <item>An earlier run has logged the default version, so the instructor could see it. Then it gets the override.</item>
+/// <item>The latest logged attempt that the override fits gets it. If none fits, the default version does.</item>
+/// </list>
+/// <para>The result's <see cref="OverrideKind"/> says how certain this is. Later, <see cref="CandidateAttempts"/> checks whether the
+/// instructor must be asked. A clone's commits are no attempts; <see cref="CandidateCommits"/> deals with them.</para>
 /// </remarks>
 internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, TimeBindings bindings, Deadline? deadline)
 {
-    /// <summary>Finds the attempt that a submission's override is for.</summary>
+    /// <summary>Finds the attempt that a submission's override is for, unless it simply goes to the default version.</summary>
     /// <param name="submission">The submission's name.</param>
-    /// <param name="downloaded">The hashes of the download's versions. The first is the default version, which normally gets it.</param>
-    /// <returns>The attempt; null if there is no override, or if nothing speaks against the default version.</returns>
-    public OverrideTarget? Find(string submission, IReadOnlyList<string> downloaded)
+    /// <param name="downloaded">The hashes of the download's versions, the default version first.</param>
+    /// <returns>The attempt; null if there is no override, or if it is left to the default version.</returns>
+    public OverrideTarget? FindUnlessDefault(string submission, IReadOnlyList<string> downloaded)
     {
         if (decisions.TimeOf(submission) is not { } time)
             return null;
@@ -42,13 +49,11 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return [.. stillDownloaded.Union(latestFirst)];
     }
 
-    // An attempt's own row, FILE~HASH, names it by repeating the time, or by saying 'counts' if the time is plausible for the attempt.
     private LoggedAttempt? NamedByOwnRow(List<LoggedAttempt> attempts, Moment time) =>
         attempts.Find(attempt => decisions.TimeOf(attempt.LastingName) == time)
         ?? attempts.Find(attempt => decisions.ChoiceOf(attempt.LastingName) is not null && ConfirmsOrReducesLateness(time, attempt));
 
-    // The instructor can only have meant an attempt that an earlier run has shown, and that has no override in its own row. If the
-    // default version is such an attempt, or if no such attempt fits, the default version gets the override, and this returns null.
+    // Rules 3 and 4, where null stands for the default version. An attempt with an override in its own row needs no other one.
     private string? GuessForNewOverride(List<LoggedAttempt> attempts, Moment time, string defaultHash)
     {
         var withoutOverride = attempts.FindAll(attempt => decisions.TimeOf(attempt.LastingName) is null);
@@ -64,6 +69,7 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         if (attempt.IsLate is { } isMarkedLate)
             return isMarkedLate;
 
+        // Any time fits if the instructor has entered it for a question about this attempt, or is correcting an earlier override of it.
         bool answersQuestion = decisions.AnswersWithTime(attempt.Submission);
         bool hadAnotherOverride = bindings.HadOverride(attempt.Submission, attempt.Hash);
         return ConfirmsOrReducesLateness(time, attempt) || answersQuestion || hadAnotherOverride;

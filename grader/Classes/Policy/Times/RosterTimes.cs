@@ -3,9 +3,13 @@ using NodaTime;
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds the times in the roster and the grade file that are about a downloaded version.</summary>
-/// <remarks>Moodle's worksheet has only the time of the latest upload, and may be older or newer than the download. For example, the
-/// instructor downloads Ana's work of Monday, she uploads again on Tuesday, and a worksheet of Wednesday says Tuesday. That time is not for
-/// the downloaded sources, but shows a <see cref="NewerUpload"/>.</remarks>
+/// <remarks>
+/// <para>An author is a row of the roster, and <see cref="RosterStudent.Rows"/> adds that student's row of the grade file.</para>
+/// <para>Moodle's worksheet has only the time of the latest upload, and may be older or newer than the download. For example, the
+/// instructor downloads Ana's work of Monday, she uploads again on Tuesday, and a worksheet of Wednesday says Tuesday. If the roster or an
+/// earlier run shows that the downloaded sources are from Monday, Labs reports a <see cref="NewerUpload"/>. Otherwise it can't
+/// notice.</para>
+/// </remarks>
 internal sealed class RosterTimes
 {
     /// <summary>The source of a time that only an earlier run has read.</summary>
@@ -41,6 +45,9 @@ internal sealed class RosterTimes
     /// <summary>The hash of the version's sources.</summary>
     public string Hash => _version.Hash;
 
+    // A team's times are all bound under one login. This is read only if a row has a time, so there is an author.
+    private string LoginForBindings => _authors[0].Login;
+
     // The latest time in any row is that of a newer upload if there is evidence that the downloaded sources had an earlier time.
     private NewerUpload? FindNewerUpload()
     {
@@ -55,7 +62,7 @@ internal sealed class RosterTimes
         return ofDownload is null ? null : new NewerUpload(new SourcedTime(uploadedAt, latestRow.Place), ofDownload);
     }
 
-    // With two of Moodle's worksheets, the roster is exported with the download, and the grade file later.
+    // If both files are Moodle's worksheets, the roster is assumed to be as old as the download, and the grade file may be newer.
     private SourcedTime? EarlierTimeInRoster(RosterStudent latestRow, Moment uploadedAt)
     {
         var rosterRow = LatestOf(_authors.Where(author => author.IsFromMoodle));
@@ -69,9 +76,10 @@ internal sealed class RosterTimes
     // An earlier run has read the same sources with an earlier time, and no run has seen the new time yet.
     private SourcedTime? EarlierTimeInLastRun(RosterStudent latestRow, Moment uploadedAt)
     {
-        // An instructor may correct a time of their own, but a platform's time changes only with an upload.
+        // An instructor may correct a time of their own, but a platform's time changes only with an upload. If the download has times,
+        // too, then a later time in the roster is probably from the same platform.
         bool isOfPlatform = latestRow.IsFromMoodle || IsLater(uploadedAt, _version.At);
-        var bound = _bindings.RosterTimesOf(_authors[0].Login, Hash).MaxBy(time => time.Clock);
+        var bound = _bindings.RosterTimesOf(LoginForBindings, Hash).MaxBy(time => time.Clock);
         if (!isOfPlatform || bound is null || bound.Clock >= uploadedAt.Clock || _bindings.IsBound(DeclaredOf(uploadedAt)))
             return null;
 
@@ -79,7 +87,8 @@ internal sealed class RosterTimes
         return IsDownloadedAgainAfter(uploadedAt) ? null : new SourcedTime(bound, EarlierWorksheet);
     }
 
-    // A download that is newer than the last run may still be older than the upload, whose time has no seconds.
+    // A download that is newer than the last run may still be older than the upload, whose time has no seconds. This relies on
+    // the dates of files, so a copy of an old download can pass for a new one.
     private bool IsDownloadedAgainAfter(Moment upload)
     {
         var savedAt = _version.Uploads.Max(one => one.Entry.SavedAt?.Value);
@@ -131,7 +140,7 @@ internal sealed class RosterTimes
 
     private bool IsBoundToOtherSources(Moment at) => _bindings.IsBoundToOtherSources(DeclaredOf(at), Hash);
 
-    private DeclaredTime DeclaredOf(Moment at) => new(_authors[0].Login, at, DeclaredTime.FromRoster);
+    private DeclaredTime DeclaredOf(Moment at) => new(LoginForBindings, at, DeclaredTime.FromRoster);
 }
 
 /// <summary>An upload that was made after the download.</summary>

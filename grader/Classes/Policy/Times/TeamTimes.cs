@@ -13,7 +13,7 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     {
         RosterStudent[] team = [.. copies.SelectMany(authorship.Of)];
 
-        // Only submissions with a single version have copies (Teams.WorkOf), so this is that version, and the copies' times apply to it.
+        // Only a submission with a single candidate has copies (Teams.WorkOf). A version that an answer has set aside gets their time, too.
         if (copies.Length > 1 && !version.IsOtherCommit)
             return EarliestOf(copies, team);
 

@@ -103,7 +103,7 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
 internal sealed record TimeBinding(DeclaredTime Time, string Hash);
 
 /// <summary>A time that the roster or an override gives to a submission.</summary>
-/// <param name="Name">The login for a time in the roster, because the files may get another name; otherwise the decision's row.</param>
+/// <param name="Name">For a roster's time, the login, because the next upload may have another name. For an override, its row.</param>
 /// <param name="Clock">The date and the time of day, to the minute.</param>
 /// <param name="Origin">One of this type's constants, as it stands in the column <c>source</c> of <c>times.csv</c>.</param>
 internal sealed record DeclaredTime(string Name, string Clock, string Origin)

@@ -58,8 +58,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
             if (old.Origin != DeclaredTime.FromDecision)
                 fix = $"use a roster that is as new as the download, or {fix}";
-            if (times.CommitWithCloneOverride is not null)
-                fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.OverrideRowName}";
+            if (times.Overrides.CommitWithCloneOverride is not null)
+                fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Overrides.RowName}";
             return Ask($"has changed since its time {old.Clock} was read from the {old.Origin}", fix);
         }
 
@@ -107,7 +107,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     }
 
     private OpenQuestion Ask(string problem, string fix) =>
-        new(QuestionKind.Score, $"{name} {problem}", fix, [times.OverrideRowName]) { AsksForTime = true };
+        new(QuestionKind.Score, $"{name} {problem}", fix, [times.Overrides.RowName]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => own.ScoreOf(Score, other) != Kept;
 
@@ -122,7 +122,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             return $"has only a date ({first.Source}), but the penalty depends on the time of day";
 
         bool isLongBefore = ofClass.End - at > DistanceMax;
-        bool isLongAfter = at - ofClass.End > DistanceMax && times.Override is null;
+        bool isLongAfter = at - ofClass.End > DistanceMax && times.Overrides.Time is null;
         if ((times.Declared.Any() || version.OverrideKind == OverrideKind.ForSources) && (isLongBefore || isLongAfter))
             return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
 
@@ -135,7 +135,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     // A platform may have another due date than the grader. It knows no grace, and counts the seconds of the deadline's minute.
     private string? PlatformsMark(DateTimeOffset at)
     {
-        if (times.Override is not null)
+        if (times.Overrides.Time is not null)
             return null;
 
         if (version.IsLate == false && CostsPoints)

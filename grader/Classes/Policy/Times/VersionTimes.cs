@@ -4,11 +4,11 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Collects all evidence of when one version of a submission was handed in, in the order of precedence.</summary>
 /// <remarks>
-/// <para>A <i>time override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence. An
-/// override for a commit, such as <c>ana~3f2a91c</c>, comes before one for the upload or clone, such as <c>ana</c>.</para>
+/// <para>A <i>time override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence
+/// (<see cref="VersionOverrides"/>).</para>
 /// <para>Without an override, the first of these times counts: the roster's, the download's, a receipt's, and the commit's date. But if
-/// another one would give other points, <see cref="TimeDoubts"/> asks the instructor. For example, the roster says 23:50, and the download
-/// 00:10. With a deadline at midnight, that is a question; with a deadline at noon, 23:50 counts.</para>
+/// another one would give other points, <see cref="TimeDoubts"/> asks the instructor. For example, each late day costs points, the roster
+/// says 23:50, and the download 00:10. With a deadline at midnight, that is a question; with a deadline at noon, 23:50 counts.</para>
 /// <para>Overrides and the roster's times are <i>declared</i> times: unlike the others, they don't change by themselves when the student's
 /// sources do. So <see cref="TimeBindings"/> remembers which sources they were for.</para>
 /// </remarks>
@@ -20,14 +20,15 @@ internal sealed class VersionTimes(
 {
     private readonly RosterTimes _roster = new(version, authors, zone, bindings);
 
+    /// <summary>The instructor's overrides.</summary>
+    public VersionOverrides Overrides { get; } = new(submission, version);
+
     /// <summary>The time that these sources had when an earlier run graded them; null if it is unknown.</summary>
     public DateTimeOffset? TimeWhenGraded { get; init; }
 
     /// <summary>All times. The first one counts, unless another has a different penalty.</summary>
-    public IReadOnlyList<SourcedTime> All => field ??= Override is { } at ? [new SourcedTime(at, PlaceOfOverride)] : ListEvidence();
-
-    /// <summary>The time override; null for most versions.</summary>
-    public Moment? Override => CommitOverride ?? UploadOverride;
+    public IReadOnlyList<SourcedTime> All =>
+        field ??= Overrides.Time is { } at ? [new SourcedTime(at, Overrides.Place)] : ListEvidence();
 
     /// <inheritdoc cref="RosterTimes.Rows"/>
     public IReadOnlyList<RosterStudent> RosterRows => _roster.Rows;
@@ -47,77 +48,41 @@ internal sealed class VersionTimes(
             if (hasFixedSources)
                 return [];
 
-            if (UploadOverride is not { } at)
+            if (Overrides.OfUpload is not { } at)
                 return DeclaredInRoster;
 
             return [new DeclaredTime(version.HasOwnRow ? version.Label : submission, at, DeclaredTime.FromDecision)];
         }
     }
 
-    /// <summary>Whether this is an attempt, and not a commit, whose time is the override for the whole submission.</summary>
-    public bool IsAttemptWithSubmissionOverride =>
-        version.OverrideKind is OverrideKind.ForSubmission or OverrideKind.Postponement
-        && (version.Git is null || version.IsTimedByDownload);
-
-    /// <summary>The version's commit, if its time is the override for the whole clone; null for most versions.</summary>
-    public CloneState? CommitWithCloneOverride => UploadOverride is null ? null : Commit;
-
     /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
     public bool IsCommitDateOnly => CloneWithRelevantDate is not null && !Declared.Any();
 
     /// <summary>Another time that the history suggests; null if there is none, or if the commit's date is not the only time.</summary>
-    public OtherTime? DoubtAboutCommit => All.Count == 1 && Override is null ? CloneWithRelevantDate?.Snapshot?.Doubt : null;
+    public OtherTime? DoubtAboutCommit => All.Count == 1 && Overrides.Time is null ? CloneWithRelevantDate?.Snapshot?.Doubt : null;
 
     /// <summary>A declared time that was bound to other sources, and that nothing confirms for these; null if there is none.</summary>
     public DeclaredTime? BoundToOtherSources
     {
         get
         {
-            // A roster's time can be checked against the version's own evidence. An upload's override would hide that evidence.
+            // If the version has its own evidence, TimeDoubts checks the roster's time against it. An override for the upload replaces
+            // that evidence, so then only the binding can show a change.
             bool hasOwnEvidence =
-                version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || CommitOverride is not null;
-            if (hasOwnEvidence && UploadOverride is null)
+                version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || Overrides.OfCommit is not null;
+            if (hasOwnEvidence && Overrides.OfUpload is null)
                 return null;
 
             return Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash));
         }
     }
 
-    /// <summary>The name of the row in <c>decisions.csv</c> in which an override would apply to this version, and to no other.</summary>
-    public string OverrideRowName
-    {
-        get
-        {
-            if (Commit?.Name is { } commitName)
-                return commitName;
-
-            if (version.OverrideOfReplaced is not null || version.OverrideKind == OverrideKind.ForSources)
-                return version.LastingName;
-
-            bool isEarlierAttempt = version is { AttemptsAgo: > 0, TimeOverride: null, IsOtherCommit: false };
-            return version.HasOwnRow || isEarlierAttempt ? version.Label : submission;
-        }
-    }
-
-    // The version's commit. It is null for uncommitted sources, and for a clone in an upload, whose time applies to all its commits.
-    private CloneState? Commit => !version.IsTimedByDownload && version.Git?.Value is { Snapshot: not null } clone ? clone : null;
-
-    private Moment? CommitOverride => Commit?.Decisions.Select(decision => decision.At).FirstOrDefault(at => at is not null);
-
-    // The override that the import has found for the upload, folder or clone, unless a commit's row takes precedence.
-    private Moment? UploadOverride => CommitOverride is null && !IsUploadOverrideForOtherCommit ? version.TimeOverride : null;
-
-    private bool IsUploadOverrideForOtherCommit =>
-        Commit?.Commits?.TargetOf(version.TimeOverride) is { } target && target != Commit.Snapshot;
-
-    private string PlaceOfOverride => Commit?.Name is { } commitName ? $"{Decisions.FileName}, for {commitName}" : Decisions.FileName;
-
     // The clone's state, if its commit's date is evidence of the version's time; otherwise null.
     private CloneState? CloneWithRelevantDate
     {
         get
         {
-            if (version.IsTimedByDownload || UploadOverride is not null)
+            if (version.IsTimedByDownload || Overrides.OfUpload is not null)
                 return null;
 
             if (version.Git?.Value is not { At: { } committedAt } clone)

@@ -13,30 +13,17 @@ internal static class CandidateAttempts
             return own;
 
         // An override in the attempt's own row can't be meant for another attempt, so it counts as the attempt's own time.
-        return lateness.Times.IsAttemptWithSubmissionOverride ? null : lateness.At;
+        return lateness.Times.Overrides.IsAttemptWithSubmissionOverride ? null : lateness.At;
     }
 
-    /// <summary>Lists the candidates, the earliest first, and grades nothing. There are none unless the target has such an
-    /// override.</summary>
+    /// <summary>Lists the candidates, the earliest first. There are none unless the target has its whole submission's override.</summary>
     public static List<WorkVersion> Find(WorkVersion target, IEnumerable<WorkVersion> attempts)
     {
-        if (!target.Lateness.Times.IsAttemptWithSubmissionOverride || target.Lateness.At is not { } at)
+        if (!target.Lateness.Times.Overrides.IsAttemptWithSubmissionOverride || target.Lateness.At is not { } overrideTime)
             return [];
 
-        var timeOverride = new SubmissionOverride(target, at, OwnTimeOf);
         var others = EarliestFirst(attempts.Where(attempt => IsOtherWork(attempt, target)));
-        if (IsPostponed(target))
-        {
-            var later = others.Where(attempt => IsEarlier(target, than: attempt) && attempt.Open().TimeOverride is null);
-            return [.. timeOverride.FirstFewAfter(later)];
-        }
-
-        bool targetMayBeLate = target.Lateness.WithoutOverride is { At: null } or { Days: > 0 };
-        if (!targetMayBeLate || !timeOverride.ReducesLateness)
-            return [];
-
-        var earlier = others.Where(attempt => IsEarlier(attempt, than: target) && WouldBeForgiven(attempt, target, at));
-        return [.. timeOverride.FirstFewAfter(earlier)];
+        return IsPostponed(target) ? LaterCandidates(target, overrideTime, others) : EarlierCandidates(target, overrideTime, others);
     }
 
     /// <summary>Grades the candidates, to see whether the instructor must say which attempt the override is for.</summary>
@@ -53,9 +40,28 @@ internal static class CandidateAttempts
         if (!changesPoints && !IsPostponed(target))
             return [];
 
+        // The override could remove the whole penalty, so each of these attempts could get its score before the penalty.
         var all = EarliestFirst(candidates.Append(target));
         bool noneCanWin = !all.Contains(counted) && all.TrueForAll(attempt => attempt.Recall().Score <= counted.RecallPoints(lateDays: 0));
         return noneCanWin ? [] : all;
+    }
+
+    private static List<WorkVersion> LaterCandidates(WorkVersion target, DateTimeOffset overrideTime, List<WorkVersion> others)
+    {
+        var later = others.Where(attempt => IsEarlier(target, than: attempt) && attempt.Open().TimeOverride is null);
+        return [.. new SubmissionOverride(target, overrideTime, OwnTimeOf).FirstFewAfter(later)];
+    }
+
+    private static List<WorkVersion> EarlierCandidates(WorkVersion target, DateTimeOffset overrideTime, List<WorkVersion> others)
+    {
+        // If an extension already puts the target on time, the override changes nothing for it or for any earlier attempt.
+        bool targetMayBeLate = target.Lateness.WithoutOverride is { At: null } or { Days: > 0 };
+        var timeOverride = new SubmissionOverride(target, overrideTime, OwnTimeOf);
+        if (!targetMayBeLate || !timeOverride.ReducesLateness)
+            return [];
+
+        var earlier = others.Where(attempt => IsEarlier(attempt, than: target) && WouldBeForgiven(attempt, target, overrideTime));
+        return [.. timeOverride.FirstFewAfter(earlier)];
     }
 
     private static List<WorkVersion> EarliestFirst(IEnumerable<WorkVersion> attempts) =>

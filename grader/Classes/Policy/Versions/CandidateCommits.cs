@@ -11,7 +11,8 @@ internal static class CandidateCommits
     {
         var target = clone.CheckedOut;
         var overridden = target.Lateness;
-        if (overridden.Times.CommitWithCloneOverride != clone.Head || overridden.At is not { } at)
+        bool hasOverrideForThisClone = overridden.Times.Overrides.CommitWithCloneOverride == clone.Head;
+        if (!hasOverrideForThisClone || overridden.At is not { } at)
             return [];
 
         var periodEnds = clone.AncestorsAmong(clone.PeriodEndsByDate());
@@ -19,7 +20,8 @@ internal static class CandidateCommits
         bool changesPoints = SubmissionOverride.GradeAndCompare(target, nearby);
         var candidates = changesPoints ? nearby : [];
 
-        // Without the override, earlier commits would compete under this policy. So the override must not hide a better one.
+        // Without the override, earlier commits would compete under this policy, unless the roster has a time. So the override must not
+        // hide a better commit.
         if (policy == AttemptPolicy.Best && !overridden.Times.HasRosterTime)
         {
             var better = VersionSearch.GradeForWinners(periodEnds, overridden.ScoreOf(target.Recall().Score), lateDays: 0);
@@ -40,8 +42,9 @@ internal static class CandidateCommits
         var ancestors = clone.AncestorsAmong(clone.All);
         var after = timeOverride.FirstFewAfter(ancestors).ToList();
 
-        // The override may also say when the commit before it was pushed. That reading is unlikely if it would leave that commit in its
-        // period, and the override can instead forgive a commit that follows within a day.
+        // The override may instead say when the last commit before it was pushed. For example, a commit of Monday with an override of
+        // Wednesday is a candidate, because that would make it late. With an override of Monday night, it is none if another commit
+        // follows on Tuesday morning: the override would change nothing for it, so it more likely forgives that next commit.
         var next = after.FirstOrDefault(clone.CheckedOut);
         bool isNextWithinDay = next.CommittedAt < at.AddDays(1);
         var before = ancestors.Where(commit => commit.CommittedAt <= at).TakeLast(1)

@@ -67,7 +67,7 @@ internal sealed class CountedWork
 
     /// <summary>Says what the instructor should know about the versions that don't count.</summary>
     public IEnumerable<Fact> FactsAboutOtherVersions() =>
-        new[] { VersionText.AboutCommits(Versions, _choice, _policy), VersionText.AboutLaterWork(Versions, Counted) }.OfType<Fact>();
+        new[] { VersionText.WhyThisVersion(Versions, _choice, _policy), VersionText.AboutLaterWork(Versions, Counted) }.OfType<Fact>();
 
     // Repeats the choice with one late day, with two, and so on, until more days can't help, or until a question arises.
     private static LateDayScores GradeWithLateDays(VersionList versions, AttemptPolicy policy, VersionQuestions questions)

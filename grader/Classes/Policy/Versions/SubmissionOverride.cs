@@ -3,9 +3,9 @@ namespace Labs.Grader.Classes;
 /// <summary>A time override that was entered for a whole submission, and that may be meant for another version than the one that got it.
 /// </summary>
 /// <remarks>
-/// <para>For example, Ana uploads one hour late, and again two days later. The instructor forgives the hour by entering the deadline in the
-/// row <c>ana</c>. The override goes to her latest upload, which is its <i>target</i>, but the first upload is a <i>candidate</i> for it,
-/// too. If the two have different points, the instructor is asked which one was meant.</para>
+/// <para>For example, Ana uploads one hour late, and again two days later. After a run has seen both uploads, the instructor forgives the
+/// hour by entering the deadline in the row <c>ana</c>. The override goes to her latest upload, which is its <i>target</i>, but the first
+/// upload is a <i>candidate</i> for it, too. If the two have different points, the instructor is asked which one was meant.</para>
 /// <para><see cref="CandidateAttempts"/> and <see cref="CandidateCommits"/> find the candidates. This class has what both need.</para>
 /// </remarks>
 /// <param name="at">The override's time.</param>

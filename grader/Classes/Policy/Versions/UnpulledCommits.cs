@@ -32,7 +32,8 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return null;
     }
 
-    // After a pull, the latest commit would count, whether it gets more points or fewer.
+    // After a pull, the latest commit would count, whether it gets more points or fewer. But the instructor is not asked to pull work
+    // that is too late for any points.
     private List<WorkVersion> GradeLatest(decimal points)
     {
         var latest = _unpulled[0];
@@ -55,17 +56,28 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
             bool replacesCounted = counted == clone.CheckedOut && points > 0 && period.Key == lateness.PeriodOf(counted.CommittedAt);
             var commits = period.Where(commit => replacesCounted || commit.Ceiling(lateDays) > points).ToList();
             var last = GradeUntilOneCompiles(commits);
-            if (replacesCounted && last is not null && last.RecallPoints(lateDays) != points)
-            {
-                bool anotherKeepsPoints = GradeUntilOneGets(points);
-                if (!anotherKeepsPoints) found.Add(last);
-            }
-
-            WorkVersion[] lastIfAny = last is null ? [] : [last];
-            found.AddRange(VersionSearch.GradeForWinners(lastIfAny.Union(commits.Intersect(PeriodEnds)), points, lateDays));
+            if (replacesCounted && last is not null) found.AddRange(GradeReplacement(last, points));
+            found.AddRange(GradeBetter(last, commits, points));
         }
 
         return [.. found.Distinct()];
+    }
+
+    // Returns the commit that would replace the counted one, unless it or another competing commit keeps the same points.
+    private List<WorkVersion> GradeReplacement(WorkVersion replacement, decimal points)
+    {
+        if (replacement.RecallPoints(lateDays) == points)
+            return [];
+
+        bool anotherKeepsPoints = GradeUntilOneGets(points);
+        return anotherKeepsPoints ? [] : [replacement];
+    }
+
+    // Returns the commits of one period that would raise the score. If the history has several lines of work, each has its own end.
+    private List<WorkVersion> GradeBetter(WorkVersion? last, List<WorkVersion> ofPeriod, decimal points)
+    {
+        WorkVersion[] lastIfAny = last is null ? [] : [last];
+        return VersionSearch.GradeForWinners(lastIfAny.Union(ofPeriod.Intersect(PeriodEnds)), points, lateDays);
     }
 
     // Returns whether any commit that would compete after a pull gets exactly these points.

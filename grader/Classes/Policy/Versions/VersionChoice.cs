@@ -54,7 +54,7 @@ internal static class VersionChoice
         if (points is not 0)
             return new Choice(latest, rivals) { BestWouldSettle = true };
 
-        // The latest version gets nothing, so any version with points is a rival. The search for the best version finds these.
+        // The latest version gets nothing. So the best version and its rivals become rivals, if they may get points.
         var best = ChooseBest(search);
         var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
         return new Choice(latest, [.. rivals.Union(withPoints)])
@@ -70,7 +70,8 @@ internal static class VersionChoice
         if (best.RecallPoints(search.LateDays) is not { } points)
             return new Choice(best, Rivals: []);
 
-        // A version that could still beat the best one can't be opened, is not graded, has an unclear time, or is on an unmerged branch.
+        // A version can still beat the best one for four reasons: it can't be opened, it has no result, its time is unclear, or it counts
+        // only if the instructor says so.
         var rivals = search.GradeForWinners(tried.Except([best]), points);
         bool ignoresUngradedCommits = GradeToAcceptCommitLimit(search.Versions.Latest, points);
         if (ignoresUngradedCommits)
@@ -79,7 +80,7 @@ internal static class VersionChoice
         return points == 0 && rivals.Count == 0 ? ConfirmZero(search, best, tried) : new Choice(best, rivals);
     }
 
-    // Only a few commits are graded (VersionResults.CommitsMax). The others are no reason to ask about these two kinds of student.
+    // Only a few commits are graded (VersionResults.CommitsMax). In the two situations below, the ungraded ones raise no question.
     private static bool GradeToAcceptCommitLimit(WorkVersion latest, decimal bestPoints)
     {
         // The student is on time, with an extension that is so long that it has many competing commits.
@@ -108,7 +109,8 @@ internal static class VersionChoice
 /// <param name="Rivals">The versions that should perhaps count instead. If there are any, the instructor must decide.</param>
 internal sealed record Choice(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
 {
-    /// <summary>The instructor's answer that the rivals are newer than; null if the instructor has not been asked yet.</summary>
+    /// <summary>The instructor's answer that the rivals are newer than; null if there are no rivals, or if they have another
+    /// cause.</summary>
     public Answer? OvertakenAnswer { get; init; }
 
     /// <summary>The versions that were tried before a 0 became final; none if the version that counts gets points.</summary>
@@ -122,10 +124,10 @@ internal sealed record Choice(WorkVersion Counted, IReadOnlyList<WorkVersion> Ri
 /// <summary>The rules for a student with several attempts.</summary>
 internal enum AttemptPolicy
 {
-    /// <summary>The latest counts, but the instructor is asked if it gets nothing and another gets points.</summary>
+    /// <summary>The latest counts, but the instructor is asked if it gets nothing, or if <see cref="UploadDoubts"/> has doubts.</summary>
     Ask,
 
-    /// <summary>The latest counts.</summary>
+    /// <summary>The latest counts. The instructor is asked only about its folders and its later branches.</summary>
     Latest,
 
     /// <summary>The one with the most points after the penalty counts.</summary>

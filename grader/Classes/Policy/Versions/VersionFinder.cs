@@ -8,10 +8,10 @@ namespace Labs.Grader.Classes;
 /// example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A third upload gets round 2, so it is
 /// newer than the answer. If two answers differ, the one of the later round holds.</para>
 /// </remarks>
-/// <param name="copies">The submission itself, and the copies that teammates have handed in.</param>
+/// <param name="teamCopies">The submission itself, and the copies that teammates have handed in.</param>
 internal sealed class VersionFinder(
     ClassSubmission submission,
-    ClassSubmission[] copies,
+    ClassSubmission[] teamCopies,
     Func<SubmittedVersion, Lateness> latenessOf,
     VersionResults results,
     SeenWork seen)
@@ -47,10 +47,13 @@ internal sealed class VersionFinder(
     public Answer LeftOutBy(Decision decision) =>
         AnswerOf(decision, [.. submission.Versions.Select(WithClones)]) with { Submission = submission.Name };
 
-    // A replaced upload that is doubtful, or whose sources are lost, takes part only if the best version is wanted. Otherwise it is on no
-    // list, and only BetterWork can name it.
-    private static bool Competes(WorkVersion replaced, AttemptPolicy policy) =>
-        policy == AttemptPolicy.Best || (!replaced.NeedsAnswer && replaced.Open().OnlyResult is null);
+    // A replaced upload that needs an answer, or whose sources are lost, competes only with --attempts best. Otherwise it counts only if
+    // the instructor chooses it, and BetterWork can still name it.
+    private static bool Competes(WorkVersion replaced, AttemptPolicy policy)
+    {
+        bool hasLostSources = replaced.Open().OnlyResult is not null;
+        return policy == AttemptPolicy.Best || (!replaced.NeedsAnswer && !hasLostSources);
+    }
 
     private static IEnumerable<ChosenVersion> ChosenCommitsIn(List<HandedInVersion> handedIn) =>
         handedIn.SelectMany(one => one.Clones).SelectMany(clone => clone.Chosen());
@@ -73,21 +76,19 @@ internal sealed class VersionFinder(
     // Whether the instructor has preferred the downloaded version to the uploads that it has replaced.
     private bool IsDownloadedVersionChosen()
     {
-        if (submission.Choice is not { } choice)
+        if (submission.Choice is not { IsAboutVersion: true } choice)
             return false;
 
-        // A single row with a login only says whose work it is. A choice takes the word 'counts', or a second row that confirms it.
-        bool isAboutVersion = !choice.NamesStudents || choice.Choices > 1;
-
-        // In Moodle, a new upload has the name of the old one. So an answer for that name chooses it only if it is not older.
-        int roundOfUpload = seen.RoundOf(submission.Name, submission.First.ListSources().First());
-        return isAboutVersion && choice.Round >= roundOfUpload;
+        // In Moodle, a new upload has the name of the old one. So an answer for that name chooses the new upload only if a run had seen
+        // that upload before the answer.
+        return choice.Round >= seen.RoundOf(submission.Name, submission.First.Fingerprint);
     }
 
     private ChosenVersion? ChosenCommitOrReplacedUpload(
         List<HandedInVersion> eligible, List<HandedInVersion> setAside, IReadOnlyList<WorkVersion> replaced)
     {
-        // Only a later answer brings back a commit of a folder that was set aside. For a replaced upload, the same round is enough.
+        // The answer that has set a folder aside rejects its commits, too, so only a later answer brings one back. A replaced upload was
+        // not among the versions that this answer chose from, so for such an upload, the same round is enough.
         int roundOfChoice = submission.Choice?.Round ?? 0;
         var broughtBack = ChosenCommitsIn(setAside).Where(chosen => submission.Choice is not null && chosen.Decision.Round > roundOfChoice);
         var uploads =
@@ -107,10 +108,10 @@ internal sealed class VersionFinder(
     private bool IsNewer(WorkVersion version, Decision answer)
     {
         // A replaced upload without a round is from before the folder began to count rounds, so it is not new.
-        if (version.Recorded is not null && !copies.Any(copy => seen.Has(copy.Name, version.Open())))
+        if (version.Recorded is not null && !teamCopies.Any(copy => seen.Has(copy.Name, version.Open())))
             return false;
 
-        return copies.Min(copy => seen.RoundOf(copy.Name, version.NameSources())) > answer.Round;
+        return teamCopies.Min(copy => seen.RoundOf(copy.Name, version.Fingerprint())) > answer.Round;
     }
 
     // Each teammate's copy may be a clone with a history of its own.
@@ -122,7 +123,7 @@ internal sealed class VersionFinder(
             Git = submitted.Git?.Value,
             Parents = () => clones.SelectMany(clone => clone.ParentsOfHead()),
         };
-        foreach (var copy in copies.Select(copy => copy.Name == submission.Name ? submitted : copy.First))
+        foreach (var copy in teamCopies.Select(copy => copy.Name == submission.Name ? submitted : copy.First))
         {
             if (copy.Git?.Value is { Commits: { } commits } head)
                 clones.Add(new CommitVersions(head, commits, version, latenessOf, results));

@@ -36,7 +36,8 @@ internal sealed class VersionQuestions(
 
         bool asksAboutRivals = choice.Rivals.Count > 0 && !ResultsMaySettle(choice);
 
-        // The answer about a rival's time may settle the choice, so it comes first. But confirming an old answer must take only one step.
+        // The answer about a rival's time may settle the choice, so it comes first. But if the rivals are only newer
+        // than an answer, their times are not asked for, so that one new row can confirm the answer.
         var needTimes = asksAboutRivals && choice.OvertakenAnswer is null ? choice.Rivals : [];
         var aboutTime = GradeAndAskAboutTime(needTimes.Prepend(choice.Counted), lateDays);
         if (aboutTime is not null)
@@ -53,7 +54,8 @@ internal sealed class VersionQuestions(
         return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.Unopened(submission, counted);
     }
 
-    // Such rivals are only versions that could get more points. While results are missing, as in a dry run, they need no decision.
+    // With --attempts best, or after an answer, a rival is just a version that could get more points. A result that is still missing, as
+    // in a dry run, may rule it out.
     private bool ResultsMaySettle(Choice choice) =>
         results.IsWaiting && (policy == AttemptPolicy.Best || choice.OvertakenAnswer is not null);
 

@@ -4,14 +4,14 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>It is a branch-and-bound search. A version's <see cref="WorkVersion.Ceiling"/> is what its late penalty leaves of full points. The
 /// versions are graded from the highest ceiling down, and one whose ceiling can't beat the best points so far is skipped. For example, if
-/// the punctual commit gets 28 of 30 points, a commit that loses 10 % is not graded.</para>
+/// the punctual commit gets 28 of 30 points, the search without shared late days skips a commit that loses 10 %.</para>
 /// <para>The order decides ties, and also which commits get a result, because <see cref="VersionResults"/> grades only a few. So all sorts
 /// here must be stable, as those of LINQ are.</para>
 /// </remarks>
 /// <param name="LateDays">The shared late days that the student spends on this lab.</param>
 internal sealed record VersionSearch(VersionList Versions, int LateDays)
 {
-    // How many commits are tried before a branch's latest commit, or before the checked-out one.
+    // How many earlier commits are tried, in addition to a branch's latest commit or the checked-out one.
     private const int EarlierMax = 2;
 
     // The limits for all branches together. A team that squashes its pull requests leaves many old branches behind.

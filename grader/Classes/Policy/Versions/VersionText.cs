@@ -12,16 +12,16 @@ internal static class VersionText
 
     private const string ChooseAgain = $"in {Decisions.FileName}, keep your old row, and write 'counts' in the new row of one of them";
 
-    private const string Restore =
+    private const string RestoreAdvice =
         "; or resume once with the download and the roster that had the missing sources, and then with the latest ones";
 
-    private const string Replace = "put its sources into a folder that is named after the student's login, in place of that file "
+    private const string ReplaceAdvice = "put its sources into a folder that is named after the student's login, in place of that file "
         + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {ResultsLayout.Adjustments}";
 
     /// <summary>Asks for the sources of a submission that can't be opened.</summary>
     public static OpenQuestion Unopened(string name, SubmittedVersion version)
     {
-        string fix = version.IsEmpty ? $"{Replace}, to 0 if the student has not begun the lab" : Replace;
+        string fix = version.IsEmpty ? $"{ReplaceAdvice}, to 0 if the student has not begun the lab" : ReplaceAdvice;
         return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, []);
     }
 
@@ -32,14 +32,14 @@ internal static class VersionText
         string problem = $"the clone of {name} is out of date, and its upstream branch {PlainText.Line($"{head.Unpulled?.Name}")} could "
             + $"change the score: {Outcomes(all, NameOf, lateDays)}";
         string fix = $"run 'git pull --ff-only' in the clone; or, {Choose}";
-        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Where(version => !IsLost(version)).Select(NameOf)]);
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Where(version => !CannotBeChosen(version)).Select(NameOf)]);
     }
 
-    /// <summary>Asks which commit the time beside a clone's name is meant for.</summary>
+    /// <summary>Asks which commit an override for a whole clone is meant for.</summary>
     public static OpenQuestion WhichCommitHasTime(string name, List<WorkVersion> commits, AttemptPolicy policy) =>
         WhichHasTime(name, "commit", [.. commits.Select(commit => (commit, NameOf(commit), commit.CommittedAt))], policy);
 
-    /// <summary>Asks which attempt the time beside a submission's name is meant for.</summary>
+    /// <summary>Asks which attempt an override for a whole submission is meant for.</summary>
     public static OpenQuestion WhichAttemptHasTime(string name, List<WorkVersion> attempts, AttemptPolicy policy) => WhichHasTime(
         name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LastingName, CandidateAttempts.OwnTimeOf(one)))], policy);
 
@@ -60,12 +60,12 @@ internal static class VersionText
     {
         var all = choice.Rivals.Prepend(choice.Counted).DistinctBy(version => version.Open().Label).ToList();
         bool hasCommits = all.Exists(version => version.Open().IsOtherCommit);
-        var lost = all.FindAll(IsLost);
+        var lost = all.FindAll(CannotBeChosen);
         bool mayComplete = policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.MayComplete(other, choice.Counted));
 
         string fix = Choose;
         if (lost.Exists(version => version.Recorded is null)) fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
-        if (all.Exists(version => version.Open() is { Recorded: not null, Refusal: not null })) fix += Restore;
+        if (all.Exists(version => version.Open() is { Recorded: not null, Refusal: not null })) fix += RestoreAdvice;
         if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
         if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
@@ -86,14 +86,14 @@ internal static class VersionText
         var newer = choice.Rivals.DistinctBy(NameOf).ToList();
         string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(choice.Counted, lateDays)}";
         string problem = $"{name} has newer work than your answer: {old}, but {Outcomes(newer, NameOf, lateDays)}";
-        var rows = newer.Where(version => !IsLost(version)).Select(version => answer.Submission ?? NameOf(version));
+        var rows = newer.Where(version => !CannotBeChosen(version)).Select(version => answer.Submission ?? NameOf(version));
         string[] rowNames = [.. rows.Prepend(answer.RowName).Distinct()];
         return new OpenQuestion(QuestionKind.Score, problem, ChooseAgain, rowNames) { IsRepeated = true };
     }
 
-    /// <summary>Names the commit that counts, the commits that were tried for a 0, or those with a smaller penalty.</summary>
-    /// <returns>The fact; null if there are no such commits.</returns>
-    public static Fact? AboutCommits(VersionList versions, Choice choice, AttemptPolicy policy)
+    /// <summary>Names the earlier version that counts, the commits that were tried for a 0, or those with a smaller penalty.</summary>
+    /// <returns>The fact; null if there are no such versions.</returns>
+    public static Fact? WhyThisVersion(VersionList versions, Choice choice, AttemptPolicy policy)
     {
         var counted = choice.Counted;
         if (versions.IsChosenByInstructor)
@@ -109,6 +109,11 @@ internal static class VersionText
         if (tried.Count > 0)
             return new Fact(HowFar(tried), Reasons.Version);
 
+        return AboutEarlierWork(versions, counted, policy);
+    }
+
+    private static Fact? AboutEarlierWork(VersionList versions, WorkVersion counted, AttemptPolicy policy)
+    {
         var earlier = versions.CompetingCommits.Where(commit => IsEarlier(commit, counted) && commit.Open().MayHaveWork)
             .DistinctBy(commit => commit.Open().Label).Take(NamedMax).ToList();
         if (earlier.Count == 0)
@@ -141,7 +146,7 @@ internal static class VersionText
     public static string WouldGet(WorkVersion version, int score, decimal points)
     {
         bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null
-            || (version.Git is { } head && version.Lateness.Times.CommitWithCloneOverride == head);
+            || (version.Git is { } head && version.Lateness.Times.Overrides.CommitWithCloneOverride == head);
         return $"{PlainText.Line(version.Name)}{When(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
 
@@ -165,13 +170,13 @@ internal static class VersionText
 
     private static string Describe(WorkVersion commit) => commit.Open().Label + When(commit);
 
-    private static bool IsLost(WorkVersion version) =>
+    private static bool CannotBeChosen(WorkVersion version) =>
         version.Open() is { Refusal: not null } and ({ IsOtherCommit: true } or { Recorded.Result: null });
 
-    private static bool IsMissing(WorkVersion version) => version.Git?.Snapshot?.First == GitCommit.Missing;
+    private static bool IsAbsentFromClone(WorkVersion version) => version.Git?.Snapshot?.First == GitCommit.Missing;
 
     private static bool IsEarlier(WorkVersion commit, WorkVersion counted) =>
-        !IsMissing(commit) && (commit.Lateness.Days < counted.Lateness.Days || commit.Ceiling(0) > counted.Ceiling(0));
+        !IsAbsentFromClone(commit) && (commit.Lateness.Days < counted.Lateness.Days || commit.Ceiling(0) > counted.Ceiling(0));
 
     private static string HowFar(List<WorkVersion> tried)
     {
@@ -204,7 +209,7 @@ internal static class VersionText
             return lateness.At is { } then ? $" ({known}; {lateness.DescribeTime(then)})" : $" ({known})";
         }
 
-        if (version.Git is null || IsMissing(version) || lateness.At is not { } at)
+        if (version.Git is null || IsAbsentFromClone(version) || lateness.At is not { } at)
             return lateness.Days == 0 ? "" : $" ({Count(lateness.Days, "day")} late)";
 
         string branch = version.Branch is null ? "" : $", on the branch {version.Branch}";

@@ -2,14 +2,13 @@ namespace Labs.Grader.Classes;
 
 /// <summary>An attempt, a folder or a commit, with its time. It is opened and graded only when that is needed.</summary>
 /// <remarks>Only the methods whose names begin with "Grade" can start a grade, which may take minutes.</remarks>
-/// <param name="lateness">Its time.</param>
 /// <param name="open">Reads its sources.</param>
 /// <param name="results">The results of the submission's versions.</param>
 internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open, VersionResults results)
 {
     private readonly Lazy<SubmittedVersion> _opened = new(open);
 
-    /// <summary>Its time.</summary>
+    /// <summary>Its time, and the penalty for it.</summary>
     public Lateness Lateness => lateness;
 
     /// <summary>Its commit; null if it is not from a clone.</summary>
@@ -27,7 +26,7 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <summary>Whether it counts only if the instructor says so.</summary>
     public bool NeedsAnswer => Branch is not null || Recorded is { NeedsAnswer: true };
 
-    /// <summary>The date of its commit, whatever the instructor has decided.</summary>
+    /// <summary>The date of its commit, ignoring any time override.</summary>
     public DateTimeOffset CommittedAt => Git?.At ?? default;
 
     /// <summary>Lists the commits that it has replaced.</summary>
@@ -36,8 +35,8 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <summary>Reads its sources on the first call. For a commit, that runs Git.</summary>
     public SubmittedVersion Open() => _opened.Value;
 
-    /// <summary>Returns its text of <see cref="SubmittedVersion.ListSources"/>, without opening a commit.</summary>
-    public string NameSources() => Git?.Snapshot?.First.Sources ?? Open().Key;
+    /// <summary>Returns its <see cref="SubmittedVersion.Fingerprint"/>, without opening a commit.</summary>
+    public string Fingerprint() => Git?.Snapshot?.First.Sources ?? Open().Key;
 
     /// <summary>Returns the most points that any work of its time could get. This needs neither its sources nor its result.</summary>
     public decimal Ceiling(int lateDays) => lateness.HighestScoreOf(results.MaxScore, lateDays);
