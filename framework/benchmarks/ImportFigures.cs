@@ -53,7 +53,7 @@ internal static class ImportFigures
             catalog, catalog.Labs().Select(catalog.LabOf).First(lab => lab.BuildsOn.Count == 0), withReference: []);
         var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.FullName, "out")), settings);
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 100 };
-        int matched = new MatchingTable(import, [.. import.Submissions.Select(submission => rules.Apply(submission, stored: null))]).Rows
+        int matched = new MatchingTable(import, [.. import.Submissions.Select(one => rules.Apply(one, countedResult: null))]).Rows
             .Count(row => row is { Source: MatchingTable.OfRoster, Outcome: Outcome.Graded });
         double seconds = (Environment.CpuUsage.TotalTime - before).TotalSeconds;
         Console.WriteLine(string.Create(

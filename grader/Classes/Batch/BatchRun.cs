@@ -93,7 +93,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         }
         catch (InputException)
         {
-            // The grading reports a damaged result for this submission alone.
+            // An estimate must not fail. The grading will report the damaged result.
             return true;
         }
     }

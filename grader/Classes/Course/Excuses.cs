@@ -6,7 +6,7 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds the students whom a platform's grade file excuses from the labs of a course.</summary>
-/// <param name="labs">The names of the labs, and of the lines of the course file.</param>
+/// <param name="labs">The names of the labs, and of the lines of the course file. They rule out the columns of other labs.</param>
 internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
 {
     // A column's name may have the letter of a part that was not graded. But the results list only the graded parts, and the course may
@@ -25,6 +25,7 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
             return lab with { Notes = [.. lab.Notes, note] };
         }
 
+        // The file is read like the grade file of that lab's batch, so that the marks in its column count as excuses.
         var options = new RosterOptions { Labs = new(lab.Name, labs), GradeColumn = column.Heading, TakesScores = true };
         var roster = RosterFile.Read(gradeFile, options);
         var excused = lab.Scores.Where(IsExcused).ToLookup(score => score.IsSet, score => NameOf(score.Member));
@@ -71,13 +72,13 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
         var byLabName = new LabNames(labName, [.. labs.Except([lineName])]) { Parts = parts };
         var plain = columns.Where(column => NamesNothingElse(column, lineName, labName)).ToList();
 
-        var isLineName = Only(columns.Where(column => Names.Letters(column.Name) == Names.Letters(lineName)));
-        var hasLabAndParts = Only(plain.Where(column => column.IsForParts(byLabName)));
-        var hasLineName = Only(plain.Where(column => byLineName.NamesOwn(column.Name) && !parts.AreNotMeantBy(column.Name, labName)));
+        var exactColumn = Only(columns.Where(column => Names.Letters(column.Name) == Names.Letters(lineName)));
+        var partsColumn = Only(plain.Where(column => column.IsForParts(byLabName)));
+        var looseColumn = Only(plain.Where(column => byLineName.NamesOwn(column.Name) && !parts.AreNotMeantBy(column.Name, labName)));
 
         // A line without a name is called like the lab, even if it has only some parts.
         bool partsComeFirst = lineName == labName && !lab.IsWhole;
-        return partsComeFirst ? hasLabAndParts ?? isLineName ?? hasLineName : isLineName ?? hasLabAndParts ?? hasLineName;
+        return partsComeFirst ? partsColumn ?? exactColumn ?? looseColumn : exactColumn ?? partsColumn ?? looseColumn;
     }
 
     // Any other word, such as 'quiz', may mean other work.
@@ -86,8 +87,8 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
         string rest = string.Join(' ', Names.Words(column.Name));
         foreach (string name in (string[])[line, lab])
         {
-            string spellings = string.Join(" ?", Names.Letters(name).ToCharArray());
-            rest = Regex.Replace(rest, spellings, " ", RegexOptions.None, TimeSpan.FromMinutes(1));
+            string withOptionalSpaces = string.Join(" ?", Names.Letters(name).ToCharArray());
+            rest = Regex.Replace(rest, withOptionalSpaces, " ", RegexOptions.None, TimeSpan.FromMinutes(1));
         }
 
         return Names.Words(rest).All(AssignmentWords.IsFiller);

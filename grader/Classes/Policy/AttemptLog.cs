@@ -41,17 +41,10 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
                from work in row.HandedIn.Union(row.SetAside)
                select new CurrentAttempt(row, work, IsTimeSettled(work, row, maxScore)),
         ];
-        var downloaded = attempts.FindAll(attempt => attempt.Version is { Recorded: null, Hash.Length: > 0 });
-
-        // The downloaded attempts move to the end, because the order of the entries is the order of the attempts.
-        var allEntries = entries.Except(downloaded.SelectMany(OldEntriesOf)).Union(downloaded.SelectMany(NewEntriesOf));
-        var overrides = OverridesOfGoneAttempts(attempts);
-
         var lines =
-            from entry in allEntries
-            let at = overrides.GetValueOrDefault(entry.LastingName, entry.At)
+            from entry in UpdatedEntries(attempts)
             let late = entry.IsLate switch { true => "yes", false => "no", null => "" }
-            select new[] { entry.Submission, entry.Login, entry.Label, entry.Hash, $"{at}", late };
+            select new[] { entry.Submission, entry.Login, entry.Label, entry.Hash, $"{entry.At}", late };
         return "\uFEFF" + CsvFile.Write(lines.Prepend(Header).Select(line => line.Select(CsvFile.Plain)));
     }
 
@@ -73,13 +66,24 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
     private static Dictionary<string, Moment?> OverridesOfGoneAttempts(List<CurrentAttempt> attempts)
     {
         Dictionary<string, Moment?> byLastingName = [];
-        foreach (var attempt in attempts.Where(attempt => attempt.IsTimeSettled && attempt.Version.Recorded is not null))
+        foreach (var attempt in attempts.Where(attempt => attempt.IsTimeSettled && attempt.IsGone))
         {
             var lateness = attempt.Work.Lateness;
-            if (lateness.Times.Overrides.IsAttemptWithSubmissionOverride) byLastingName[attempt.Version.Label] = lateness.Time;
+            if (lateness.Times.Overrides.IsAttemptWithSubmissionOverride) byLastingName[attempt.Version.LastingName] = lateness.Time;
         }
 
         return byLastingName;
+    }
+
+    private IEnumerable<LoggedAttempt> UpdatedEntries(List<CurrentAttempt> attempts)
+    {
+        // The downloaded attempts move to the end, because the order of the entries is the order of the attempts.
+        var downloaded = attempts.FindAll(attempt => !attempt.IsGone && attempt.Version.Hash.Length > 0);
+        var ofGoneAttempts = entries.Except(downloaded.SelectMany(OldEntriesOf));
+        var all = ofGoneAttempts.Union(downloaded.SelectMany(NewEntriesOf));
+
+        var overrides = OverridesOfGoneAttempts(attempts);
+        return all.Select(entry => entry with { At = overrides.GetValueOrDefault(entry.LastingName, entry.At) });
     }
 
     private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) => BySubmission[attempt.Row.Submission.Name]
@@ -98,6 +102,9 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
     private sealed record CurrentAttempt(GradedSubmission Row, WorkVersion Work, bool IsTimeSettled)
     {
         public SubmittedVersion Version => Work.Open();
+
+        // Among the versions that were handed in, only those that the download lacks come from the records.
+        public bool IsGone => Version.Recorded is not null;
     }
 }
 
@@ -112,7 +119,8 @@ internal sealed record LoggedAttempt(string Submission, string Login, string Lab
     /// <inheritdoc cref="SubmittedVersion.LastingName"/>
     public string LastingName => SubmittedVersion.NameWithHash(LabelOrSubmission, Hash);
 
-    /// <summary>Whether a version with the same sources may be this attempt, and not a late repetition of it.</summary>
+    /// <summary>Whether a version may be this attempt, and not a late upload of the same sources.</summary>
+    /// <param name="version">A version that the caller has found to have this attempt's sources.</param>
     public bool MayBeSameAttemptAs(SubmittedVersion version)
     {
         if (version.IsLate != true)

@@ -14,7 +14,7 @@ namespace Labs.Grader.Classes;
 /// <item><see cref="BetterWork"/> names all graded work that would get more points.</item>
 /// </list>
 /// <para>A change must preserve this: if information is missing, the instructor is told, usually by an <see cref="OpenQuestion"/>, which
-/// leaves the score empty. <see cref="Grade.Of"/> is the only code that calculates a final score, and it keeps the facts behind it
+/// leaves the score empty. <see cref="Grade.Of"/> calculates every score that is entered in a gradebook, and it keeps the facts behind it
 /// (<see cref="ScoreFacts"/>), so the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on randomly
 /// generated semesters.</para>
 /// </remarks>
@@ -24,7 +24,6 @@ internal sealed class CourseRules
     private readonly ILookup<string, Recipient> _authorsBySubmission;
     private readonly List<Recipient> _withoutSubmission;
 
-    /// <summary>Makes the rules of a class.</summary>
     /// <exception cref="InputException">An adjustment fits no student.</exception>
     public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
@@ -87,14 +86,18 @@ internal sealed class CourseRules
 
     /// <summary>Gives the authors of a submission their grades, from the results that exist.</summary>
     /// <remarks>It repeats the choice of the version, but only looks up stored results, and so runs no trials.</remarks>
-    /// <param name="stored">The result that counts; null before the grading, or if the grader failed.</param>
+    /// <param name="countedResult">The result that counts; null before the grading, or if the grader failed.</param>
     /// <param name="storedResultOf">Returns the stored result of one of several versions, or null.</param>
     /// <param name="absence">Why there is no result; see <see cref="GradedSubmission.Absence"/>.</param>
     public GradedSubmission Apply(
-        ClassSubmission submission, LabResult? stored, Func<SubmittedVersion, LabResult?>? storedResultOf = null, string? absence = null)
+        ClassSubmission submission,
+        LabResult? countedResult,
+        Func<SubmittedVersion, LabResult?>? storedResultOf = null,
+        string? absence = null)
     {
-        var work = GradeAndChoose(submission, version => IsFor(stored, version) ? stored : storedResultOf?.Invoke(version), stored);
-        var result = WithRubric(stored);
+        LabResult? LookUp(SubmittedVersion version) => IsFor(countedResult, version) ? countedResult : storedResultOf?.Invoke(version);
+        var work = GradeAndChoose(submission, LookUp, lastResult: countedResult);
+        var result = WithRubric(countedResult);
         int score = result?.Score ?? AssumedScoreOf(work.Counted.Open());
 
         var authorQuestion = Authorship.CaseOf(submission.Name);
@@ -108,7 +111,7 @@ internal sealed class CourseRules
             Question = authorQuestion ?? (areAllScoresSet ? null : scoreQuestion),
         };
 
-        // A score that the instructor has set ignores these points.
+        // While a question is open, an author gets a score only if the instructor has set it. The other authors wait for the answer.
         int? points = scoreQuestion is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
         string stateWithoutScore = row.Absence ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
@@ -140,8 +143,11 @@ internal sealed class CourseRules
         result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
 
     // With several attempts, the result's time may be that of another attempt with the same sources.
-    private static DateTimeOffset? TimeWhenGraded(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult) =>
-        submission.Labels.Count < 2 && !version.IsOtherCommit && IsFor(lastResult, version) ? lastResult?.HandedInAt : null;
+    private static DateTimeOffset? TimeWhenGraded(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult)
+    {
+        bool isOnlyVersion = submission.Labels.Count < 2 && !version.IsOtherCommit;
+        return isOnlyVersion && IsFor(lastResult, version) ? lastResult?.HandedInAt : null;
+    }
 
     private bool HasTime(ClassSubmission submission) =>
         submission.First is { At: not null } or { Git: not null }

@@ -34,7 +34,7 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <summary>The main reason to check the score; null if it is simply the points of the student's own work, handed in on time.</summary>
     public string? Reason => Array.Find(Reasons.All, reason => Facts.Any(fact => fact.Reason == reason));
 
-    /// <summary>Turns the facts about a student into the score. Every final score, and so every total, comes from here.</summary>
+    /// <summary>Turns the facts about a student into the score. Every gradebook's score, and so every total, comes from here.</summary>
     /// <param name="recipient">The student, with the adjustments.</param>
     /// <param name="points">The points of the scenarios; null if there are none that count.</param>
     /// <param name="maxScore">The maximum points.</param>

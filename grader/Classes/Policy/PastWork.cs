@@ -4,6 +4,7 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Classes;
 
 /// <summary>Work that an earlier run has seen, with its entry in the <see cref="AttemptLog"/> and its latest result.</summary>
+/// <remarks>It is only an intermediate step: <see cref="StoredWork"/> turns it into a version with a <see cref="RecordedWork"/>.</remarks>
 /// <param name="Attempt">The log's entry. For work that has only a result, such as an earlier commit, it is made from that result.</param>
 /// <param name="Result">Null if the work was never graded.</param>
 internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
@@ -45,6 +46,7 @@ internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
             var earlier = results.Find(stored => stored.Result.SubmissionHash == attempt.Hash);
             yield return new PastWork(attempt, earlier?.Result)
             {
+                // The list has the oldest work first.
                 AttemptsAgo = int.MaxValue - index,
                 IsLogged = logged.Contains(attempt),
                 LacksCurrentResult = earlier is null || earlier.IsOutdated,
@@ -55,10 +57,11 @@ internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Whether a downloaded version has the same sources.</summary>
     public bool HasSourcesOf(SubmittedVersion version) => Result is null ? version.Hash == Attempt.Hash : version.IsSourceOf(Result);
 
-    /// <summary>Whether a version with the same sources may be this work. Only the log could show that it is a late repetition.</summary>
+    /// <summary>Whether a version with the same sources may be this work. Only the log can show that it was uploaded again.</summary>
     public bool MayBeSameAttemptAs(SubmittedVersion version) => !IsLogged || Attempt.MayBeSameAttemptAs(version);
 
-    /// <summary>Returns a stand-in for its lost sources. Unless its stored result can be used, the stand-in can't be opened.</summary>
+    /// <summary>Returns a stand-in for its lost sources. Unless its stored result can be used, it has the reason why it can't be
+    /// opened.</summary>
     /// <param name="isChosen">Whether the instructor has chosen it. Only then does an outdated result count.</param>
     public Inspection WithoutSources(bool isChosen)
     {

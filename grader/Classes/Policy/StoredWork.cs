@@ -40,8 +40,8 @@ internal sealed class StoredWork(
 
     /// <summary>Reads the work that has points, or may. Each version has its <see cref="SubmittedVersion.Recorded"/>.</summary>
     /// <remarks>Each record has one of three outcomes. If the download still has its sources, that version is returned. If not, a version
-    /// is built from the record. But a record that can't be worth any points, such as that of a skeleton, is dropped.</remarks>
-    /// <param name="counting">The names of the submissions that count for the students, or may.</param>
+    /// is built from the record. But gone work that can't be worth any points, such as a skeleton, is dropped.</remarks>
+    /// <param name="counting">The names of the team's submissions, or of those that an open question is about.</param>
     public List<SubmittedVersion> Read(IReadOnlyList<string> counting, IEnumerable<RosterStudent> students)
     {
         var notCounting = students.SelectMany(import.Authorship.OthersOf).Except(counting).ToList();
@@ -62,7 +62,8 @@ internal sealed class StoredWork(
             bool mayBeWorthPoints = sources?.MayHaveWork ?? past.MayHavePoints;
             if (!mayBeWorthPoints) continue;
 
-            // A clone's earlier states compete as its commits, and not as replaced uploads.
+            // A clone's earlier states compete as its commits, and not as replaced uploads. But if a student has uploaded a whole
+            // clone to a platform, each logged attempt is an upload all the same.
             bool isUpload = !hasClone || (past.IsLogged && !IsOfFolders);
             versions.Add(VersionOfGone(past, sources, mayCount: isUpload && !notCounting.Contains(past.Submission)));
         }
@@ -137,13 +138,12 @@ internal sealed class StoredWork(
             return null;
 
         // The submission's override applies only if the import has found that it is for this attempt, and for none in the download.
-        return _downloaded[past.Submission]
-            .Where(submission => submission.First.OverrideOfReplaced is not null)
-            .Select(submission => submission.OverrideTarget)
+        var withOverrideForGoneAttempt = _downloaded[past.Submission].Where(submission => submission.First.OverrideOfReplaced is not null);
+        return withOverrideForGoneAttempt.Select(submission => submission.OverrideTarget)
             .FirstOrDefault(target => target?.Hash == past.Attempt.Hash);
     }
 }
 
 /// <summary>The latest result of some sources.</summary>
-/// <param name="IsOutdated">Whether a later release or suite has graded other work of the submission, or is asked to.</param>
+/// <param name="IsOutdated">Whether a later release or suite has graded other work of the submission, or will with --regrade.</param>
 internal sealed record EarlierResult(LabResult Result, bool IsOutdated);

@@ -20,7 +20,7 @@ internal sealed class RosterTimes
     private readonly DateTimeZone _zone;
     private readonly TimeBindings _bindings;
 
-    /// <summary>Sorts the times of a version's authors.</summary>
+    /// <summary>Looks for a newer upload, keeps the rows that are about the downloaded one, and collects their times.</summary>
     /// <param name="zone">The zone of times that have none.</param>
     public RosterTimes(SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, TimeBindings bindings)
     {
@@ -78,9 +78,13 @@ internal sealed class RosterTimes
     {
         // An instructor may correct a time of their own, but a platform's time changes only with an upload. If the download has times,
         // too, then a later time in the roster is probably from the same platform.
-        bool isOfPlatform = latestRow.IsFromMoodle || IsLater(uploadedAt, _version.At);
+        bool isOfPlatform = latestRow.IsFromMoodle || (_version.At is not null && IsLater(uploadedAt, _version.At));
+        bool isNewTime = !_bindings.IsBound(DeclaredOf(uploadedAt));
+        if (!isOfPlatform || !isNewTime)
+            return null;
+
         var bound = _bindings.RosterTimesOf(LoginForBindings, Hash).MaxBy(time => time.Clock);
-        if (!isOfPlatform || bound is null || bound.Clock >= uploadedAt.Clock || _bindings.IsBound(DeclaredOf(uploadedAt)))
+        if (bound is null || bound.Clock >= uploadedAt.Clock)
             return null;
 
         // If a new download has the same sources, the student has changed another file, such as a report.
@@ -98,8 +102,9 @@ internal sealed class RosterTimes
 
     private IEnumerable<RosterStudent> RowsAboutDownload(RosterStudent author, NewerUpload? newerUpload)
     {
-        var notTooNew = author.Rows().Where(row => !IsLater(row.HandedInAt, newerUpload?.Downloaded.At)).ToList();
-        return notTooNew.Where(row => !notTooNew.Exists(other => IsAboutEarlierUpload(row, than: other)));
+        var rows = author.Rows().ToList();
+        if (newerUpload is not null) rows.RemoveAll(row => IsLater(row.HandedInAt, newerUpload.Downloaded.At));
+        return rows.Where(row => !rows.Exists(other => IsAboutEarlierUpload(row, than: other)));
     }
 
     private bool IsAboutEarlierUpload(RosterStudent row, RosterStudent than)

@@ -28,7 +28,11 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
         var path = ResultsLayout.Find(folder, ResultsLayout.Times);
         var writtenAt = File.GetLastWriteTimeUtc(path);
         var rows = TimeRecord.Read(path, deadline, needsTimes: true);
-        if (!File.Exists(ResultsLayout.Find(folder, ResultsLayout.Inputs))) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
+
+        // Since the releases that have times.csv, each batch writes inputs.csv. But a class without any times has no times.csv.
+        bool isFromOldRelease = !File.Exists(ResultsLayout.Find(folder, ResultsLayout.Inputs));
+        if (isFromOldRelease) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
+
         var bindings =
             from row in rows
             let at = row.At
@@ -52,16 +56,17 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
 
     /// <summary>Lists the times that a roster had for a student's sources with this hash.</summary>
     public IEnumerable<Moment> RosterTimesOf(string login, string hash) =>
-        TimesBoundTo(hash, login, DeclaredTime.FromRoster).Select(time => Moment.Parse(time.Clock));
+        TimesBoundTo(hash, login, DeclaredTime.FromRoster).Select(time => Moment.Parse(time.ClockText));
 
     /// <summary>Returns the file's text, with the stored bindings and those of this run; null if there are none.</summary>
     public string? ToCsv(IEnumerable<GradedSubmission> rows)
     {
+        // An old gradebook's bindings have no origin. Those that are still in use come back below, with one.
         var lines = Stored.Where(binding => binding.Time.Origin != DeclaredTime.FromGradebook)
             .Union(rows.SelectMany(BindingsOfVersions))
             .Union(rows.SelectMany(BindingOfOverrideTarget))
             .Union(rows.SelectMany(BindingsOfLatestUploads))
-            .Select(binding => new[] { CsvFile.Plain(binding.Time.Name), binding.Time.Clock, binding.Time.Origin, binding.Hash })
+            .Select(binding => new[] { CsvFile.Plain(binding.Time.Name), binding.Time.ClockText, binding.Time.Origin, binding.Hash })
             .ToList();
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
@@ -73,7 +78,8 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
             yield return new TimeBinding(new DeclaredTime(row.Submission.Name, target.At, DeclaredTime.FromDecision), target.Hash);
     }
 
-    // A time that is bound keeps its sources. A new one is bound to the downloaded version.
+    // A time that is bound keeps its sources. A new one is bound to the downloaded version. The counted version's roster times are
+    // included, because they may be those of a teammate's copy.
     private IEnumerable<TimeBinding> BindingsOfVersions(GradedSubmission row) =>
         from version in row.HandedIn
         where version.Recorded is null
@@ -104,9 +110,9 @@ internal sealed record TimeBinding(DeclaredTime Time, string Hash);
 
 /// <summary>A time that the roster or an override gives to a submission.</summary>
 /// <param name="Name">For a roster's time, the login, because the next upload may have another name. For an override, its row.</param>
-/// <param name="Clock">The date and the time of day, to the minute.</param>
+/// <param name="ClockText">The date and the time of day, to the minute.</param>
 /// <param name="Origin">One of this type's constants, as it stands in the column <c>source</c> of <c>times.csv</c>.</param>
-internal sealed record DeclaredTime(string Name, string Clock, string Origin)
+internal sealed record DeclaredTime(string Name, string ClockText, string Origin)
 {
     /// <summary>The origin of an override.</summary>
     public const string FromDecision = "decision";

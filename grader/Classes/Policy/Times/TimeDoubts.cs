@@ -2,11 +2,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Looks for evidence about a submission's time that would lead to another score, and turns it into a question.</summary>
 /// <param name="name">The submission's name.</param>
-/// <param name="version">The version.</param>
-/// <param name="times">Its times.</param>
-/// <param name="ofClass">The class's deadline.</param>
-/// <param name="own">The deadline after the team's extensions.</param>
-internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionTimes times, Deadline ofClass, Deadline own)
+/// <param name="classDeadline">The class's deadline, with the shared late days that the student spends.</param>
+/// <param name="teamDeadline">The same, after the team's extensions.</param>
+internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionTimes times, Deadline classDeadline, Deadline teamDeadline)
 {
     private const string WriteTime = $"write its time in the column 'submitted' of {Decisions.FileName}";
 
@@ -25,12 +23,13 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
     public OpenQuestion? WithoutTime(bool othersHaveTimes)
     {
-        var unread = times.RosterRows.SelectMany(row => row.UnreadTimes)
-            .FirstOrDefault(cell => cell.Value is null || ChangesScore(cell.Value.In(ofClass.Zone)));
-        string fix = unread is null ? WriteTime : $"{WriteTime}; or {unread.Fix}";
-
         if (version.IsLate == false)
             return null;
+
+        // A cell in a column that was not read may be the time. Its value is null if even its meaning is unknown.
+        var unread = times.RosterRows.SelectMany(row => row.UnreadTimes)
+            .FirstOrDefault(cell => cell.Value is null || ChangesScore(cell.Value.In(classDeadline.Zone)));
+        string fix = unread is null ? WriteTime : $"{WriteTime}; or {unread.Fix}";
 
         if (version.OverrideOfReplaced is { } old)
             return Ask($"has changed since its time {old} was read from the {DeclaredTime.FromDecision}", $"keep the old row, and {fix}");
@@ -60,7 +59,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
                 fix = $"use a roster that is as new as the download, or {fix}";
             if (times.Overrides.CommitWithCloneOverride is not null)
                 fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Overrides.RowName}";
-            return Ask($"has changed since its time {old.Clock} was read from the {old.Origin}", fix);
+            return Ask($"has changed since its time {old.ClockText} was read from the {old.Origin}", fix);
         }
 
         if (Contradiction(at) is { } problem)
@@ -94,6 +93,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     }
 
     /// <summary>Returns the most points that any answer to these questions could leave.</summary>
+    /// <remarks>The search skips versions by this bound, so it must allow for each new question about a time.</remarks>
     /// <inheritdoc cref="AboutExtensions"/>
     public decimal Highest(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
     {
@@ -101,7 +101,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             return Score;
 
         if (times.DoubtAboutCommit is { } doubt)
-            return Math.Max(Kept, own.ScoreOf(Score, doubt.At));
+            return Math.Max(Kept, teamDeadline.ScoreOf(Score, doubt.At));
 
         return AboutTime(at) is null ? Kept : Score;
     }
@@ -109,20 +109,20 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     private OpenQuestion Ask(string problem, string fix) =>
         new(QuestionKind.Score, $"{name} {problem}", fix, [times.Overrides.RowName]) { AsksForTime = true };
 
-    private bool ChangesScore(DateTimeOffset other) => own.ScoreOf(Score, other) != Kept;
+    private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreOf(Score, other) != Kept;
 
     private string? Contradiction(DateTimeOffset at)
     {
         var first = times.All[0];
-        if (times.All.FirstOrDefault(time => ChangesScore(time.At.In(ofClass.Zone))) is { } other)
+        if (times.All.FirstOrDefault(time => ChangesScore(time.At.In(classDeadline.Zone))) is { } other)
             return $"has two times: {first} and {other}";
 
         var startOfDay = first.At with { Clock = first.At.Clock.Date.AtMidnight() };
-        if (first.At.IsDateOnly && ChangesScore(startOfDay.In(ofClass.Zone)))
+        if (first.At.IsDateOnly && ChangesScore(startOfDay.In(classDeadline.Zone)))
             return $"has only a date ({first.Source}), but the penalty depends on the time of day";
 
-        bool isLongBefore = ofClass.End - at > DistanceMax;
-        bool isLongAfter = at - ofClass.End > DistanceMax && times.Overrides.Time is null;
+        bool isLongBefore = classDeadline.End - at > DistanceMax;
+        bool isLongAfter = at - classDeadline.End > DistanceMax && times.Overrides.Time is null;
         if ((times.Declared.Any() || version.OverrideKind == OverrideKind.ForSources) && (isLongBefore || isLongAfter))
             return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
 
@@ -145,44 +145,45 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.AttemptsAgo > 0 || version.IsOtherCommit)
             return null;
 
-        bool isEarly = (ofClass with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;
+        bool isEarly = (classDeadline with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;
         if (version.IsLate == true && isEarly)
             return "Canvas marks it as late";
 
-        if (times.RosterRows.Max(row => row.LateMark) is not { } moodle)
+        // Only Moodle's rows have a mark, which is empty for punctual work. So this picks one that says 'late', if there is any.
+        if (times.RosterRows.Max(row => row.LateMark) is not { } lateMark)
             return null;
 
-        if (moodle.Length == 0)
+        if (lateMark.Length == 0)
             return CostsPoints ? "Moodle doesn't mark it as late" : null;
 
-        return isEarly || DelayChangesScore(moodle) ? $"Moodle says '{moodle}'" : null;
+        return isEarly || DelayChangesScore(lateMark) ? $"Moodle says '{lateMark}'" : null;
     }
 
     // Moodle may count the delay from the class's deadline, or from the end of an extension.
     private bool DelayChangesScore(string words) =>
-        Extension.SumIn(words) is { } delay && ChangesScore(ofClass.End + delay) && ChangesScore(own.End + delay);
+        Extension.SumIn(words) is { } delay && ChangesScore(classDeadline.End + delay) && ChangesScore(teamDeadline.End + delay);
 
     // The argument is what an unread cell may mean; null if that is unknown.
     private bool CouldHelp(Extension? unread, DateTimeOffset at)
     {
         if (unread is not null)
-            return ofClass.With([unread]).ScoreOf(Score, at) > Kept;
+            return classDeadline.With([unread]).ScoreOf(Score, at) > Kept;
 
         // An extension that was read answers the question about a cell that can't be.
-        bool isExtended = own.End > ofClass.End;
+        bool isExtended = teamDeadline.End > classDeadline.End;
         return CostsPoints && !isExtended;
     }
 
     // Says when an extension ends, if that is unlikely and changes the score.
     private string? OddEnd(Extension extension, DateTimeOffset at)
     {
-        if (extension.Until?.In(ofClass.Zone) is not { } until)
+        if (extension.Until?.In(classDeadline.Zone) is not { } until)
             return null;
 
-        if (until < ofClass.End)
+        if (until < classDeadline.End)
             return CostsPoints ? "before" : null;
 
-        bool savesPoints = ofClass.ScoreOf(Score, at) < Kept;
-        return savesPoints && until - ofClass.End > DistanceMax ? "long after" : null;
+        bool savesPoints = classDeadline.ScoreOf(Score, at) < Kept;
+        return savesPoints && until - classDeadline.End > DistanceMax ? "long after" : null;
     }
 }

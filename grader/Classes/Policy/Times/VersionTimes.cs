@@ -6,9 +6,10 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>A <i>time override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence
 /// (<see cref="VersionOverrides"/>).</para>
-/// <para>Without an override, the first of these times counts: the roster's, the download's, a receipt's, and the commit's date. But if
-/// another one would give other points, <see cref="TimeDoubts"/> asks the instructor. For example, each late day costs points, the roster
-/// says 23:50, and the download 00:10. With a deadline at midnight, that is a question; with a deadline at noon, 23:50 counts.</para>
+/// <para>Without an override, the first of these times counts: the roster's, the download's, a receipt's, and the commit's date. Times
+/// that the same sources had in earlier runs are listed, too. If any of them would give other points, <see cref="TimeDoubts"/> asks the
+/// instructor. For example, each late day costs points, the roster says 23:50, and the download 00:10. With a deadline at midnight, that
+/// is a question; with a deadline at noon, 23:50 counts.</para>
 /// <para>Overrides and the roster's times are <i>declared</i> times: unlike the others, they don't change by themselves when the student's
 /// sources do. So <see cref="TimeBindings"/> remembers which sources they were for.</para>
 /// </remarks>
@@ -56,7 +57,7 @@ internal sealed class VersionTimes(
     }
 
     /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
-    public bool IsCommitDateOnly => CloneWithRelevantDate is not null && !Declared.Any();
+    public bool IsTimedOnlyByCommit => CloneWithRelevantDate is not null && !Declared.Any();
 
     /// <summary>Another time that the history suggests; null if there is none, or if the commit's date is not the only time.</summary>
     public OtherTime? DoubtAboutCommit => All.Count == 1 && Overrides.Time is null ? CloneWithRelevantDate?.Snapshot?.Doubt : null;
@@ -68,14 +69,14 @@ internal sealed class VersionTimes(
         {
             // If the version has its own evidence, TimeDoubts checks the roster's time against it. An override for the upload replaces
             // that evidence, so then only the binding can show a change.
-            bool hasOwnEvidence =
-                version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || Overrides.OfCommit is not null;
-            if (hasOwnEvidence && Overrides.OfUpload is null)
-                return null;
-
-            return Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash));
+            bool onlyBindingCanTell = Overrides.OfUpload is not null || !HasOwnEvidence;
+            return onlyBindingCanTell ? Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash)) : null;
         }
     }
+
+    // Whether anything that changes together with the sources says when they were handed in.
+    private bool HasOwnEvidence =>
+        version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || Overrides.OfCommit is not null;
 
     // The clone's state, if its commit's date is evidence of the version's time; otherwise null.
     private CloneState? CloneWithRelevantDate

@@ -5,12 +5,15 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal static class CandidateCommits
 {
+    private static readonly TimeSpan Nearby = TimeSpan.FromDays(1);
+
     /// <summary>Grades the candidates, to see whether the instructor must say which commit the override is for.</summary>
     /// <returns>The candidates and the checked-out commit; none without such an override, or if the answer would change no score.</returns>
     public static List<WorkVersion> Grade(CommitVersions clone, AttemptPolicy policy)
     {
         var target = clone.CheckedOut;
         var overridden = target.Lateness;
+        // In a team, the override may belong to a teammate's clone.
         bool hasOverrideForThisClone = overridden.Times.Overrides.CommitWithCloneOverride == clone.Head;
         if (!hasOverrideForThisClone || overridden.At is not { } at)
             return [];
@@ -20,8 +23,8 @@ internal static class CandidateCommits
         bool changesPoints = SubmissionOverride.GradeAndCompare(target, nearby);
         var candidates = changesPoints ? nearby : [];
 
-        // Without the override, earlier commits would compete under this policy, unless the roster has a time. So the override must not
-        // hide a better commit.
+        // Without the override, earlier commits would compete under this policy, and the override must not hide a better one. With a time
+        // in the roster, commits never compete.
         if (policy == AttemptPolicy.Best && !overridden.Times.HasRosterTime)
         {
             var better = VersionSearch.GradeForWinners(periodEnds, overridden.ScoreOf(target.Recall().Score), lateDays: 0);
@@ -42,14 +45,12 @@ internal static class CandidateCommits
         var ancestors = clone.AncestorsAmong(clone.All);
         var after = timeOverride.FirstFewAfter(ancestors).ToList();
 
-        // The override may instead say when the last commit before it was pushed. For example, a commit of Monday with an override of
-        // Wednesday is a candidate, because that would make it late. With an override of Monday night, it is none if another commit
-        // follows on Tuesday morning: the override would change nothing for it, so it more likely forgives that next commit.
         var next = after.FirstOrDefault(clone.CheckedOut);
-        bool isNextWithinDay = next.CommittedAt < at.AddDays(1);
-        var before = ancestors.Where(commit => commit.CommittedAt <= at).TakeLast(1)
-            .Where(commit => timeOverride.ChangesPeriodOf(commit) || !isNextWithinDay);
-
+        var before = ancestors.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(MayBePushTimeOf);
         return [.. before.Union(after).Union(timeOverride.FirstFewAfter(periodEnds)).Where(commit => commit.Open().MayHaveWork)];
+
+        // The override may say when the commit before it was pushed: for a commit of Monday, an override of Wednesday makes sense.
+        // If it leaves that commit in its period, it only makes sense when there is no later commit nearby that it could forgive.
+        bool MayBePushTimeOf(WorkVersion commit) => timeOverride.ChangesPeriodOf(commit) || next.CommittedAt >= at + Nearby;
     }
 }

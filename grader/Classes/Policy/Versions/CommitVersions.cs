@@ -30,7 +30,7 @@ internal sealed class CommitVersions(
     private CloneHistory History => commits.History;
 
     // If the time comes from the roster, the download or an override for the whole clone, no other commit counts unless it is chosen.
-    private bool CommitsCompete => checkedOut.Lateness.Times.IsCommitDateOnly;
+    private bool CommitsCompete => checkedOut.Lateness.Times.IsTimedOnlyByCommit;
 
     /// <summary>Lists the versions for which the instructor has written 'counts', each with that decision.</summary>
     public IEnumerable<ChosenVersion> Chosen()

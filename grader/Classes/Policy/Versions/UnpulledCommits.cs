@@ -21,7 +21,8 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return policy == AttemptPolicy.Best ? GradeEachPeriod(points) : GradeLatest(points);
     }
 
-    private static WorkVersion? GradeUntilOneCompiles(List<WorkVersion> latestFirst)
+    // Skips the commits that have no work, or don't compile.
+    private static WorkVersion? GradeUntilOneMayCount(List<WorkVersion> latestFirst)
     {
         foreach (var commit in latestFirst)
         {
@@ -32,8 +33,8 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return null;
     }
 
-    // After a pull, the latest commit would count, whether it gets more points or fewer. But the instructor is not asked to pull work
-    // that is too late for any points.
+    // Under all other policies, the latest commit would count after a pull, whether it gets more points or fewer. But the instructor is
+    // not asked to pull work that is too late for any points.
     private List<WorkVersion> GradeLatest(decimal points)
     {
         var latest = _unpulled[0];
@@ -52,10 +53,11 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         List<WorkVersion> found = [];
         foreach (var period in earliestPeriodFirst)
         {
-            // A commit replaces the earlier ones of its period, even if it gets fewer points.
+            // A commit replaces the earlier ones of its period, even if it gets fewer points. So a pull can lower the score if the
+            // checked-out commit counts, has points to lose, and is in this period. Otherwise only better commits matter.
             bool replacesCounted = counted == clone.CheckedOut && points > 0 && period.Key == lateness.PeriodOf(counted.CommittedAt);
             var commits = period.Where(commit => replacesCounted || commit.Ceiling(lateDays) > points).ToList();
-            var last = GradeUntilOneCompiles(commits);
+            var last = GradeUntilOneMayCount(commits);
             if (replacesCounted && last is not null) found.AddRange(GradeReplacement(last, points));
             found.AddRange(GradeBetter(last, commits, points));
         }

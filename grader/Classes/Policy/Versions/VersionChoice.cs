@@ -10,11 +10,14 @@ internal static class VersionChoice
     public static Choice GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
         var search = SearchIn(versions, policy, lateDays);
-        var choice = policy == AttemptPolicy.Best ? ChooseBest(search) : ChooseLatest(search);
+        var choice = policy == AttemptPolicy.Best ? GradeAndChooseBest(search) : GradeAndChooseLatest(search);
+
+        // Without a result, as in a dry run, nothing can be compared yet.
         if (choice.Counted.RecallPoints(lateDays) is not { } points)
             return choice;
 
-        // If the instructor must choose anyway, the right work may be on a branch.
+        // If the instructor must choose anyway, the right work may be on a branch. A submission gets one question at a time, so the old
+        // answers are checked only if there are no such rivals.
         if (choice.Rivals.Count > 0)
             return choice with { Rivals = [.. choice.Rivals.Union(search.GradeForWinners(search.GradeBranches(points), points))] };
 
@@ -40,7 +43,7 @@ internal static class VersionChoice
         return newer.GradeForWinners(tried.Union(onBranches).Union(earlier), points);
     }
 
-    private static Choice ChooseLatest(VersionSearch search)
+    private static Choice GradeAndChooseLatest(VersionSearch search)
     {
         var latest = search.Versions.Latest;
         decimal? points = latest.GradeForPoints(search.LateDays);
@@ -51,11 +54,12 @@ internal static class VersionChoice
             if (mayBeMeantInstead) rivals.Add(other);
         }
 
+        // Without a result, as in a dry run, the points are null. The latest version is then expected to get some.
         if (points is not 0)
             return new Choice(latest, rivals) { BestWouldSettle = true };
 
         // The latest version gets nothing. So the best version and its rivals become rivals, if they may get points.
-        var best = ChooseBest(search);
+        var best = GradeAndChooseBest(search);
         var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
         return new Choice(latest, [.. rivals.Union(withPoints)])
         {
@@ -64,7 +68,7 @@ internal static class VersionChoice
         };
     }
 
-    private static Choice ChooseBest(VersionSearch search)
+    private static Choice GradeAndChooseBest(VersionSearch search)
     {
         var (best, tried) = search.GradeContenders(chosen: null);
         if (best.RecallPoints(search.LateDays) is not { } points)
@@ -73,17 +77,17 @@ internal static class VersionChoice
         // A version can still beat the best one for four reasons: it can't be opened, it has no result, its time is unclear, or it counts
         // only if the instructor says so.
         var rivals = search.GradeForWinners(tried.Except([best]), points);
-        bool ignoresUngradedCommits = GradeToAcceptCommitLimit(search.Versions.Latest, points);
+        bool ignoresUngradedCommits = GradeToSeeIfLimitIsHarmless(search.Versions.Latest, points);
         if (ignoresUngradedCommits)
             rivals.RemoveAll(rival => rival.Recall().Stage == VersionStage.BeyondLimit);
 
-        return points == 0 && rivals.Count == 0 ? ConfirmZero(search, best, tried) : new Choice(best, rivals);
+        return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new Choice(best, rivals);
     }
 
     // Only a few commits are graded (VersionResults.CommitsMax). In the two situations below, the ungraded ones raise no question.
-    private static bool GradeToAcceptCommitLimit(WorkVersion latest, decimal bestPoints)
+    private static bool GradeToSeeIfLimitIsHarmless(WorkVersion latest, decimal bestPoints)
     {
-        // The student is on time, with an extension that is so long that it has many competing commits.
+        // The student is on time. So many commits can then compete only because a long extension spans many of the class's periods.
         if (bestPoints > 0)
             return latest.Lateness.Days == 0;
 
@@ -92,7 +96,7 @@ internal static class VersionChoice
     }
 
     // A 0 is final if no attempt, no branch and none of the latest commits could get points.
-    private static Choice ConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
+    private static Choice GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
     {
         var onBranches = search.GradeBranches(points: 0);
         var rivals = search.GradeForWinners(search.Versions.HandedIn.Concat(onBranches).Except([best]), points: 0);
@@ -127,7 +131,7 @@ internal enum AttemptPolicy
     /// <summary>The latest counts, but the instructor is asked if it gets nothing, or if <see cref="UploadDoubts"/> has doubts.</summary>
     Ask,
 
-    /// <summary>The latest counts. The instructor is asked only about its folders and its later branches.</summary>
+    /// <summary>The latest counts, even if an earlier attempt or commit would get more points.</summary>
     Latest,
 
     /// <summary>The one with the most points after the penalty counts.</summary>

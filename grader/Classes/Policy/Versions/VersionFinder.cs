@@ -87,20 +87,23 @@ internal sealed class VersionFinder(
     private ChosenVersion? ChosenCommitOrReplacedUpload(
         List<HandedInVersion> eligible, List<HandedInVersion> setAside, IReadOnlyList<WorkVersion> replaced)
     {
-        // The answer that has set a folder aside rejects its commits, too, so only a later answer brings one back. A replaced upload was
-        // not among the versions that this answer chose from, so for such an upload, the same round is enough.
-        int roundOfChoice = submission.Choice?.Round ?? 0;
-        var broughtBack = ChosenCommitsIn(setAside).Where(chosen => submission.Choice is not null && chosen.Decision.Round > roundOfChoice);
-        var uploads =
-            from upload in replaced
-            let decision = upload.Recorded?.Choice
-            where decision is not null && decision.Round >= roundOfChoice
-            select new ChosenVersion(upload, decision);
+        var allChosen = ChosenCommitsIn(eligible).Concat(ChosenAfterSettingAside(setAside)).Concat(ChosenUploadsIn(replaced));
 
         // The latest answer holds. Of several that were given together, the checked-out commit counts, or else the latest version.
-        return ChosenCommitsIn(eligible).Concat(broughtBack).Concat(uploads)
-            .MaxBy(chosen => (chosen.Decision.Round, !chosen.Version.Open().IsOtherCommit, chosen.Version.Lateness.At));
+        return allChosen.MaxBy(chosen =>
+            (chosen.Decision.Round, IsCheckedOut: !chosen.Version.Open().IsOtherCommit, HandedInAt: chosen.Version.Lateness.At));
     }
+
+    // The answer that has set a folder aside rejects its commits, too. So only an answer of a later round brings one back.
+    private IEnumerable<ChosenVersion> ChosenAfterSettingAside(List<HandedInVersion> setAside) =>
+        ChosenCommitsIn(setAside).Where(chosen => chosen.Decision.Round > submission.Choice?.Round);
+
+    // An answer for a replaced upload lapses if the instructor chooses a downloaded version in a later round.
+    private IEnumerable<ChosenVersion> ChosenUploadsIn(IReadOnlyList<WorkVersion> replaced) =>
+        from upload in replaced
+        let decision = upload.Recorded?.Choice
+        where decision is not null && decision.Round >= (submission.Choice?.Round ?? 0)
+        select new ChosenVersion(upload, decision);
 
     private Answer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
         new(decision.Submission, ListOf(leftOut), version => IsNewer(version, decision));

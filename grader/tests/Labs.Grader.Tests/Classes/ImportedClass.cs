@@ -30,7 +30,7 @@ internal sealed class ImportedClass : IDisposable
     public static MatchingTable TableOf(ClassImport import)
     {
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 30 };
-        return new(import, [.. import.Submissions.Select(submission => rules.Apply(submission, stored: null))]);
+        return new(import, [.. import.Submissions.Select(submission => rules.Apply(submission, countedResult: null))]);
     }
 
     /// <summary>Lists what the instructor is told to check.</summary>
@@ -38,7 +38,7 @@ internal sealed class ImportedClass : IDisposable
     {
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 30 };
         return new ImportReport(
-            import, rules, [.. import.Submissions.Select(submission => rules.Apply(submission, stored: null))]).Warnings();
+            import, rules, [.. import.Submissions.Select(submission => rules.Apply(submission, countedResult: null))]).Warnings();
     }
 
     /// <summary>Says for each student which submission counts and when it was handed in, or why none does.</summary>

@@ -86,13 +86,14 @@ public sealed class TruthTests
         {
             var (earlier, itsRules) = Read("earlier", truth.EarlierFiles);
             folder.Write(
-                ResultsLayout.Times, itsRules.TimeBindings.ToCsv(earlier.Submissions.Select(one => itsRules.Apply(one, stored: null))) ?? "");
+                ResultsLayout.Times,
+                itsRules.TimeBindings.ToCsv(earlier.Submissions.Select(one => itsRules.Apply(one, countedResult: null))) ?? "");
         }
 
         var (import, rules) = Read("class", truth.Files);
         import.Listing.Unpacker.Write();
         var rows = import.Submissions.Select(one => import.Authorship.Of(one).Any(IsNotGraded)
-            ? rules.Apply(one, stored: null, absence: GradeState.NotGraded)
+            ? rules.Apply(one, countedResult: null, absence: GradeState.NotGraded)
             : rules.Apply(one, ResultOf(rules.GradeAndChoose(one, ResultOf).Counted.Open()), ResultOf)).ToList();
         var byPlace = rows.SelectMany(row => row.Grades).Concat(rules.GradesWithoutSubmission())
             .ToDictionary(grade => grade.Recipient.Member!.Place);

@@ -28,7 +28,7 @@ internal static class SampleClass
             [.. handedIn.Index().Select(student => rules.Apply(student.Item, Result(student.Item.Name, student.Index, names, random)))];
         LabPart[] titles = [.. parts.Select(part => new LabPart(part, $"Part {part}"))];
         var lab = new Lab("agreement", "Agreement among servers", "", [], [], titles, []);
-        return new OverviewPage(lab, rows, rules.Others(), rules).Write();
+        return new OverviewPage(lab, rows, rules.GradesWithoutSubmission(), rules).Write();
     }
 
     private static SubmittedVersion VersionOf(string name, int i) =>
