@@ -15,8 +15,7 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed class Fingerprints
 {
-    /// <summary>The number of tokens in a fingerprint.</summary>
-    /// <remarks>Shorter pieces are often similar by chance.</remarks>
+    /// <summary>The number of tokens in a piece.</summary>
     public const int Piece = 24;
 
     /// <summary>The number of consecutive pieces of which one is kept.</summary>

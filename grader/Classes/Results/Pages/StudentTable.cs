@@ -6,8 +6,7 @@ namespace Labs.Grader.Classes;
 internal sealed class StudentTable(
     IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, IReadOnlyList<ScenarioColumn> scenarios)
 {
-    /// <summary>The number of bars in the histogram.</summary>
-    /// <remarks>The last one is for submissions with all points.</remarks>
+    /// <summary>The number of equal ranges of points in the histogram. Each has a bar, and one more bar is for all points.</summary>
     public const int Shares = 10;
 
     private const int StatesMax = 8;
