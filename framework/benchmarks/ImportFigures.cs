@@ -54,7 +54,7 @@ internal static class ImportFigures
         var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.FullName, "out")), settings);
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 100 };
         int matched = new MatchingTable(import, [.. import.Submissions.Select(one => rules.Apply(one, countedResult: null))]).Rows
-            .Count(row => row is { Source: MatchingTable.OfRoster, Outcome: Outcome.Graded });
+            .Count(row => row is { Source: MatchingTable.OfRoster, Outcome: MatchingOutcome.Graded });
         double seconds = (Environment.CpuUsage.TotalTime - before).TotalSeconds;
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,

@@ -21,7 +21,7 @@ internal sealed record BatchRequest : BatchOptions
     /// <remarks>A command that a result has stored may name a folder that now has another attempt.</remarks>
     public ReplayLine? ReplayOf(GradedSubmission graded)
     {
-        if (graded is not { Result: { } result, Counted.OnlyResult: null }) return null;
+        if (graded is not { Result: { } result, Counted.StandInResult: null }) return null;
         var line = new ReplayLine(result.Lab, Rules.PathOf(graded.Submission, graded.Counted).Shown, Course.WithReference);
         return line.On(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
     }

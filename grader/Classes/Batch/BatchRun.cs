@@ -87,7 +87,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
             var stored = folder.Find();
             var row = request.Rules.Apply(submission, stored, folder.Find);
             LabResult?[] candidates = [stored, folder.Find(row.Counted), row.Counted.Recorded?.Result];
-            bool isKept = row.Counted.OnlyResult is not null
+            bool isKept = row.Counted.StandInResult is not null
                 || candidates.OfType<LabResult>().Any(result => request.Kept.Keeps(result, row.Counted));
             return row.IsWaiting || !isKept;
         }

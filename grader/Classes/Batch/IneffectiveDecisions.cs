@@ -44,7 +44,7 @@ internal sealed class IneffectiveDecisions(
     private bool NamesCommit(Decision decision) => import.Submissions
         .Where(submission => decision.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal))
         .SelectMany(submission => submission.Versions)
-        .Any(version => version.Git?.Value.Commits?.Has(decision) == true);
+        .Any(version => version.Git?.Value.Commits?.Decisions.Contains(decision) == true);
 
     private string? ProblemWithGraded(Decision decision, ClassSubmission submission)
     {

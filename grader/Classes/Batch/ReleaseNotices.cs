@@ -29,7 +29,7 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
     /// <summary>Says which release graded which results, in sentences; none if this one graded all.</summary>
     public IEnumerable<string> AfterGrading(IReadOnlyList<GradedSubmission> rows)
     {
-        var withoutSources = rows.Where(row => row.Counted.OnlyResult is { } only && !_kept.IsCurrent(only)).ToList();
+        var withoutSources = rows.Where(row => row.Counted.StandInResult is { } only && !_kept.IsCurrent(only)).ToList();
         var aboutLostSources = NameList.Note(
             "These results are from an earlier release or suite, and can't be regraded, because the folder lacks their sources",
             withoutSources.Select(row => row.Submission.Name));

@@ -57,7 +57,7 @@ internal sealed class ResultCache(
     private CachedResult ReuseOrGrade(SubmittedVersion version, CachedResult? kept)
     {
         // Its sources are lost, so it can't be graded.
-        if (version.OnlyResult is { } only)
+        if (version.StandInResult is { } only)
             return kept ?? new CachedResult(new Graded(only), ResultOrigin.New);
 
         // A stored refusal may have been the machine's fault, and compiling again costs little. So a regrade checks it.

@@ -17,7 +17,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
 
         var counted = GradeAndChoose(submission, cache);
         // The chosen version has only a stored result. If this run has saved newer results of other versions, that one is outdated now.
-        if (counted.OnlyResult is not null) counted = GradeAndChoose(submission, cache);
+        if (counted.StandInResult is not null) counted = GradeAndChoose(submission, cache);
 
         var (graded, origin) = cache.GetOrGrade(counted);
         existed = origin == ResultOrigin.CountedInLastRun;
@@ -38,7 +38,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         if (results.Of(submission).Find() is { } stored && request.Kept.Keeps(stored, version))
             return stored;
 
-        return version.OnlyResult ?? grader.Grade(submission, version, trials, cancel).Result;
+        return version.StandInResult ?? grader.Grade(submission, version, trials, cancel).Result;
     }
 
     private static LabResult WithCommitAndTime(LabResult result, SubmittedVersion version) => result with
@@ -69,7 +69,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         graded = graded with { Result = WithCommitAndTime(graded.Result, counted) };
 
         // Without sources, no failure can be replayed, and the pictures of another version must go.
-        if (counted.OnlyResult is null)
+        if (counted.StandInResult is null)
             graded = grader.Explain(submission, counted, graded, cancel);
         else
             folder.WritePictures(new Dictionary<string, byte[]>());

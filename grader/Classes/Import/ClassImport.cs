@@ -7,10 +7,22 @@ namespace Labs.Grader.Classes;
 /// <summary>A class as it was read: the submissions in its download, and the students that they count for.</summary>
 /// <remarks>
 /// <para>The <i>download</i> is the archive or folder with all submissions, usually from a learning platform. <c>Downloads</c> lists and
-/// unpacks it, <c>Platforms</c> knows how each platform names its files, <c>Clones</c> reads Git repositories, and <c>Contents</c> finds
-/// the lab's sources. Then <c>Matching</c> decides whose work each submission is (<see cref="Authorship"/>). To support another platform,
-/// derive from <see cref="Platform"/>, add the class to <see cref="Platform.All"/>, and describe the platform in
-/// <c>grader/reference/downloads.md</c>.</para>
+/// unpacks it, <c>Platforms</c> knows how each platform names its files, <c>Clones</c> reads Git repositories, <c>Contents</c> finds
+/// the lab's sources, and <c>Versions</c> makes versions of them. Then <c>Matching</c> decides whose work each submission is
+/// (<see cref="Authorship"/>). To support another platform, derive from <see cref="Platform"/>, add the class to
+/// <see cref="Platform.All"/>, and describe the platform in <c>grader/reference/downloads.md</c>.</para>
+/// <para>The types form a chain:</para>
+/// <list type="number">
+/// <item>A <see cref="ClassEntry"/> is a file or a folder at the top of the <see cref="Download"/>, such as
+/// <c>riveraana_11_2210_lab.zip</c>.</item>
+/// <item>A <see cref="Platform"/> reads its name, and makes it an <see cref="Upload"/>, which has authors and perhaps a time.</item>
+/// <item>The uploads that were handed in together are an attempt (<see cref="Attempts"/>).</item>
+/// <item>An attempt has a <see cref="SourceVersion"/> for each folder that may be the work, usually one.</item>
+/// <item>With a label and the attempt's time, each becomes a <see cref="SubmittedVersion"/>. Those of all attempts of a student or group
+/// form a <see cref="ClassSubmission"/>.</item>
+/// <item>A <see cref="Claim"/> ties a submission to a student of the roster.</item>
+/// </list>
+/// <para>The import grades nothing, so it only lists the candidates. <see cref="VersionChoice"/> decides which of them counts.</para>
 /// <para>A change must preserve this: a final score is either right or left empty. So all ids, names, groups and times are collected before
 /// anything is decided, and a contradiction becomes a question for the instructor, whose answers are the <see cref="Decisions"/>.
 /// <c>TruthTests</c> checks this on generated classes whose right scores are known.</para>
@@ -32,12 +44,12 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     /// <summary>Says how the download and the rosters were read, one sentence each.</summary>
     public IEnumerable<string> Facts() => Settings.Roster.Facts.Prepend(Listing.Fact).Concat(Settings.Decisions.Facts);
 
-    /// <summary>Lists what the instructor should check, apart from the unresolved cases, one sentence each.</summary>
+    /// <summary>Lists what the instructor should check, apart from the open questions, one sentence each.</summary>
     public IEnumerable<string> Warnings() =>
     [
-        .. Listing.LeftOut.Concat(Settings.Roster.LeftOut).Where(one => !one.IsRoutine)
-            .GroupBy(one => one.Reason, one => one.Name)
-            .Select(same => $"{NameList.Of(same)} {(same.Count() == 1 ? "is" : "are")} skipped: {same.Key}."),
+        .. Listing.LeftOut.Concat(Settings.Roster.LeftOut).Where(item => !item.IsRoutine)
+            .GroupBy(item => item.Reason, item => item.Name)
+            .Select(names => $"{NameList.Of(names)} {(names.Count() == 1 ? "is" : "are")} skipped: {names.Key}."),
         .. Settings.Roster.Notes,
         .. Authorship.Notes,
     ];
@@ -49,7 +61,7 @@ internal sealed record ImportSettings
     /// <summary>The lab's name, which the names of repositories often contain.</summary>
     public string Lab { get; init; } = "";
 
-    /// <summary>Opens the submissions; null to know them only by their names.</summary>
+    /// <summary>Opens the submissions. All commands set it; tests leave it null to know submissions only by their names.</summary>
     public SourceInspector? Inspector { get; init; }
 
     /// <summary>Whether the roster's groups are teams that share a submission; null to decide by the roster and the download.</summary>
@@ -64,7 +76,7 @@ internal sealed record ImportSettings
     /// <summary>The instructor's decisions.</summary>
     public Decisions Decisions { get; init; } = Decisions.None;
 
-    /// <summary>Finds the attempt that the time beside a name is for, given the hashes in the download; null for the first one.</summary>
+    /// <summary>Finds the target of a submission's time override, as <see cref="OverrideTargetFinder.FindUnlessDefault"/> does.</summary>
     public Func<string, IReadOnlyList<string>, OverrideTarget?> FindOverrideTarget { get; init; } = (_, _) => null;
 
     /// <summary>The platform that the download is from; null to decide by its names.</summary>

@@ -72,7 +72,7 @@ internal sealed class CourseRules
     public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
         ClassSubmission[] teamCopies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
-        var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.OnlyResult));
+        var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.StandInResult));
         var recorded = ReadRecorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(Authorship.Of)], results);
 
         var finder = new VersionFinder(submission, teamCopies, LatenessOf, results, Seen);

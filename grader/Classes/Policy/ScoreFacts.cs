@@ -22,8 +22,8 @@ internal static class ScoreFacts
         if (submission.Labels.Count > 1)
             yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", Reasons.Version);
 
-        if (counted.Ignored.Count > 0)
-            yield return new($"not graded: {NameList.Of(counted.Ignored, ", ")}", Reasons.Version);
+        if (counted.UngradedFiles.Count > 0)
+            yield return new($"not graded: {NameList.Of(counted.UngradedFiles, ", ")}", Reasons.Version);
 
         if (counted.Git?.Value.LaterBranch is { } branch)
             yield return new($"the branch {branch} has later work", Reasons.Version);

@@ -122,7 +122,7 @@ internal sealed class StoredWork(
             At = attempt.At,
             TimeOverride = timeOverride?.At,
             OverrideKind = timeOverride?.Kind ?? OverrideKind.ForEntry,
-            HasOwnRow = true,
+            OverrideNeedsOwnRow = true,
             Recorded = recorded,
         };
     }

@@ -2,8 +2,9 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds out what a results folder had seen before release 1.12.0, which began to keep a record.</summary>
-/// <remarks>Such a folder lists the attempts of its last download, and has the results of the folders and commits that it graded.</remarks>
+/// <summary>Reconstructs which versions a results folder had seen before release 1.12.0, which began to keep a record.</summary>
+/// <remarks>An answer covers only the versions that were seen, so it must not pass to work that has arrived since. Such a folder has two
+/// clues: <c>matching.csv</c> lists the entries of its last download, and its results have the hashes of what it graded.</remarks>
 internal static class FormerlySeen
 {
     private const string RecordedSince = "1.12.0";
@@ -16,38 +17,50 @@ internal static class FormerlySeen
         if (answered.Count == 0 || !File.Exists(path)) return SeenWork.None;
 
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("item") is not null);
-        HashSet<string> listed = [.. columns?.Rows.Select(row => columns.Text(row, "item")) ?? []];
+        HashSet<string> listedEntries = [.. columns?.Rows.Select(row => columns.Text(row, "item")) ?? []];
         return SeenWork.Of(
             from submission in answered
-            from sources in SourcesOf(submission, results.Of(submission), listed)
-            select (submission.Name, sources));
+            from fingerprint in SeenFingerprints(submission, results.Of(submission), listedEntries)
+            select (submission.Name, fingerprint));
     }
 
+    // An answer chooses an attempt or a folder, or one of a student's submissions, or it is in a commit's row such as 'ana~3f2a91c'.
     private static bool IsAnswered(ClassSubmission submission, ClassImport import) =>
-        submission.Choice is not null || import.Authorship.Replaced.ContainsKey(submission.Name)
-        || import.Settings.Decisions.All.Any(one => one.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal));
+        submission.Choice is not null
+        || import.Authorship.Replaced.ContainsKey(submission.Name)
+        || import.Settings.Decisions.All.Any(row => row.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal));
 
-    private static IEnumerable<string> SourcesOf(ClassSubmission submission, SubmissionFolder folder, HashSet<string> listed)
+    private static IEnumerable<string> SeenFingerprints(ClassSubmission submission, SubmissionFolder folder, HashSet<string> listedEntries)
     {
-        // A share of this release may have graded newer work, without writing the record.
-        var graded = folder.FindAll().Where(result => ReleaseOrder.OldestFirst.Compare(result.Framework, RecordedSince) < 0)
-            .Select(result => result.SubmissionHash).Except([""]).ToHashSet();
-        bool hasAttempts = submission.Versions.DistinctBy(version => version.AttemptsAgo).Count() > 1;
-        foreach (var version in submission.Versions.Where(one => one.Entries.All(entry => listed.Contains(entry.Trim()))))
-        {
-            // An attempt's name tells it from the others, but a student's own folder or clone changes under the same name.
-            if (hasAttempts || graded.Count == 0)
-            {
-                foreach (string sources in version.ListSources()) yield return sources;
-                continue;
-            }
+        var gradedHashes = HashesGradedBeforeRecord(folder);
+        var listed = submission.Versions.Where(version => version.Entries.All(entry => listedEntries.Contains(entry.Trim())));
 
-            if (graded.Contains(version.Hash)) yield return version.ListSources().First();
-            if (version.Git?.Value.Commits is not { } commits) continue;
+        // An attempt's name tells it from the others, so the list is enough. And without results, the list is the only clue.
+        bool hasSeveralAttempts = submission.Versions.DistinctBy(version => version.AttemptsAgo).Count() > 1;
+        if (hasSeveralAttempts || gradedHashes.Count == 0)
+            return listed.SelectMany(version => version.ListFingerprints());
 
-            var latestFirst = commits.History.Snapshots.OrderByDescending(snapshot => snapshot.First.At);
-            foreach (var snapshot in latestFirst.SkipWhile(later => !graded.Contains(commits.Open(later).Hash)))
-                yield return snapshot.First.Sources;
-        }
+        // A student's own folder or clone changes under the same name, so only the results show what it had.
+        return listed.SelectMany(version => FingerprintsShownByResults(version, gradedHashes));
+    }
+
+    // Later releases are left out: a run with --shard may have graded newer work, and such a run doesn't write the record.
+    private static HashSet<string> HashesGradedBeforeRecord(SubmissionFolder folder) =>
+    [
+        .. folder.FindAll()
+            .Where(result => ReleaseOrder.OldestFirst.Compare(result.Framework, RecordedSince) < 0)
+            .Select(result => result.SubmissionHash)
+            .Where(hash => hash != ""),
+    ];
+
+    private static IEnumerable<string> FingerprintsShownByResults(SubmittedVersion version, HashSet<string> gradedHashes)
+    {
+        if (gradedHashes.Contains(version.Hash)) yield return version.Fingerprint;
+        if (version.Git?.Value.Commits is not { } commits) yield break;
+
+        // The clone then had the latest commit that was graded, and so it is taken to have had all older ones.
+        var latestFirst = commits.History.AllSnapshots.OrderByDescending(snapshot => snapshot.First.At);
+        foreach (var snapshot in latestFirst.SkipWhile(later => !gradedHashes.Contains(commits.Open(later).Hash)))
+            yield return snapshot.Fingerprint;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class MatchingTable
                 from submission in import.Listing.Submissions
                 where authorship.Replaced.ContainsKey(submission.Name)
                 from entry in submission.Entries
-                select new MatchingRow(OfDownload, entry, Outcome.Replaced) { Note = authorship.Replaced[submission.Name] });
+                select new MatchingRow(OfDownload, entry, MatchingOutcome.Replaced) { Note = authorship.Replaced[submission.Name] });
         var others = import.Listing.LeftOut.Select(entry => RowOf(OfDownload, entry));
         var claims = import.Submissions.SelectMany(authorship.ClaimsOf).ToDictionary(claim => claim.Member.Login);
         var waiting = authorship.Others.ToDictionary(one => one.Member.Login, one => one.Case);
@@ -43,10 +43,10 @@ internal sealed class MatchingTable
 
         MatchingRow FateOf(RosterStudent member) =>
             claims.TryGetValue(member.Login, out var claim) ? submissions[claim.Submission.Name] with { By = claim.By, IsRoutine = true }
-            : waiting.GetValueOrDefault(member.Login) is { } open ? new("", "", Outcome.Unresolved) { Note = open.Problem }
-            : member.Rows().Any(row => row.IsExcused) ? new("", "", Outcome.Ignored) { Note = GradeState.Excused }
-            : member.IsEnrolled ? new("", "", Outcome.Missing)
-            : new("", "", Outcome.Ignored) { Note = "not on the roster, and without a submission", IsRoutine = true };
+            : waiting.GetValueOrDefault(member.Login) is { } open ? new("", "", MatchingOutcome.Unresolved) { Note = open.Problem }
+            : member.Rows().Any(row => row.IsExcused) ? new("", "", MatchingOutcome.Ignored) { Note = GradeState.Excused }
+            : member.IsEnrolled ? new("", "", MatchingOutcome.Missing)
+            : new("", "", MatchingOutcome.Ignored) { Note = "not on the roster, and without a submission", IsRoutine = true };
     }
 
     /// <summary>The entries by name, and then the rows of the roster.</summary>
@@ -87,7 +87,11 @@ internal sealed class MatchingTable
         ", ", rows.OrderBy(row => row.Outcome).CountBy(row => row.OutcomeInWords).Select(sum => $"{sum.Value:N0} {sum.Key}"));
 
     private static MatchingRow RowOf(string source, LeftOut item) =>
-        new(source, item.Name, item.Outcome) { Note = item.Reason, IsRoutine = item is { IsRoutine: true, Outcome: Outcome.Ignored } };
+        new(source, item.Name, item.Outcome)
+        {
+            Note = item.Reason,
+            IsRoutine = item is { IsRoutine: true, Outcome: MatchingOutcome.Ignored },
+        };
 
     private static MatchingRow RowOf(string entry, GradedSubmission graded, MatchingRow counted)
     {
@@ -95,7 +99,7 @@ internal sealed class MatchingTable
         var own = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
         var row = graded.Question is { } question && own.Exists(version => question.Rows.Contains(version.Label))
             ? counted with { Note = "this attempt may count instead" }
-            : new MatchingRow(OfDownload, "", Outcome.Replaced) { Note = $"{graded.Counted.Label} counts" };
+            : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced) { Note = $"{graded.Counted.Label} counts" };
         return row with { Item = entry, Time = $"{own[0].TimeOverride ?? own[0].At}" };
     }
 
@@ -111,7 +115,7 @@ internal sealed class MatchingTable
             graded.Lateness.Days > 0 ? $"{Count(graded.Lateness.Days, "day")} late" : null,
             counted.Git?.Value.Note,
         ];
-        return new MatchingRow(OfDownload, "", graded.Question is null ? Outcome.Graded : Outcome.Unresolved)
+        return new MatchingRow(OfDownload, "", graded.Question is null ? MatchingOutcome.Graded : MatchingOutcome.Unresolved)
         {
             Submission = submission.Name,
             Students = claims.Count == 0 && graded.Question?.Kind != QuestionKind.Author
@@ -128,7 +132,7 @@ internal sealed class MatchingTable
 /// <param name="Source">The word "download" or "roster".</param>
 /// <param name="Item">The entry's name, or the row's file and line.</param>
 /// <param name="Outcome">The place.</param>
-internal sealed record MatchingRow(string Source, string Item, Outcome Outcome)
+internal sealed record MatchingRow(string Source, string Item, MatchingOutcome Outcome)
 {
     /// <summary>The name of the submission's folder in the results; empty if there is none.</summary>
     public string Submission { get; init; } = "";
@@ -149,5 +153,5 @@ internal sealed record MatchingRow(string Source, string Item, Outcome Outcome)
     public bool IsRoutine { get; init; }
 
     /// <summary>The outcome, in words.</summary>
-    public string OutcomeInWords => Outcome == Outcome.Missing ? "no submission" : Outcome.ToString().ToLowerInvariant();
+    public string OutcomeInWords => Outcome == MatchingOutcome.Missing ? "no submission" : Outcome.ToString().ToLowerInvariant();
 }

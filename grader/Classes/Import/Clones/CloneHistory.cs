@@ -1,38 +1,45 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>The different sources that a clone has had, their times, and how they follow each other.</summary>
-/// <remarks>The repository has all labs, so the latest commit may be work on the next one. A late change may have been undone. And another
-/// branch may have later work, or the same sources before they were merged as a single commit.</remarks>
+/// <remarks>
+/// <para>Commits with the same graded files form one <see cref="Snapshot"/>, which has the date of the earliest. For example, Ana commits
+/// her solution on Monday, and starts the next lab on Tuesday. On Wednesday she changes the solution, and on Thursday she undoes that.
+/// These four commits are two snapshots, and the checked-out one is from Monday.</para>
+/// <para>Other branches are read, too. They may have later work, or the same sources before a squash merged them as one commit.</para>
+/// </remarks>
 internal sealed class CloneHistory
 {
+    // The checked-out commit is first, then its history, and then the other branches. In each part, a commit comes before its parents.
     private readonly List<GitCommit> _commits;
     private readonly Dictionary<string, GitCommit> _byId;
-    private readonly ILookup<string, GitCommit> _bySources;
-    private readonly Dictionary<string, Snapshot> _snapshots;
+    private readonly ILookup<string, GitCommit> _byFingerprint;
+    private readonly Dictionary<string, Snapshot> _snapshotByFingerprint;
 
     /// <summary>Groups the commits that <see cref="CommitGraph"/> has read by their sources.</summary>
     public CloneHistory(List<GitCommit> commits)
     {
         _commits = commits;
         _byId = commits.DistinctBy(commit => commit.Id).ToDictionary(commit => commit.Id);
-        _bySources = commits.ToLookup(commit => commit.Sources);
+        _byFingerprint = commits.ToLookup(commit => commit.Fingerprint);
         var latestChanges = LatestChanges();
-        _snapshots = _bySources.ToDictionary(same => same.Key, same => NewSnapshot([.. same], latestChanges));
+        _snapshotByFingerprint = _byFingerprint.ToDictionary(group => group.Key, group => NewSnapshot([.. group], latestChanges));
     }
 
     /// <summary>The sources of the checked-out commit.</summary>
     public Snapshot Head => SnapshotOf(_commits[0]);
 
     /// <summary>The sources of all commits, even of those that lack the lab.</summary>
-    public IEnumerable<Snapshot> Snapshots => _commits.Select(SnapshotOf).Distinct();
+    public IEnumerable<Snapshot> AllSnapshots => _commits.Select(SnapshotOf).Distinct();
 
     /// <summary>All sources that the lab has had, the latest first.</summary>
     /// <remarks>The commit before the lab's folder appeared is among them, because the lab may have been moved.</remarks>
-    public IEnumerable<Snapshot> All => _commits.Where(commit => commit.LabSources is not null)
+    public IEnumerable<Snapshot> SnapshotsOfLab => _commits.Where(commit => commit.HasLab)
         .SelectMany(commit => ParentsOf(commit).Prepend(commit)).Select(SnapshotOf).Distinct();
 
-    /// <summary>The oldest sources of a shallow clone.</summary>
-    public IEnumerable<Snapshot> Oldest => _commits.Where(commit => commit.IsCut).Select(SnapshotOf);
+    /// <summary>The sources at which the history of a shallow clone ends; none for a whole history.</summary>
+    public IEnumerable<Snapshot> OldestIfShallow => _commits.Where(commit => commit.IsCut).Select(SnapshotOf);
+
+    private IEnumerable<GitCommit> CommitsOfOtherBranches => _commits.Where(commit => !commit.IsInHeadHistory);
 
     /// <summary>Finds the sources of a commit by the start of its id; null unless exactly one commit fits.</summary>
     public Snapshot? Find(string id)
@@ -41,39 +48,42 @@ internal sealed class CloneHistory
         return found is [var only] ? SnapshotOf(only) : null;
     }
 
-    /// <summary>Lists the sources that others have directly replaced in the checked-out history.</summary>
-    public IEnumerable<Snapshot> Before(Snapshot later) => _bySources[later.First.Sources]
-        .Where(commit => commit is { Branch: null, LabSources: not null }).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
+    /// <summary>Lists the sources that a snapshot has directly replaced in the checked-out history.</summary>
+    public IEnumerable<Snapshot> Before(Snapshot later) => _byFingerprint[later.Fingerprint]
+        .Where(commit => commit.IsInHeadHistory && commit.HasLab).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
 
-    /// <summary>Lists the sources with which each line of work ended a day.</summary>
-    /// <typeparam name="TDay">What tells days apart.</typeparam>
-    /// <param name="dayOf">Returns the day of a time.</param>
-    /// <param name="timeOf">Returns the time that counts for some sources, which the instructor may have corrected.</param>
-    public IEnumerable<Snapshot> LastOfEach<TDay>(Func<DateTimeOffset, TDay> dayOf, Func<Snapshot, DateTimeOffset> timeOf)
+    /// <summary>Lists the sources with which a line of work ended a period, such as a late day, and the tips of other branches.</summary>
+    /// <remarks>A commit ends a period if one of its children is in another period.</remarks>
+    /// <param name="periodOf">Returns the period of a time.</param>
+    /// <param name="timeOf">Returns the time that counts for some sources, which the instructor may have overridden.</param>
+    public IEnumerable<Snapshot> LastOfEachPeriod<TPeriod>(Func<DateTimeOffset, TPeriod> periodOf, Func<Snapshot, DateTimeOffset> timeOf)
     {
-        // A rebase or a squash gives a commit a later date than its work has, so each of its dates can end a day.
-        var days = _byId.Values.ToDictionary(
-            commit => commit.Id, commit => (dayOf(commit.At), dayOf(commit.WrittenAt), dayOf(timeOf(SnapshotOf(commit)))));
-        var continuedLater =
+        var periodsById = _byId.Values.ToDictionary(commit => commit.Id, PeriodsOf);
+        var periodEnds =
             from child in _commits
             from parent in ParentsOf(child)
-            where (child.Branch is null) == (parent.Branch is null) && !days[child.Id].Equals(days[parent.Id])
+            let isSameLine = child.IsInHeadHistory == parent.IsInHeadHistory
+            where isSameLine && !periodsById[child.Id].Equals(periodsById[parent.Id])
             select parent;
-        var neverContinued = _commits.ExceptBy(_commits.SelectMany(commit => commit.Parents), commit => commit.Id);
-        var unmerged = neverContinued.Select(SnapshotOf).Where(snapshot => snapshot.Branch is not null);
-        return continuedLater.Select(SnapshotOf).Union(unmerged);
+        var tips = _commits.ExceptBy(_commits.SelectMany(commit => commit.Parents), commit => commit.Id);
+        var unmergedTips = tips.Select(SnapshotOf).Where(snapshot => !snapshot.IsInHeadHistory);
+        return periodEnds.Select(SnapshotOf).Union(unmergedTips);
+
+        // A rebase or a squash gives a commit a later date than its work has, so a difference in any of its times ends a period.
+        (TPeriod Committed, TPeriod Written, TPeriod Counted) PeriodsOf(GitCommit commit) =>
+            (periodOf(commit.At), periodOf(commit.WrittenAt), periodOf(timeOf(SnapshotOf(commit))));
     }
 
     /// <summary>Lists the commits of other branches that are later work on the lab, the latest first.</summary>
     public IEnumerable<GitCommit> LaterWork()
     {
         // A commit comes before its parents, so one pass finds all commits that a squash includes.
-        HashSet<string> included = [];
-        foreach (var commit in _commits.Where(commit => commit.Branch is not null))
+        HashSet<string> squashed = [];
+        foreach (var commit in CommitsOfOtherBranches)
         {
-            bool isWork = commit.LabSources is not null && IsChange(commit);
-            if (included.Contains(commit.Id) || (isWork && IsTakenOver(commit)))
-                included.UnionWith(commit.Parents);
+            bool isWork = ChangesLab(commit);
+            if (squashed.Contains(commit.Id) || (isWork && IsTakenOver(commit)))
+                squashed.UnionWith(commit.Parents);
             else if (isWork && !IsAbandoned(commit))
                 yield return commit;
         }
@@ -81,13 +91,13 @@ internal sealed class CloneHistory
 
     /// <summary>Whether a commit is missing from the checked-out history, and has other sources of the lab.</summary>
     public bool HasOtherWork(string id) =>
-        _byId.GetValueOrDefault(id) is { Branch: not null, LabSources: not null } commit && SnapshotOf(commit) != Head;
+        _byId.GetValueOrDefault(id) is { IsInHeadHistory: false, HasLab: true } commit && SnapshotOf(commit) != Head;
 
     /// <summary>Lists the sources that a merge of a branch would bring, the latest first.</summary>
     public IEnumerable<Snapshot> OnlyOn(Branch branch)
     {
         HashSet<string> reached = [branch.Tip];
-        foreach (var commit in _commits.Where(commit => commit.Branch is not null))
+        foreach (var commit in CommitsOfOtherBranches)
         {
             if (!reached.Contains(commit.Id)) continue;
             reached.UnionWith(commit.Parents);
@@ -96,7 +106,7 @@ internal sealed class CloneHistory
     }
 
     /// <summary>Returns the sources of a commit.</summary>
-    public Snapshot SnapshotOf(GitCommit commit) => _snapshots[commit.Sources];
+    public Snapshot SnapshotOf(GitCommit commit) => _snapshotByFingerprint[commit.Fingerprint];
 
     private static OtherTime? DoubtAbout(GitCommit first, DateTimeOffset latestChange)
     {
@@ -119,43 +129,37 @@ internal sealed class CloneHistory
 
     private IEnumerable<GitCommit> ParentsOf(GitCommit commit) => commit.Parents.Select(id => _byId[id]);
 
-    private bool IsChange(GitCommit commit) => ParentsOf(commit).All(parent => parent.Sources != commit.Sources);
+    private bool IsChange(GitCommit commit) => ParentsOf(commit).All(parent => parent.Fingerprint != commit.Fingerprint);
 
-    // A squash leaves its branch behind. If the squash is undone, that branch only looks newer than the restored sources.
+    private bool ChangesLab(GitCommit commit) => commit.HasLab && IsChange(commit);
+
+    // Whether the checked-out history has a branch's sources, as after a squash, which leaves the branch behind. It is enough that it once
+    // had them: if the squash is undone, the branch only looks newer than the restored sources.
     private bool IsTakenOver(GitCommit ofBranch) =>
-        SnapshotOf(ofBranch) == Head || _bySources[ofBranch.Sources].Any(commit => commit.Branch is null && commit.At > ofBranch.At);
+        SnapshotOf(ofBranch) == Head
+        || _byFingerprint[ofBranch.Fingerprint].Any(commit => commit.IsInHeadHistory && commit.At > ofBranch.At);
 
     // An older branch is usually one that was abandoned.
-    private bool IsAbandoned(GitCommit ofBranch) => Head.First.LabSources is not null && ofBranch.At < Head.First.At;
+    private bool IsAbandoned(GitCommit ofBranch) => Head.First.HasLab && ofBranch.At < Head.First.At;
 
-    private Snapshot NewSnapshot(List<GitCommit> same, Dictionary<string, DateTimeOffset> latestChanges)
+    private Snapshot NewSnapshot(List<GitCommit> withSameSources, Dictionary<string, DateTimeOffset> latestChanges)
     {
-        var first = same.Where(IsChange).MinBy(commit => commit.At) ?? same[^1];
-        bool isMerged = same.Exists(commit => commit.Branch is null);
+        var first = withSameSources.Where(IsChange).MinBy(commit => commit.At) ?? withSameSources[^1];
+        bool isMerged = withSameSources.Exists(commit => commit.IsInHeadHistory);
         return new Snapshot(first, DoubtAbout(first, latestChanges[first.Id]), isMerged ? null : first.Branch);
     }
 
-    // For each commit, the date of the latest change of the lab that it includes. Parents are visited first.
+    // For each commit, the date of the latest change of the lab that it includes.
     private Dictionary<string, DateTimeOffset> LatestChanges()
     {
         Dictionary<string, DateTimeOffset> latest = [];
-        foreach (var commit in Enumerable.Reverse(_commits).OrderBy(commit => commit.Branch is not null))
+        var parentsFirst = Enumerable.Reverse(_commits).OrderBy(commit => !commit.IsInHeadHistory);
+        foreach (var commit in parentsFirst)
         {
-            var own = commit.LabSources is not null && IsChange(commit) ? commit.At : DateTimeOffset.MinValue;
-            latest[commit.Id] = commit.Parents.Select(id => latest.GetValueOrDefault(id)).Append(own).Max();
+            var changedAt = ChangesLab(commit) ? commit.At : DateTimeOffset.MinValue;
+            latest[commit.Id] = commit.Parents.Select(id => latest.GetValueOrDefault(id)).Append(changedAt).Max();
         }
 
         return latest;
     }
 }
-
-/// <summary>The graded sources that one or more commits of a clone have.</summary>
-/// <param name="First">The earliest of these commits, on any branch. Its date is the time of the sources.</param>
-/// <param name="Doubt">Another time that the sources may have; null if the history leaves no doubt.</param>
-/// <param name="Branch">The other branch that has them; null if the checked-out history has them.</param>
-internal sealed record Snapshot(GitCommit First, OtherTime? Doubt, string? Branch);
-
-/// <summary>A time that some sources may have instead of their commit's.</summary>
-/// <param name="At">The time.</param>
-/// <param name="Reason">What speaks for it, as a clause.</param>
-internal sealed record OtherTime(DateTimeOffset At, string Reason);

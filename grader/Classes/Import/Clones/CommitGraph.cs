@@ -29,7 +29,7 @@ internal static class CommitGraph
         {
             List<string> parents = [.. commit.Parents.Where(ids.Contains)];
             bool isCut = parents.Count < commit.Parents.Count || (parents.Count == 0 && git.IsShallow);
-            if (isCut && commit.Branch is null) parents.Add(GitCommit.Missing.Id);
+            if (isCut && commit.IsInHeadHistory) parents.Add(GitCommit.Missing.Id);
             commits.Add(WithSources(commit, files[commit.Tree], paths) with { Parents = parents });
         }
 
@@ -74,12 +74,12 @@ internal static class CommitGraph
     {
         var ofLab = files.FindAll(file => file.Contains(paths.Folders[0], StringComparison.OrdinalIgnoreCase));
         // The lab may have been in another folder then, so no other commit is known to have the same sources.
-        if (ofLab.Count == 0) return commit with { Sources = commit.Id };
+        if (ofLab.Count == 0) return commit with { Fingerprint = commit.Id };
 
-        return commit with { Sources = Fingerprint(files), LabSources = Fingerprint(ofLab) };
+        return commit with { Fingerprint = FingerprintOf(files), LabFingerprint = FingerprintOf(ofLab) };
     }
 
-    private static string Fingerprint(List<string> files) =>
+    private static string FingerprintOf(List<string> files) =>
         Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', files))));
 }
 

@@ -19,11 +19,17 @@ internal sealed record GitCommit(
     /// <summary>The other branch that has it; null if the checked-out commit builds on it.</summary>
     public string? Branch { get; init; }
 
+    /// <summary>Whether it is the checked-out commit, or one that this builds on.</summary>
+    public bool IsInHeadHistory => Branch is null;
+
     /// <summary>The fingerprint of the graded files, including those of lower labs.</summary>
-    public string Sources { get; init; } = "";
+    public string Fingerprint { get; init; } = "";
 
     /// <summary>The fingerprint of the lab's own files; null if the lab's folder has none.</summary>
-    public string? LabSources { get; init; }
+    public string? LabFingerprint { get; init; }
+
+    /// <summary>Whether the lab's folder has any files.</summary>
+    public bool HasLab => LabFingerprint is not null;
 
     /// <summary>Whether the clone lacks a commit that it builds on.</summary>
     public bool IsCut => Parents.Contains(Missing.Id);

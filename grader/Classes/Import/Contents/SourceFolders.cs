@@ -4,7 +4,19 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds all folders of a submission that may have work on a lab, whatever they are called.</summary>
-/// <param name="lab">The lab's name.</param>
+/// <remarks>
+/// <para>A file belongs to the nearest <i>root</i> around it. A folder is a root if it has a file that is named like one of the skeleton,
+/// or if its own name is <c>src</c>. A file without a root belongs to the outermost folder around it that has C# files.
+/// For example, if the skeleton has <c>Raft.cs</c>:</para>
+/// <code>
+/// mine/Raft.cs          mine/       a root, because of the file's name
+/// mine/Log/Entry.cs     mine/       the nearest root
+/// mine/old/Raft.cs      mine/old/   a root, because of the file's name
+/// v2/src/Net/Peer.cs    v2/src/     a root, because of the folder's name
+/// try/A.cs              try/        no root
+/// try/more/B.cs         try/        no root, so the outermost folder with C# files
+/// </code>
+/// </remarks>
 /// <param name="labs">The names of all labs.</param>
 /// <param name="skeleton">The names of the lab's files, without their folders.</param>
 internal sealed class SourceFolders(string lab, IReadOnlyList<string> labs, IReadOnlyList<string> skeleton)
@@ -14,22 +26,22 @@ internal sealed class SourceFolders(string lab, IReadOnlyList<string> labs, IRea
     /// <summary>Groups the C# files by folder, and leaves out those of the course and of other labs.</summary>
     public IReadOnlyList<SourceFolder> Among(IReadOnlyList<SourceEntry> sources)
     {
-        var files = sources.Where(file => MayBeWork(file.Path.Split('/')[..^1])).DistinctBy(file => file.Path)
+        var files = sources.Where(file => MayBeWork(file.Path)).DistinctBy(file => file.Path)
             .OrderBy(file => file.Path, StringComparer.Ordinal).ToList();
-        var folders = files.Select(file => FoldersAround(file.Path).First()).ToHashSet();
-        // A subfolder belongs to the folder above it, unless it has its own version of a file of the skeleton.
-        var roots = files.Where(file => skeleton.Contains(Path.GetFileName(file.Path), StringComparer.OrdinalIgnoreCase))
-            .Select(file => FoldersAround(file.Path).First())
-            .Concat(files.SelectMany(file => FoldersAround(file.Path))
-                .Where(folder => IsSourceFolder(folder.Split('/').SkipLast(1).LastOrDefault(""))))
-            .ToHashSet();
-        return
-        [
-            .. files.GroupBy(
-                file => FoldersAround(file.Path).FirstOrDefault(roots.Contains) ?? FoldersAround(file.Path).Last(folders.Contains))
-                .Select(same => new SourceFolder(same.Key, [.. same])),
-        ];
+        var foldersWithFiles = files.Select(FolderOf).ToHashSet();
+        var withSkeletonName = files.Where(HasSkeletonName).Select(FolderOf);
+        var namedSrc = files.SelectMany(file => FoldersAround(file.Path)).Where(EndsInSourceFolder);
+        var roots = withSkeletonName.Concat(namedSrc).ToHashSet();
+        return [.. files.GroupBy(HomeOf).Select(group => new SourceFolder(group.Key, [.. group]))];
+
+        string HomeOf(SourceEntry file) =>
+            FoldersAround(file.Path).FirstOrDefault(roots.Contains) ?? FoldersAround(file.Path).Last(foldersWithFiles.Contains);
     }
+
+    private static string FolderOf(SourceEntry file) => FoldersAround(file.Path).First();
+
+    // A folder's path ends in a slash, so its name is the last part but one.
+    private static bool EndsInSourceFolder(string folder) => IsSourceFolder(folder.Split('/').SkipLast(1).LastOrDefault(""));
 
     private static bool IsSourceFolder(string name) => name.Equals("src", StringComparison.OrdinalIgnoreCase);
 
@@ -41,15 +53,23 @@ internal sealed class SourceFolders(string lab, IReadOnlyList<string> labs, IRea
         yield return "";
     }
 
-    private bool MayBeWork(string[] folders)
+    private bool HasSkeletonName(SourceEntry file) => skeleton.Contains(Path.GetFileName(file.Path), StringComparer.OrdinalIgnoreCase);
+
+    // For the lab raft, this refuses 'raft/src/obj/A.cs', 'raft/tests/A.cs' and 'paxos/src/A.cs', but not 'raft/src/api/A.cs'.
+    private bool MayBeWork(string path)
     {
-        string[] above = [.. folders.TakeWhile(name => !IsSourceFolder(name))];
+        string[] folders = path.Split('/')[..^1];
         if (folders.Any(name => name is "bin" or "obj")) return false;
-        if (above.Any(name => OfCourse.Contains(name, StringComparer.OrdinalIgnoreCase))) return false;
-        // A copy such as 'raft - Copy' begins with the lab's name, too.
-        return above is not [.., var last] || IsNamedAfter(last, lab) || !labs.Any(other => IsNamedAfter(last, other));
+
+        // Inside src, students may name their folders as they like.
+        string[] aboveSources = [.. folders.TakeWhile(name => !IsSourceFolder(name))];
+        if (aboveSources.Any(name => OfCourse.Contains(name, StringComparer.OrdinalIgnoreCase))) return false;
+
+        bool isOfOtherLab = aboveSources is [.., var last] && !IsNamedAfter(last, lab) && labs.Any(other => IsNamedAfter(last, other));
+        return !isOfOtherLab;
     }
 
+    // A copy such as 'raft - Copy' or 'raft2' is named after the lab, too, but 'rafting' is not.
     private static bool IsNamedAfter(string folder, string lab) =>
         folder.StartsWith(lab, StringComparison.OrdinalIgnoreCase) && (folder.Length == lab.Length || !char.IsLetter(folder[lab.Length]));
 }

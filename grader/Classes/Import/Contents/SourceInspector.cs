@@ -1,28 +1,24 @@
 using Labs.Grader.Submissions;
-using Labs.Reporting;
 using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
 /// <summary>Opens what a student has handed in, and finds all sets of sources that may be the work. It compiles nothing.</summary>
-/// <param name="catalog">The course.</param>
-/// <param name="lab">The lab.</param>
+/// <remarks>There are two searches. <see cref="SubmissionLocator"/> finds the <i>default</i> sources, which every command reads. But the
+/// work may be elsewhere: Ana has left the skeleton in <c>raft/src</c>, and has put her solution into <c>final</c>. So
+/// <see cref="SourceFolders"/> finds all other folders that may have work, and each of them is a version, too.</remarks>
 /// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
 internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
 {
-    private const int VersionsMax = 10;
+    private const int FoldersReadMax = 10;
 
-    private readonly IReadOnlyList<string> _labs = catalog.Labs();
-    private readonly Lab[] _below = [.. catalog.LabsBelow(lab, except: withReference)];
+    private readonly SourceVersionReader _reader = new(catalog, lab, withReference);
 
     /// <summary>The files of the lab's skeleton.</summary>
-    public IReadOnlyList<SourceFile> Skeleton { get; } = SubmissionLocator.ReadSkeleton(catalog, lab);
+    public IReadOnlyList<SourceFile> Skeleton => _reader.Skeleton;
 
-    private HashSet<string> SkeletonKeys => field ??= [.. Skeleton.Select(KeyOf), .. FormerSkeletons.KeysOf(catalog, lab.Name)];
-
-    /// <summary>Lists the different sets of sources, with the one that the usual rules choose first.</summary>
+    /// <summary>Lists the different sets of sources: the default ones, then other folders, and last what can't be read.</summary>
     /// <param name="name">The submission's name, for messages.</param>
-    /// <param name="open">Opens the files.</param>
     /// <returns>At least one version. If there are no sources, it has the reason.</returns>
     public IReadOnlyList<SourceVersion> Inspect(string name, Func<HandedInFiles> open)
     {
@@ -30,142 +26,88 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
         {
             using var files = open();
             string[] paths = [.. files.Sources.Select(file => file.Path)];
-            return [.. Inspect(name, files).Select(version => version with { Paths = GradedPaths.Of(version.Origins, paths) })];
+            return [.. FindVersions(name, files).Select(version => version with { Paths = GradedPaths.Of(version.Origins, paths) })];
         }
-        catch (Exception error) when (IsOfSubmission(error))
+        catch (Exception error) when (SourceVersion.IsErrorOfSubmission(error))
         {
-            return [Unreadable("", name, error)];
+            return [SourceVersion.Unreadable(place: "", name, error)];
         }
     }
 
-    private static bool IsOfSubmission(Exception error) =>
-        error is InputException or IOException or InvalidDataException or UnauthorizedAccessException;
+    // Files that may have work, but in a form that the grader doesn't read, such as another kind of archive.
+    private static List<SourceVersion> OtherFormsIn(HandedInFiles files) =>
+    [
+        .. from file in files.All
+           let description = OtherForms.Describe(file)
+           where description is not null
+           select new SourceVersion(file.Path) { Refusal = description },
+    ];
 
-    private static SourceVersion Unreadable(string place, string name, Exception error) =>
-        new(place) { Refusal = PlainText.Line(error is InputException ? error.Message : $"{name} can't be read: {error.Message}") };
+    // A folder's entries and the files that were read from them are both sorted by path, so they pair up.
+    private static Dictionary<string, string> KeysByPath(IReadOnlyList<SourceFolder> folders, List<SourceVersion> ofFolders) =>
+        folders.Zip(ofFolders, (folder, version) => folder.Files.Zip(version.LabFiles))
+            .SelectMany(pairs => pairs)
+            .ToDictionary(pair => pair.First.Path, pair => FormerSkeletons.KeyOf(pair.Second));
 
-    private static string KeyOf(SourceFile file) => FormerSkeletons.KeyOf(file);
-
-    private List<SourceVersion> Inspect(string name, HandedInFiles files)
+    private List<SourceVersion> FindVersions(string name, HandedInFiles files)
     {
-        var locator = new SubmissionLocator(catalog, lab, _labs);
-        var found = locator.Distinct(locator.Find(files));
-        List<SourceVersion> usual = [.. found.Select(sources => VersionOf(sources, name, files)).DistinctBy(version => version.Hash)];
-        List<SourceEntry> all = [];
-        List<SourceVersion> unread = [];
-        Flatten(files, "", ArchiveLimits.NestingMax, all, unread);
-        var alone = usual is [{ IsUnchanged: false } only] && unread.Count == 0 ? only with { IsUsual = true } : null;
-        // Most submissions have one folder with sources, and perhaps the course's other folders.
-        if (alone is not null && all.Count == alone.Own.Count && all.DistinctBy(file => Path.GetDirectoryName(file.Path)).Count() == 1)
-            return [alone];
-        var folders = new SourceFolders(lab.Name, _labs, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).Among(all);
-        if (alone is not null && folders is [var own] && own.Files.Count == alone.Own.Count) return [alone];
-        if (found.Count == 0 && folders.Count == 0) return [new("") { Refusal = locator.NotFound(name), IsEmpty = !locator.HasUnread }];
+        var locator = new SubmissionLocator(catalog, lab, _reader.LabNames);
+        var defaults = FindDefaults(locator, name, files);
+        var flat = new FlatSources(files);
 
-        // Work in another form matters only if nothing else is there.
-        if (usual.TrueForAll(version => version.IsUnchanged))
-            unread.AddRange(files.All.Where(file => OtherForms.Describe(file) is not null)
-                .Select(file => new SourceVersion(file.Path) { Refusal = OtherForms.Describe(file) }));
-        if (usual is [var first]) usual = [first with { IsUsual = true }];
-        if (usual.Count == 0) usual = [new("") { Refusal = locator.NotFound(name) }];
-        var others = folders.Take(VersionsMax).Select(folder => (Folder: folder, Version: VersionOf(folder, name, files, all))).ToList();
-        var keys = others.SelectMany(other => other.Folder.Files.Zip(other.Version.Own, (file, read) => (file.Path, Key: KeyOf(read))))
-            .ToDictionary(file => file.Path, file => file.Key);
+        // Most submissions have one folder with work, and perhaps the course's other folders. Then nothing more is read.
+        var soleWork = defaults is [{ IsUnchanged: false } only] && flat.UnreadableArchives.Count == 0 ? only : null;
+        if (soleWork is not null && flat.Files.Count == soleWork.LabFiles.Count && flat.AreInOneFolder)
+            return [soleWork];
+
+        var folders = FindFolders(flat);
+        if (soleWork is not null && folders is [var soleFolder] && soleFolder.Files.Count == soleWork.LabFiles.Count)
+            return [soleWork];
+
+        if (defaults.Count == 0 && folders.Count == 0)
+            return [NotFound() with { IsEmpty = !locator.HasUnread }];
+
+        // Work in another form matters only if the default sources have none.
+        var otherForms = defaults.TrueForAll(version => version.IsUnchanged) ? OtherFormsIn(files) : [];
+        var ofFolders = folders.Take(FoldersReadMax).Select(folder => _reader.ReadFolder(folder, name, files, flat)).ToList();
+        return Merge(defaults.Count > 0 ? defaults : [NotFound()], folders, ofFolders, [.. flat.UnreadableArchives, .. otherForms]);
+
+        SourceVersion NotFound() => new(Place: "") { Refusal = locator.NotFound(name) };
+    }
+
+    // If the locator finds several, they are tied. Other commands then refuse the submission, so none is marked as the default.
+    private List<SourceVersion> FindDefaults(SubmissionLocator locator, string name, HandedInFiles files)
+    {
+        var found = locator.Distinct(locator.Find(files));
+        var versions = found.Select(sources => _reader.Read(sources, name, files)).DistinctBy(version => version.Hash).ToList();
+        return versions is [var only] ? [only with { IsDefault = true }] : versions;
+    }
+
+    private IReadOnlyList<SourceFolder> FindFolders(FlatSources flat) =>
+        new SourceFolders(lab.Name, _reader.LabNames, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).Among(flat.Files);
+
+    // The second search usually finds the default sources again. Of equal versions, the first one stays.
+    private List<SourceVersion> Merge(
+        List<SourceVersion> defaults, IReadOnlyList<SourceFolder> folders, List<SourceVersion> ofFolders, List<SourceVersion> unreadable)
+    {
+        var keysByPath = KeysByPath(folders, ofFolders);
+        var all = defaults.Concat(ofFolders.Where(version => !version.IsUnchanged)).Concat(unreadable);
         return
         [
-            .. usual.Concat(others.Select(other => other.Version).Where(version => !version.IsUnchanged)).Concat(unread)
-                .DistinctBy(version => version.Refusal ?? version.Hash)
-                .Select(version => version with
-                {
-                    HasSeveralFolders = folders.Count > 1,
-                    IsTied = usual.Count > 1 && usual.Contains(version),
-                    Ignored = Ignored(version, folders, keys),
-                }),
+            .. all.DistinctBy(version => version.Refusal ?? version.Hash).Select(version => version with
+            {
+                HasSeveralFolders = folders.Count > 1,
+                IsTied = defaults.Count > 1 && defaults.Contains(version),
+                UngradedFiles = UngradedFiles(version, folders, keysByPath),
+            }),
         ];
     }
 
-    // A copy of a file that is graded, or of one of the skeleton, loses nothing.
-    private string[] Ignored(SourceVersion version, IReadOnlyList<SourceFolder> folders, Dictionary<string, string> keys)
+    // A copy of a file that is graded, or of one of the skeleton, loses nothing. A file that wasn't read has no key, and is listed.
+    private string[] UngradedFiles(SourceVersion version, IReadOnlyList<SourceFolder> folders, Dictionary<string, string> keysByPath)
     {
-        var known = version.Own.Select(KeyOf).Concat(SkeletonKeys).ToHashSet();
-        return [.. folders.SelectMany(folder => folder.Files).Select(file => file.Path)
-            .Where(path => !known.Contains(keys.GetValueOrDefault(path, "")))];
+        var harmlessKeys = version.LabFiles.Select(FormerSkeletons.KeyOf).Concat(_reader.SkeletonKeys).ToHashSet();
+        var paths = folders.SelectMany(folder => folder.Files).Select(file => file.Path);
+        return [.. paths.Where(path => !harmlessKeys.Contains(keysByPath.GetValueOrDefault(path, "")))];
     }
-
-    private static void Flatten(HandedInFiles files, string within, int nestedMax, List<SourceEntry> all, List<SourceVersion> unread)
-    {
-        all.AddRange(files.Sources.Select(file => file with { Path = within + file.Path }));
-        foreach (var archive in nestedMax > 0 ? files.Archives : [])
-        {
-            try
-            {
-                Flatten(files.Inside(archive), $"{within}{archive.Path}/", nestedMax - 1, all, unread);
-            }
-            catch (Exception error) when (IsOfSubmission(error))
-            {
-                unread.Add(Unreadable(within + archive.Path, archive.Path, error));
-            }
-        }
-    }
-
-    private SourceVersion VersionOf(SourceFolder folder, string name, HandedInFiles files, List<SourceEntry> all)
-    {
-        try
-        {
-            string source = $"{lab.Name}/{lab.Owns[0].Split('/')[0]}/";
-            var sources = new SubmissionSources(
-                folder.Path, folder.Files.Select(file => file with { Path = source + file.Path[folder.Path.Length..] }));
-            // A copy of the whole repository has its own lower labs.
-            string above = string.Concat(folder.Path.Split('/').SkipLast(3).Select(part => $"{part}/"));
-            using var beside = HandedInFiles.Of(name, [.. all.Where(file => file.Path.StartsWith(above, StringComparison.Ordinal))]);
-            var version = VersionOf(sources, name, beside);
-            return version.Refusal is null ? version : VersionOf(sources, name, files);
-        }
-        catch (Exception error) when (IsOfSubmission(error))
-        {
-            return Unreadable(folder.Path.TrimEnd('/'), folder.Path, error);
-        }
-    }
-
-    private SourceVersion VersionOf(SubmissionSources sources, string name, HandedInFiles files)
-    {
-        var version = new SourceVersion(sources.Place)
-        {
-            Own = sources.Files,
-            Origins = sources.Origins,
-            FileNames = sources.Files.Select(file => Path.GetFileName(file.Path)).ToHashSet(),
-            IsUnchanged = sources.Files.All(file => SkeletonKeys.Contains(KeyOf(file))),
-        };
-        var labs = new Dictionary<string, SubmissionSources> { [lab.Name] = sources };
-        foreach (var below in _below)
-        {
-            var locator = new SubmissionLocator(catalog, below, _labs) { NeedsLabFolder = true };
-            var found = locator.Distinct(locator.Find(files));
-            if (found.Count == 1) labs[below.Name] = found[0];
-            else return version with { Refusal = $"{lab.Name} builds on {below.Name}: {(found.Count == 0 ? locator.NotFound(name) : Several(found))}" };
-        }
-
-        string hash = SourceHash.Of(labs.Values.SelectMany(one => one.Files));
-        return version with { Sources = labs, Hash = hash, Origins = [.. labs.Values.SelectMany(one => one.Origins)] };
-
-        string Several(IReadOnlyList<SubmissionSources> found) =>
-            $"{name} has different versions of the lab in {NameList.Of(found.Select(one => one.Place), ", ")}; keep only the one that counts";
-    }
-}
-
-/// <summary>One set of sources in what a student has handed in, or a part of it that can't be read.</summary>
-/// <param name="Place">The folder or archive within the submission; empty for all of it.</param>
-internal sealed record SourceVersion(string Place) : Inspection
-{
-    /// <summary>The files of the graded lab.</summary>
-    public IReadOnlyList<SourceFile> Own { get; init; } = [];
-
-    /// <summary>The places of all graded files in the submission.</summary>
-    public IReadOnlyList<SourceOrigin> Origins { get; init; } = [];
-
-    /// <summary>The paths whose history gives this version its time.</summary>
-    public GradedPaths Paths { get; init; } = GradedPaths.All;
-
-    /// <summary>Whether all commands read these sources when they are given the whole submission.</summary>
-    public bool IsUsual { get; init; }
 }

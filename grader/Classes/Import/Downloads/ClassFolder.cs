@@ -19,9 +19,9 @@ internal static class ClassFolder
         var platform = settings.Platform ?? Platform.Of(download.Entries, settings);
         var leftOut = download.LeftOut.ToList();
         var unpacker = new Unpacker(download.ArchivePath, settings.Encoding, results.CopiesFolder);
-        var attempts = new Attempts(settings, unpacker, leftOut);
+        var opener = new SubmissionOpener(settings, unpacker, leftOut);
         var all = Uploads(path, download.Entries, platform, settings, leftOut).GroupBy(upload => upload.Key)
-            .Select(uploads => attempts.Of([.. uploads]))
+            .Select(uploads => Attempts.Of([.. uploads], settings.Decisions, leftOut))
             .Where(own => own.Count > 0)
             .ToList();
         if (all.Count == 0) throw new InputException($"{Path.GetFullPath(path)} contains no submissions: no folder and no zip archive");
@@ -41,7 +41,7 @@ internal static class ClassFolder
         ClassSubmission Open(string name, IReadOnlyList<Upload[]> own)
         {
             settings.Cancel.ThrowIfCancellationRequested();
-            var submission = InputException.OnFileError($"{name} in {path} can't be read", () => attempts.Open(name, own));
+            var submission = InputException.OnFileError($"{name} in {path} can't be read", () => opener.Open(name, own));
             return submission is { First.HasSeveralFolders: true } or { First.Refusal: not null } && download.HasClassIn(own[0][0].Entry)
                 ? submission with { Doubt = "contains the submissions of several students; unpack them into the folder of the class" }
                 : submission;

@@ -74,7 +74,7 @@ internal sealed class SeenWork
         var versions = new Dictionary<(string Submission, string Key), int>(_versions);
         foreach (var submission in submissions)
         {
-            foreach (string sources in submission.Versions.SelectMany(version => version.ListSources()))
+            foreach (string sources in submission.Versions.SelectMany(version => version.ListFingerprints()))
                 versions.TryAdd((submission.Name.Trim(), KeyOf(sources)), _lastRound + 1);
         }
 

@@ -47,7 +47,7 @@ internal sealed class VersionOverrides(string submission, SubmittedVersion versi
 
             // The upload, if the submission's row would go to another attempt: lab.zip. Otherwise the submission: ana.
             bool isEarlierAttempt = version is { AttemptsAgo: > 0, TimeOverride: null, IsOtherCommit: false };
-            return version.HasOwnRow || isEarlierAttempt ? version.Label : submission;
+            return version.OverrideNeedsOwnRow || isEarlierAttempt ? version.Label : submission;
         }
     }
 
@@ -56,5 +56,5 @@ internal sealed class VersionOverrides(string submission, SubmittedVersion versi
 
     // Another commit takes the clone's override if its own row repeats that time, or says 'counts'.
     private bool IsCloneOverrideClaimedByOtherCommit =>
-        Commit?.Commits?.TargetOf(version.TimeOverride) is { } target && target != Commit.Snapshot;
+        Commit?.Commits?.Decisions.TargetOf(version.TimeOverride) is { } target && target != Commit.Snapshot;
 }

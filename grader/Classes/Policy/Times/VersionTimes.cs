@@ -52,7 +52,7 @@ internal sealed class VersionTimes(
             if (Overrides.OfUpload is not { } at)
                 return DeclaredInRoster;
 
-            return [new DeclaredTime(version.HasOwnRow ? version.Label : submission, at, DeclaredTime.FromDecision)];
+            return [new DeclaredTime(version.OverrideNeedsOwnRow ? version.Label : submission, at, DeclaredTime.FromDecision)];
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class CommitVersions(
     public WorkVersion CheckedOut => checkedOut;
 
     /// <summary>All commits, the latest first.</summary>
-    public IEnumerable<WorkVersion> All => VersionsOf(History.All);
+    public IEnumerable<WorkVersion> All => VersionsOf(History.SnapshotsOfLab);
 
     /// <summary>The later work on other branches; none for most clones.</summary>
     public IEnumerable<WorkVersion> LaterOnBranches => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
@@ -35,11 +35,11 @@ internal sealed class CommitVersions(
     /// <summary>Lists the versions for which the instructor has written 'counts', each with that decision.</summary>
     public IEnumerable<ChosenVersion> Chosen()
     {
-        foreach (var snapshot in commits.Decided)
+        foreach (var snapshot in commits.Decisions.DecidedSnapshots)
         {
             // A decision about uncommitted sources has no snapshot. It lapses once the clone has no such sources.
             if (snapshot is null && head.Snapshot is not null) continue;
-            foreach (var decision in commits.DecisionsAbout(snapshot).Where(decision => decision.Chooses))
+            foreach (var decision in commits.Decisions.About(snapshot).Where(decision => decision.Chooses))
                 yield return new ChosenVersion(snapshot is null ? checkedOut : VersionOf(snapshot), decision);
         }
     }
@@ -51,7 +51,7 @@ internal sealed class CommitVersions(
         if (!CommitsCompete)
             return [];
 
-        var ends = History.LastOfEach(checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
+        var ends = History.LastOfEachPeriod(checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
         var others = VersionsOf(ends).Except([checkedOut]).ToList();
         var merged = others.Where(commit => commit.Branch is null);
         var unmerged = others.Where(commit => commit.Branch is not null && commit.Lateness.Days < checkedOut.Lateness.Days)
@@ -62,7 +62,7 @@ internal sealed class CommitVersions(
 
     /// <summary>Lists the last commit of each penalty period, by the commits' own dates, whatever the instructor has overridden.</summary>
     public List<WorkVersion> PeriodEndsByDate() =>
-        [.. VersionsOf(History.LastOfEach(checkedOut.Lateness.PeriodOf, snapshot => snapshot.First.At))];
+        [.. VersionsOf(History.LastOfEachPeriod(checkedOut.Lateness.PeriodOf, snapshot => snapshot.First.At))];
 
     /// <summary>Lists the commits that the checked-out one has replaced.</summary>
     public IEnumerable<WorkVersion> ParentsOfHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];

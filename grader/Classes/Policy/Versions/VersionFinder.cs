@@ -51,7 +51,7 @@ internal sealed class VersionFinder(
     // the instructor chooses it, and BetterWork can still name it.
     private static bool Competes(WorkVersion replaced, AttemptPolicy policy)
     {
-        bool hasLostSources = replaced.Open().OnlyResult is not null;
+        bool hasLostSources = replaced.Open().StandInResult is not null;
         return policy == AttemptPolicy.Best || (!replaced.NeedsAnswer && !hasLostSources);
     }
 

@@ -23,7 +23,8 @@ public sealed class AccountingTests
             Assert.That(rows[MatchingTable.OfDownload].Select(row => row.Item), Is.EquivalentTo(owners.Keys));
             Assert.That(rows[MatchingTable.OfRoster].Select(row => row.Item), Is.EquivalentTo(lines));
             Assert.That(
-                rows.SelectMany(same => same).Where(row => row.Outcome is not (Outcome.Graded or Outcome.Missing) && row.Note.Length == 0),
+                rows.SelectMany(same => same)
+                    .Where(row => row.Outcome is not (MatchingOutcome.Graded or MatchingOutcome.Missing) && row.Note.Length == 0),
                 Is.Empty);
             foreach (var student in import.Submissions)
             {

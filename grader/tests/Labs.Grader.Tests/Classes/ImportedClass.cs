@@ -44,7 +44,7 @@ internal sealed class ImportedClass : IDisposable
     /// <summary>Says for each student which submission counts and when it was handed in, or why none does.</summary>
     public static string Outcomes(ClassImport import) => string.Join(" | ", TableOf(import).Rows
         .Where(row => row.Source == MatchingTable.OfRoster)
-        .Zip(import.Settings.Roster.Members, (row, member) => $"{member.Login}: {(row.Outcome == Outcome.Graded ? row.Submission : row.OutcomeInWords)} {row.Time}".Trim()));
+        .Zip(import.Settings.Roster.Members, (row, member) => $"{member.Login}: {(row.Outcome == MatchingOutcome.Graded ? row.Submission : row.OutcomeInWords)} {row.Time}".Trim()));
 
     /// <summary>Returns the path of a file beside the download.</summary>
     public string PathOf(string name) => Path.Combine(_folder.Path, name);

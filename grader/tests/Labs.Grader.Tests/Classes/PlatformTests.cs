@@ -168,7 +168,7 @@ public sealed class PlatformTests
         Assert.That(ImportedClass.Outcomes(import), Does.Match("^s01: .*_11 2026-10-15 22:24$"));
         Assert.That(
             ImportedClass.TableOf(import).Rows.Where(row => row.Source == MatchingTable.OfDownload).Select(row => row.Outcome),
-            Is.EquivalentTo(new[] { Outcome.Graded, Outcome.Replaced, Outcome.Ignored }));
+            Is.EquivalentTo(new[] { MatchingOutcome.Graded, MatchingOutcome.Replaced, MatchingOutcome.Ignored }));
     }
 
     [Test]

@@ -32,8 +32,10 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
         if (HasChanged()) return CloneState.Changed;
         if (state.History is null || settings.Inspector is not { } inspector) return state;
 
-        var commits = new CloneCommits(state.History, copies, settings.Decisions, commit => Read(commit, inspector));
-        return commits.Named(state) with { Commits = commits };
+        // A commit has the same name in decisions as its copy has on the disk.
+        var decisions = new CommitDecisions(cloneName: Path.GetFileName(copies), state.History, settings.Decisions);
+        var commits = new CloneCommits(state.History, decisions, copies, commit => Read(commit, inspector));
+        return decisions.AddTo(state) with { Commits = commits };
     }
 
     private Inspection Read(GitCommit commit, SourceInspector inspector)
