@@ -47,7 +47,7 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     public InputException Wrong(int line, string problem) => new($"{Path}, line {line}: {problem}");
 
     private static bool IsOfPercent(string heading) =>
-        Classes.Names.Letters(heading) is "add" or "set" && MomentParser.Plain(heading).Contains('%', StringComparison.Ordinal);
+        Classes.Names.Letters(heading) is "add" or "set" && Typography.Plain(heading).Contains('%', StringComparison.Ordinal);
 
     private Adjustment Read(NamedColumns columns, TableRow row)
     {
@@ -60,7 +60,7 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         if ((excuses ? 0 : PointsText.Read(add + set)) is not ({ } points and > -PointsMax and < PointsMax)
             || (set.Length > 0 && points < 0))
             throw Wrong(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5, or the word excused" : "3 or -1.5")}");
-        if (MomentParser.Plain(set).StartsWith('+'))
+        if (Typography.Plain(set).StartsWith('+'))
             throw Wrong(row.Line, $"'{set}' in 'set' may be the new points or points to add; leave out the sign, or move the number to 'add'");
         if (scenario.Length > 0 && (add.Length > 0 || !decimal.IsInteger(points)))
             throw Wrong(row.Line, "write a scenario's new points in 'set', as a whole number; 0 drops it");

@@ -51,7 +51,7 @@ internal static partial class DeadlineParser
 
     private static string[] TermsOf(string text)
     {
-        string lines = string.Join('\n', MomentParser.Plain(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
+        string lines = string.Join('\n', Typography.Plain(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
         if (UnclearComma().Match(lines) is { Success: true } unclear)
         {
             throw new FormatException(

@@ -142,7 +142,7 @@ internal sealed partial class RosterColumns
     }
 
     /// <summary>Returns the name of the zone in a column's heading; empty if it has none.</summary>
-    public string ZoneOf(int column) => ZoneName().Matches(MomentParser.Plain(Header[column]))
+    public string ZoneOf(int column) => ZoneName().Matches(Typography.Plain(Header[column]))
         .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Groups["short"].Value))?.Value ?? "";
 
     /// <summary>Gives a time without a zone the one in its column's heading, as in 'Submitted (UTC)'.</summary>
@@ -183,7 +183,7 @@ internal sealed partial class RosterColumns
     // lowest rank. A remark may change the meaning of a time, so such a column is not used for one, and raises questions instead.
     private IEnumerable<(string Heading, int Column, int Rank, Func<RosterField, bool> Fits)> ReadingsOf(int column, LabNames labs)
     {
-        string heading = MomentParser.Plain(Header[column]);
+        string heading = Typography.Plain(Header[column]);
         string[] words = labs.WordsBesideOwn(ZoneOf(column) is [_, ..] zone ? heading.Replace(zone, " ") : Header[column]);
         int rank = labs.NamesOwn(Header[column]) ? 0 : 2;
         if (labs.NamesOwnParts(Header[column]))

@@ -97,7 +97,7 @@ internal static class RosterWords
     /// <summary>Whether a cell says 'none', with a word, a zero or dashes. Any other symbol, such as ✓, may say something else.</summary>
     public static bool IsNone(string cell)
     {
-        string text = MomentParser.Plain(cell).Trim('(', ')', '[', ']', '<', '>', '.').ToLowerInvariant();
+        string text = Typography.Plain(cell).Trim('(', ')', '[', ']', '<', '>', '.').ToLowerInvariant();
         return Nones.Contains(text) || text.All(letter => "0.,:-—―_/ ".Contains(letter, StringComparison.Ordinal));
     }
 

@@ -63,6 +63,7 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     [GeneratedRegex("(?<![0-9])20[0-9]{2}(?![0-9])", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Year();
 
+    // For example, '10 hours' or '48h'.
     [GeneratedRegex(@"[0-9]+ ?\p{L}+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Amount();
 }

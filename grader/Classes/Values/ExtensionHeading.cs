@@ -45,19 +45,20 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         if (OtherDays().IsMatch(text)) return new(Unit: null) { HasOtherDays = true };
 
         var mentions = MentionsIn(text);
-        TimeUnit[] named = [.. mentions.Where(one => one.IsCertain).Select(one => one.Unit).Distinct()];
+        TimeUnit[] named = [.. mentions.Where(mention => mention.IsCertain).Select(mention => mention.Unit).Distinct()];
         if (named is [var only]) return new(only) { NamesUnit = true };
         if (named.Length > 1) return new(Unit: null);
         if (DateRequest().IsMatch(text)) return new(Unit: null) { AsksForDate = true };
 
-        bool suggestsOtherUnit = mentions.Exists(one => one.Unit != TimeUnit.Day || one.IsAmount) || OtherMeasure().IsMatch(text);
+        bool suggestsOtherUnit = mentions.Exists(mention => mention.Unit != TimeUnit.Day || mention.IsAmount)
+            || OtherMeasure().IsMatch(text);
         return suggestsOtherUnit ? new(Unit: null) : new(TimeUnit.Day) { IsQuestion = Question().IsMatch(text) };
     }
 
     // 'ExtraHours_week2' becomes 'extra hours week 2'.
     private static string Spaced(string heading)
     {
-        string withoutPart = PartD().Replace(MomentParser.Plain(heading), " ");
+        string withoutPart = PartD().Replace(Typography.Plain(heading), " ");
         string withChineseWords = ChineseUnit().Replace(withoutPart, " $0 ");
         return Gap().Replace(withChineseWords, " ").ToLowerInvariant();
     }
@@ -69,14 +70,16 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         return [.. mentions.OfType<Mention>()];
     }
 
+    // Whether a word is meant as the unit depends on its neighbors, which are empty at the ends of the heading. The 'h' is certain in
+    // 'extension (h)', but is an amount in '48 h extension'.
     private static Mention? MentionOf(string before, string word, string after)
     {
         if (TimeUnit.Of(word) is not { } unit) return MentionWithin(word);
         if (before.Any(char.IsAsciiDigit)) return new(unit, IsCertain: false) { IsAmount = true };
 
         bool endsPhrase = after is "" or "(" or ")" or "[" or "]" or ",";
-        bool isAnnounced = !before.Any(char.IsLetter) || BeforeUnits.Contains(before);
-        if (UncertainAnywhere.Contains(word)) return new(unit, IsCertain: endsPhrase && isAnnounced);
+        bool isWhereUnitsStand = !before.Any(char.IsLetter) || BeforeUnits.Contains(before);
+        if (UncertainAnywhere.Contains(word)) return new(unit, IsCertain: endsPhrase && isWhereUnitsStand);
         if (UncertainBeforeWords.Contains(word)) return new(unit, IsCertain: endsPhrase || before == "in");
 
         bool listsWeeks = unit == TimeUnit.Week && after.Any(char.IsAsciiDigit);
@@ -99,13 +102,16 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     [GeneratedRegex(@"(?<!\p{L})D(?!\p{L})", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex PartD();
 
+    // Chinese has no spaces, so its units must be cut out of a heading such as '延期天数'.
     [GeneratedRegex("周数|週數|[周週天]|小[时時]|分[钟鐘]", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ChineseUnit();
 
+    // The places between words: separators, and the changes within 'ExtraHours', 'week2' and '48h'.
     [GeneratedRegex(
         @"[\s_-]+|(?<=\p{Ll})(?=\p{Lu})|(?<=\p{L})(?=[0-9])|(?<=[0-9])(?=\p{L})", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Gap();
 
+    // A word, a number, or any other sign but a dot.
     [GeneratedRegex(@"\p{L}+|[0-9]+|[^\s.]", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Token();
 
@@ -117,6 +123,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Remark();
 
+    // For example, 'working days', 'half days' or 'excl. weekends'.
     [GeneratedRegex(
         @"\b(working|work|business|school|class|teaching|half) ?(day|hour)s?\b|\bweek ?days|(werk|wochen|arbeits|schul|halb|halbe )tag"
         + @"|\b(excl\w*|without|w/o|no|ohne)\.? (weekend|wochenend)|ouvr(é|able)|hábil|laborable|lectivo|工作 ?[日天]|半 天",
@@ -124,6 +131,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex OtherDays();
 
+    // A measure that is no TimeUnit, as in 'Extension (months)', 'Extension (%)' or 'Number of extensions'.
     [GeneratedRegex(
         @"\b(months?|monaten?|mois|meses|fortnights?|seconds|secs|sekunden|secondes|segundos|percent(age)?|prozent|points|factor"
         + @"|multiplier|tokens?|number of|count|anzahl)\b|[%×秒]|#(?! ?[0-9])|[个個]月|[月次][数數]|\(月\)",
@@ -140,10 +148,11 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DateRequest();
 
+    // For example, 'Extension?' or 'Has extension'.
     [GeneratedRegex(@"\?|\b(yes|ja|has|y/n|0/1|1/0)\b|是否", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Question();
 
-    /// <summary>A word of a heading that may be a unit.</summary>
+    /// <summary>A word of a heading that may be a unit. An uncertain one is never used, but may keep days from being assumed.</summary>
     private sealed record Mention(TimeUnit Unit, bool IsCertain)
     {
         /// <summary>Whether the word follows a number, as in '48 hours'.</summary>

@@ -18,21 +18,11 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     private const string After = @"( ?(?<half>[ap])\.? ?m\b\.?)";
     private const string Uhr = @"( ?Uhr\b)";
 
-    private string _rest = Plain(text);
-
-    /// <summary>Replaces the wide, narrow and typographic forms of ASCII characters, and removes invisible ones.</summary>
-    public static string Plain(string text) => string.Concat(Names.Narrow(text)
-        .Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
-        .Select(letter => letter switch
-        {
-            '−' or '–' or '‑' => '-',
-            not '\n' when char.IsWhiteSpace(letter) => ' ',
-            _ => letter,
-        })).Trim();
+    private string _rest = Typography.Plain(text);
 
     /// <summary>Returns the order of day and month that a date shows.</summary>
     public static DateOrder OrderOf(string text) =>
-        text.Length <= LengthMax && YearLast().Match(Plain(text)) is { Success: true } date ? OrderOf(date) : DateOrder.Unknown;
+        text.Length <= LengthMax && YearLast().Match(Typography.Plain(text)) is { Success: true } date ? OrderOf(date) : DateOrder.Unknown;
 
     /// <inheritdoc cref="Moment.Parse"/>
     public Moment Parse()
@@ -92,7 +82,7 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     {
         if (name.Equals("midnight", StringComparison.OrdinalIgnoreCase))
             throw new FormatException("'midnight' may be the start or the end of the day; write 00:00 or 23:59");
-        if (!hasTime && name[0] is '+' or '-' && UnclearOffset().IsMatch(Plain(text)))
+        if (!hasTime && name[0] is '+' or '-' && UnclearOffset().IsMatch(Typography.Plain(text)))
             throw new FormatException($"'{name}' after a date may be days, a time of day or a time zone; write them as in 2026-10-15 23:59 UTC+2");
         return Zones.Find(name, clock);
     }

@@ -10,7 +10,7 @@ internal static partial class PointsText
     /// <returns>The number; null if the text is not one, or is ambiguous, as <c>1,000</c> is.</returns>
     public static decimal? Read(string text)
     {
-        string plain = MomentParser.Plain(text);
+        string plain = Typography.Plain(text);
         if (Exponent().IsMatch(plain))
             return Round(decimal.Parse(plain.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture));
         var match = Form().Match(plain);

@@ -31,7 +31,7 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
     /// <summary>Reads a text that consists of one number and at most one known unit; returns null for any other text.</summary>
     public static WrittenDuration? Read(string text)
     {
-        var match = Form().Match(MomentParser.Plain(text));
+        var match = Form().Match(Typography.Plain(text));
         string word = match.Groups["unit"].Value;
         var unit = TimeUnit.Of(word);
         bool isUnknownUnit = word.Length > 0 && unit is null;
@@ -66,6 +66,7 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
         throw Unclear($"{reason}; {WriteUnitOrDate}");
     }
 
+    // For example, 18.10 may be the 18th of October, but 1.5 is a usual number of days.
     private bool MayBeDate(TimeUnit unit, ExtensionHeading heading)
     {
         int whole = (int)Count;
@@ -77,6 +78,7 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
         return !isUsualCount && isWrittenLikeDate && IsDayAndMonth(whole, int.Parse(Decimals, CultureInfo.InvariantCulture));
     }
 
+    // For example, 1.30 may be an hour and 30 minutes. But 1.50 and 1.25 are usual fractions, and no hour has the 80 minutes of 1.80.
     private bool MayHaveMinutes() => !IsInQuarters && Decimals is [<= '5', '0' or '5'];
 
     private FormatException Unclear(string problem) => new($"'{Text}' {problem}");

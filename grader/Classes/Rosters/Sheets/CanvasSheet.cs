@@ -74,7 +74,7 @@ internal sealed partial class CanvasSheet : GradeSheet
     public override IEnumerable<int> Kept(GradeColumn assignment) => Indexes(StudentColumns).Append(assignment.Index);
 
     private static bool IsPointsPossible(TableRow row) =>
-        row.Cells.Any(cell => MomentParser.Plain(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
+        row.Cells.Any(cell => Typography.Plain(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
 
     private IEnumerable<int> Indexes(params string[] names) => names.Select(name => Columns.IndexOf(name)).OfType<int>();
 

@@ -1,0 +1,17 @@
+using System.Globalization;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Undoes what keyboards, word processors and web pages do to a text, so that a parser needs to know only one spelling.</summary>
+internal static class Typography
+{
+    /// <summary>Replaces the wide, narrow and typographic forms of ASCII characters, and removes invisible ones.</summary>
+    public static string Plain(string text) => string.Concat(Names.Narrow(text)
+        .Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
+        .Select(letter => letter switch
+        {
+            '−' or '–' or '‑' => '-',
+            not '\n' when char.IsWhiteSpace(letter) => ' ',
+            _ => letter,
+        })).Trim();
+}
