@@ -74,7 +74,7 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
 
         var exactColumn = Only(columns.Where(column => Names.Letters(column.Name) == Names.Letters(lineName)));
         var partsColumn = Only(plain.Where(column => column.IsForParts(byLabName)));
-        var looseColumn = Only(plain.Where(column => byLineName.NamesOwn(column.Name) && !parts.AreNotMeantBy(column.Name, labName)));
+        var looseColumn = Only(plain.Where(column => byLineName.NamesOwn(column.Name) && parts.MayBeMeantBy(column.Name, labName)));
 
         // A line without a name is called like the lab, even if it has only some parts.
         bool partsComeFirst = lineName == labName && !lab.IsWhole;

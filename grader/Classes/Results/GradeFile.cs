@@ -64,7 +64,7 @@ internal sealed partial class GradeFile
             + "export it again, and keep the headings of its columns");
         var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, labs, column);
         sheet.Check(path.Shown, chosen);
-        bool isByWeek = !labs.Parts.IsWhole || labs.Parts.AnnouncedIn(chosen.Name, labs.Own).Length > 0;
+        bool isByWeek = !labs.Parts.IsWhole || labs.Parts.ClearlyNamedIn(chosen.Name, labs.Own).Length > 0;
         bool isGuess = column is null && isByWeek && sheet is not MoodleSheet && !labs.Parts.AreNamedBy(chosen.Name, labs.Own);
         string warning = $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(chosen.Heading)}', which may be for "
             + "other work. Confirm it or choose another with --grade-column.";

@@ -33,7 +33,7 @@ internal sealed record LabNames(string Own, IReadOnlyList<string> All)
     // A name may have other spaces and hyphens, as in 'KeyValue'.
     private static bool Has(string text, string lab) => Names.PartsOf(text).Any(part => Names.Letters(text[part]) == Names.Letters(lab));
 
-    private string[] PartsIn(string heading) => !Parts.IsWhole && NamesOwn(heading) ? Parts.AnnouncedIn(heading, Own) : [];
+    private string[] PartsIn(string heading) => !Parts.IsWhole && NamesOwn(heading) ? Parts.ClearlyNamedIn(heading, Own) : [];
 
     // One lab's name may be a part of another's.
     private string[] In(string heading)

@@ -4,29 +4,32 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>A column of a grade file that can take points.</summary>
-/// <param name="Index">The column's index.</param>
-/// <param name="Heading">The whole heading.</param>
-/// <param name="Name">The assignment's name.</param>
+/// <param name="Heading">The whole heading, such as Canvas's 'Raft (4711)'.</param>
+/// <param name="Name">The assignment's name, such as 'Raft'.</param>
 /// <param name="Id">The assignment's number on the platform; empty if the heading has none.</param>
 /// <param name="Possible">The assignment's maximum points, as the file has them; empty if it has none.</param>
 internal sealed record GradeColumn(int Index, string Heading, string Name, string Id, string Possible)
 {
-    /// <summary>Lists the columns that may be the lab's. The only column may have any name but that of another lab or part.</summary>
-    /// <param name="columns">All columns that can take points.</param>
-    /// <param name="labs">The labs.</param>
-    /// <param name="chosen">The name or number that the instructor gave; null to look for the lab's.</param>
+    /// <summary>Lists the columns that may be the lab's.</summary>
+    /// <remarks>A column that names another lab fits only if the instructor chooses it. The first rule that finds a column decides. For
+    /// part B of 'raft', these are: the lab with the graded parts ('Raft B'), the lab's name alone ('Raft'), and a looser name
+    /// ('Lab 3: Raft').</remarks>
+    /// <param name="chosen">The name or number that the instructor gave, which replaces all rules; null if there is none.</param>
     public static GradeColumn[] Fitting(IReadOnlyList<GradeColumn> columns, LabNames labs, string? chosen)
     {
         if (chosen?.Trim() is { } name)
-            return [.. columns.Where(one => IsSame(one.Heading, name) || IsSame(one.Name, name) || one.Id == name)];
-        GradeColumn[] own = [.. columns.Where(column => !labs.NamesOther(column.Name))];
-        var ofParts = Array.FindAll(own, column => column.IsForParts(labs));
-        if (ofParts.Length > 0 && !labs.Parts.IsWhole) return ofParts;
-        if (Array.FindAll(own, column => IsSame(column.Name, labs.Own)) is [_, ..] exact) return exact;
-        bool hasAnyName = columns is [var only] && !only.Name.Contains(labs.Own, StringComparison.OrdinalIgnoreCase);
-        var found = hasAnyName ? own : Array.FindAll(own, column => Mentions(column.Name, labs.Own));
-        // What is left beside another part's column may be a quiz, so that column still makes the choice ambiguous.
-        return found.All(column => labs.Parts.AreNotMeantBy(column.Name, labs.Own)) ? [] : found;
+            return [.. columns.Where(column => IsSame(column.Heading, name) || IsSame(column.Name, name) || column.Id == name)];
+
+        GradeColumn[] candidates = [.. columns.Where(column => !labs.NamesOther(column.Name))];
+        var withGradedParts = Array.FindAll(candidates, column => !labs.Parts.IsWhole && column.IsForParts(labs));
+        if (withGradedParts.Length > 0) return withGradedParts;
+
+        var withExactName = Array.FindAll(candidates, column => IsSame(column.Name, labs.Own));
+        if (withExactName.Length > 0) return withExactName;
+
+        // Columns for other parts are not dropped one by one. Of 'Raft A' and 'Raft quiz', that would leave only the quiz for part B.
+        var withLooseName = Array.FindAll(candidates, column => column.HasLooseNameOf(labs.Own, isOnlyColumn: columns.Count == 1));
+        return withLooseName.Any(column => labs.Parts.MayBeMeantBy(column.Name, labs.Own)) ? withLooseName : [];
     }
 
     /// <summary>Finds the column that had a heading in an earlier export, even if its name or points have changed.</summary>
@@ -59,11 +62,13 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
         ? heading.EndsWith($"({Id})", StringComparison.Ordinal) || heading.EndsWith($"|{Id}", StringComparison.Ordinal)
         : IsSame(Heading.Split('<')[0], heading.Split('<')[0].Trim());
 
-    // Compares whole words, because one lab's name may be the end of another's.
-    private static bool Mentions(string name, string lab)
+    // The lab's name must be a whole word, because it may be the end of another lab's, as in 'kvraft'. A file's only column may also
+    // lack the name altogether, as 'Project 2' does.
+    private bool HasLooseNameOf(string lab, bool isOnlyColumn)
     {
-        string pattern = $"(?<![a-z0-9_-]){Regex.Escape(lab)}(?![a-z0-9_-])";
-        return Regex.IsMatch(name, pattern, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, TimeSpan.FromMinutes(1));
+        if (isOnlyColumn && !Name.Contains(lab, StringComparison.OrdinalIgnoreCase)) return true;
+        string wholeWord = $"(?<![a-z0-9_-]){Regex.Escape(lab)}(?![a-z0-9_-])";
+        return Regex.IsMatch(Name, wholeWord, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, TimeSpan.FromMinutes(1));
     }
 
     private static bool IsSame(string a, string b) => string.Equals(a.Trim(), b, StringComparison.OrdinalIgnoreCase);
