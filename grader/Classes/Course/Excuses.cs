@@ -57,7 +57,7 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
 
     private static GradeColumn? ColumnThatBatchFilled(IReadOnlyList<GradeColumn> columns, CourseLab lab)
     {
-        string? heading = lab.Results is null ? null : BatchInputs.ColumnIn(lab.Results.Folder);
+        string? heading = lab.Results is null ? null : BatchInputs.FilledColumnIn(lab.Results.Folder);
         return heading is null ? null : GradeColumn.Formerly(columns, heading);
     }
 

@@ -6,22 +6,35 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Records the files that a gradebook was computed from, so that no total is older than they are.</summary>
-/// <remarks>Most files have one row. The grade file has a row for the column that got the scores, then one for each column that the
-/// batch has read or passed over, and last one for all other columns (see <see cref="GradeFileCells"/>).</remarks>
+/// <remarks>
+/// <para>The record is a table. Most files have one row. A grade file is exported again before each upload, so its columns are compared
+/// one by one (see <see cref="GradeFileCells"/>). For example:</para>
+/// <code>
+/// file        hash   column
+/// roster.csv  3f...              a file that counts as a whole
+/// export.csv  9a...  Raft (7)    always first: the column that got the scores, of which only the excuses are hashed
+/// export.csv  c4...  Extension   a column that the batch has read
+/// export.csv         Team        a column that the batch has passed over, which may change
+/// export.csv  e3...  *           always last: what a batch would read in all other columns
+/// </code>
+/// <para>A record without the last row is from a release before 1.18.0 (see <see cref="FormerGradeFileCells"/>).</para>
+/// </remarks>
 internal static class BatchInputs
 {
     /// <summary>The record while a batch runs: it has no files.</summary>
-    public const string Unfinished = "file,hash,column\r\n";
+    public const string Unfinished = Header;
+
+    private const string Header = "file,hash,column\r\n";
 
     /// <summary>Makes the record of a results folder's decisions and adjustments, of other files, and of a grade file, if any.</summary>
     public static string Of(UserPath folder, IEnumerable<UserPath> files, GradeFileUse? gradeFile)
     {
-        var names = files.Select(file => file.RelativeTo(folder)).Prepend(ResultsLayout.Adjustments).Prepend(Decisions.FileName);
-        var ofGrades = gradeFile is null ? [] : InputsOf(folder, gradeFile);
+        string[] names = [Decisions.FileName, ResultsLayout.Adjustments, .. files.Select(file => file.RelativeTo(folder))];
+        var ofColumns = gradeFile is null ? [] : InputsOfColumns(folder, gradeFile);
         // A grade file may also be the roster. It counts as a whole only if the roster is another sheet of it.
-        if (gradeFile?.Columns is not null) names = names.Except([gradeFile.Path.RelativeTo(folder)]);
-        var inputs = names.Distinct().Select(name => new Input(name, HashOfFile(folder, name) ?? "", Column: "")).Concat(ofGrades);
-        return Unfinished + CsvFile.Write(inputs.Select(input => input.Cells));
+        string[] onlyByColumns = gradeFile?.Columns is null ? [] : [gradeFile.Path.RelativeTo(folder)];
+        var ofFiles = names.Except(onlyByColumns).Select(name => new Input(name, HashOfFile(folder, name) ?? "", Column: ""));
+        return Header + CsvFile.Write(ofFiles.Concat(ofColumns).Select(input => input.Cells));
     }
 
     /// <summary>Says why a folder's gradebook is out of date; null if it isn't, or if a release before 1.4.0 wrote it.</summary>
@@ -32,19 +45,19 @@ internal static class BatchInputs
         var inputs = Read(path);
         if (inputs.Count == 0) return "its last batch has not finished";
 
-        var changedFiles = inputs.Where(input => input.Column.Length == 0)
+        var changedFiles = inputs.Where(input => input.IsWholeFile)
             .Where(input => HashOfFile(folder, input.Name) is { } now && now != input.Hash);
-        var changedColumns = inputs.Where(input => input.Column.Length > 0).GroupBy(input => input.Name)
-            .SelectMany(same => Changed(folder.Combine(same.Key), [.. same]));
+        var changedColumns = inputs.Where(input => !input.IsWholeFile).GroupBy(input => input.Name)
+            .SelectMany(file => ChangedColumns(folder.Combine(file.Key), [.. file]));
         return changedFiles.Concat(changedColumns)
             .Select(input => $"{PlainText.Line(input.Name)} has changed since ({path}, line {input.Line})").FirstOrDefault();
     }
 
     /// <summary>Returns the heading of the grade file's column that a folder's last batch has filled; null if it filled none.</summary>
-    public static string? ColumnIn(UserPath folder)
+    public static string? FilledColumnIn(UserPath folder)
     {
         var path = ResultsLayout.Find(folder, ResultsLayout.Inputs);
-        return File.Exists(path) ? Read(path).Select(input => input.Column).FirstOrDefault(heading => heading.Length > 0) : null;
+        return File.Exists(path) ? Read(path).Find(input => !input.IsWholeFile)?.Column : null;
     }
 
     private static List<Input> Read(UserPath path)
@@ -55,7 +68,7 @@ internal static class BatchInputs
         Input InputIn(TableRow row) => new(columns.Text(row, "file"), columns.Cell(row, "hash"), columns.Text(row, "column"), row.Line);
     }
 
-    private static List<Input> InputsOf(UserPath folder, GradeFileUse use)
+    private static List<Input> InputsOfColumns(UserPath folder, GradeFileUse use)
     {
         var cells = new GradeFileCells(use.Sheet);
         string[] read = use.Columns is null ? [] : [.. cells.HeadingsReadBy(use.Columns)];
@@ -67,18 +80,19 @@ internal static class BatchInputs
         Input InputOf(string heading, int row) => new(name, ignored.Contains(heading) ? "" : HashOfRow(cells, headings, row), heading);
     }
 
-    // A file that is gone can't be compared, and a column without a hash doesn't count.
-    private static IEnumerable<Input> Changed(UserPath gradeFile, Input[] inputs)
+    // A file that is gone can't be compared. If the file is no grade file any more, all of its columns have changed.
+    private static IEnumerable<Input> ChangedColumns(UserPath gradeFile, Input[] inputs)
     {
         if (IsGone(gradeFile)) return [];
         if (GradeSheet.Of(Table.Read(gradeFile)) is not { } sheet) return inputs;
 
         string[] headings = [.. inputs.Select(input => input.Column)];
-        if (!headings.Contains(GradeFileCells.OtherColumns))
+        bool isOfOlderRelease = !headings.Contains(GradeFileCells.OtherColumns);
+        if (isOfOlderRelease)
             return inputs.Where(input => input.Hash != HashOf(FormerGradeFileCells.In(sheet, input.Column)));
 
         var cells = new GradeFileCells(sheet);
-        return inputs.Where((input, row) => input.Hash.Length > 0 && input.Hash != HashOfRow(cells, headings, row));
+        return inputs.Where((input, row) => !input.IsPassedOver && input.Hash != HashOfRow(cells, headings, row));
     }
 
     private static string HashOfRow(GradeFileCells cells, string[] headings, int row) => headings[row] switch
@@ -88,7 +102,8 @@ internal static class BatchInputs
         var read => HashOf(cells.In(read)),
     };
 
-    // Of the two tables, only what the instructor has filled in counts. A file that is gone can't be compared.
+    // Of the decisions and adjustments, only what the instructor has filled in counts, and of a lab's file, only the points and parts.
+    // Any other file counts byte for byte. Returns null for a file that is gone, and so can't be compared.
     private static string? HashOfFile(UserPath folder, string name)
     {
         var file = folder.Combine(name);
@@ -115,15 +130,18 @@ internal static class BatchInputs
     private static IEnumerable<string> PointsIn(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
         .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);
 
+    /// <summary>A row of the record. Only one that was read from the file has a line.</summary>
     private sealed record Input(string Name, string Hash, string Column, int Line = 0)
     {
+        public bool IsWholeFile => Column.Length == 0;
+
+        public bool IsPassedOver => !IsWholeFile && Hash.Length == 0;
+
         public string[] Cells => [CsvFile.Plain(Name), Hash, CsvFile.Plain(Column)];
     }
 }
 
 /// <summary>How a batch has used a grade file.</summary>
-/// <param name="Path">The file.</param>
-/// <param name="Sheet">Its content.</param>
 /// <param name="Filled">The heading of the column that gets the scores.</param>
 /// <param name="Columns">The columns as the batch has read them; null if it read the students from another sheet of the file.</param>
 internal sealed record GradeFileUse(UserPath Path, GradeSheet Sheet, string Filled, RosterColumns? Columns);

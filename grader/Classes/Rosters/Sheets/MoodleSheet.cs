@@ -4,9 +4,30 @@ using Labs.Grader.Files;
 namespace Labs.Grader.Classes;
 
 /// <summary>The grading worksheet of an assignment in Moodle.</summary>
-/// <remarks>Its headings are in the instructor's language, so columns with unknown names are found by their content.</remarks>
+/// <remarks>
+/// <para>Its headings are in the instructor's language. If one is unknown, the column is found by its content, or by its place in this
+/// order, which is the same in all languages:</para>
+/// <code>
+/// Identifier                   Participant 70
+/// Full name                    Ana Lima
+/// Email address                ana@example.edu
+/// Status                       Submitted for grading - 2 days late
+/// (three dates, only if the assignment has overrides: when submissions open, are due, and close)
+/// Grade                        9.33
+/// Maximum Grade                10.00
+/// Grade can be changed         Yes
+/// Last modified (submission)   Thursday, 15 October 2026, 9:30 PM
+/// Last modified (grade)        -
+/// Feedback comments
+/// </code>
+/// <para>A column's index is null if the column was not found, and so is any index that is computed from it.</para>
+/// </remarks>
 internal sealed partial class MoodleSheet : GradeSheet
 {
+    // A row with fewer headings is not taken for the header.
+    private const int HeadingsMin = 4;
+
+    // A date with a time of day has at least this many digits.
     private const int TimeDigitsMin = 6;
 
     private static readonly string[] Identifiers = ["Identifier", "ID", "Identifiant", "Identificador", "Identificativo"];
@@ -25,39 +46,46 @@ internal sealed partial class MoodleSheet : GradeSheet
     {
         _id = columns.IndexOf(Identifiers) ?? 0;
         _students = [.. columns.Rows.Where(row => Participant().IsMatch(row[_id].Trim()))];
-        var all = Enumerable.Range(0, columns.Head.Cells.Count).Select(column => (int?)column).ToArray();
-        // The maximum is the same in all rows, and the grade comes right before it.
-        _maximum = columns.IndexOf(Maximums) ?? all.Skip(1).LastOrDefault(
-            column => _students.Select(row => PointsText.Read(row[column!.Value])).Distinct().ToArray() is [> 0]);
-        _email = all.FirstOrDefault(column => _students.All(row => Address().IsMatch(row[column!.Value].Trim())));
+        int[] all = [.. Enumerable.Range(0, columns.Head.Cells.Count)];
+        // The first column can't have the maximum, because the grade comes before it.
+        _maximum = columns.IndexOf(Maximums) ?? all.Skip(1).Where(HasSamePointsInAllRows).Cast<int?>().LastOrDefault();
+        _email = all.Where(HasAddressInAllRows).Cast<int?>().FirstOrDefault();
     }
 
     public override string Platform => "Moodle";
 
     public override IReadOnlyList<GradeColumn> Assignments =>
-        (Columns.IndexOf(Grades) ?? _maximum - 1) is { } grade ? [new(grade, Columns.Head[grade], Columns.Head[grade], "", Maximum)] : [];
+        GradeIndex is { } grade ? [new(grade, Columns.Head[grade], Columns.Head[grade], "", Maximum)] : [];
 
-    // The time of the submission comes before that of the grade.
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
     [
         (RosterField.Id, _id),
-        (RosterField.Name, _email == _id + 2 ? _id + 1 : null),
+        (RosterField.Name, NameIndex),
         (RosterField.Email, _email),
         (RosterField.Group, Columns.IndexOf("Groupe", "Grupo", "Gruppo", "Groep")),
-        (RosterField.Submitted, Times is [.., var submitted, _] ? submitted : null),
+        (RosterField.Submitted, SubmissionTimeIndex),
     ];
 
+    // Under an unknown heading, the status may be in any column between the id and the grade.
     public override IReadOnlyList<int> StatusColumns => field ??=
-        Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status ? [status]
-        : [.. Enumerable.Range(0, Assignments is [var grade] ? grade.Index : 0).Where(column => column > _id && column != _email)];
+        Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status
+            ? [status]
+            : [.. Enumerable.Range(0, GradeIndex ?? 0).Where(column => column > _id && column != _email)];
 
     /// <summary>The column with each student's due date; null if the assignment has no overrides.</summary>
-    /// <remarks>Overrides add three columns after the status: when submissions open, are due, and close.</remarks>
-    public int? DueColumn => (StatusColumns is [var status] ? status : _email + 1) + 2 is { } due
-        && Assignments is [var grade] && due + 1 < grade.Index ? due : null;
+    public int? DueColumn
+    {
+        get
+        {
+            int? status = StatusColumns is [var only] ? only : _email + 1;
+            int? due = status + 2;
+            int? closing = status + 3;
+            return closing < GradeIndex ? due : null;
+        }
+    }
 
     public override bool IsCertain =>
-        HasParticipants() && (HasKnownWord() || Columns.IndexOf(Maximums) is not null || HasLayoutOfWorksheet());
+        HasParticipants() && (HasKnownWordForParticipant() || Columns.IndexOf(Maximums) is not null || HasLayoutOfWorksheet());
 
     public override IReadOnlyList<string> ExactNames => ["Identifier", "Grade", "Last modified (grade)"];
 
@@ -66,11 +94,20 @@ internal sealed partial class MoodleSheet : GradeSheet
     private string Maximum =>
         _maximum is { } column ? _students.Select(row => row[column].Trim()).FirstOrDefault(cell => cell.Length > 0, "") : "";
 
-    // The time of the last grade, which Moodle requires, has the last heading with parentheses in all languages.
-    private int? LastModified => Times is [.., var last] ? last : null;
+    private int? NameIndex => _email == _id + 2 ? _id + 1 : null;
 
-    // The instructor may have added columns such as 'Extension (LAB)'.
-    private int[] Times => field ??=
+    private int? GradeIndex => Columns.IndexOf(Grades) ?? _maximum - 1;
+
+    private int? LockIndex => Columns.IndexOf(Locks) ?? _maximum + 1;
+
+    private int? SubmissionTimeIndex => TimeColumns is [.., var submission, _] ? submission : null;
+
+    // Moodle requires this column in the file to import.
+    private int? GradeTimeIndex => TimeColumns is [.., var last] ? last : null;
+
+    // In all languages, the two times have the last headings that end in a parenthesis. The instructor may have added other such
+    // headings, as in 'Extension (LAB)' or 'Team (LAB)', which are left out.
+    private int[] TimeColumns => field ??=
     [
         .. from column in Columns.Head.Cells.Index()
            where column.Item.Trim() is [.., ')' or '）'] && !RosterWords.SuggestsExtension(column.Item, cell: "")
@@ -81,9 +118,9 @@ internal sealed partial class MoodleSheet : GradeSheet
     /// <summary>Recognizes the file; null if it is not from Moodle.</summary>
     public static GradeSheet? Find(Table table)
     {
-        var columns = NamedColumns.Find(table, head => head.Head.Cells.Count(cell => cell.Trim().Length > 0) >= 4);
+        var columns = NamedColumns.Find(table, head => head.Head.Cells.Count(cell => cell.Trim().Length > 0) >= HeadingsMin);
         if (columns is null || new MoodleSheet(columns) is not { _students.Length: > 0, IsCertain: true } sheet) return null;
-        return sheet.LastModified is not null || columns.IndexOf(Maximums) is not null ? sheet : null;
+        return sheet.GradeTimeIndex is not null || columns.IndexOf(Maximums) is not null ? sheet : null;
     }
 
     public override bool IsStudent(TableRow row) => Participant().IsMatch(row[_id].Trim());
@@ -91,12 +128,14 @@ internal sealed partial class MoodleSheet : GradeSheet
     public override IdKind? KindOf(int column) => column == _id ? IdKind.Moodle : null;
 
     // The columns of comments come last, and importing them would replace newer comments.
-    public override IEnumerable<int> Kept(GradeColumn assignment) => Enumerable
-        .Range(0, LastModified > Math.Max(assignment.Index, _id) ? LastModified.Value + 1 : Columns.Head.Cells.Count)
-        .Where(column => column != Columns.IndexOf("Feedback comments", "Feedback als Kommentar"));
+    public override IEnumerable<int> Kept(GradeColumn assignment)
+    {
+        int count = GradeTimeIndex is { } last && last > Math.Max(assignment.Index, _id) ? last + 1 : Columns.Head.Cells.Count;
+        return Enumerable.Range(0, count).Where(column => column != Columns.IndexOf("Feedback comments", "Feedback als Kommentar"));
+    }
 
     public override string? LockOf(TableRow row, GradeColumn assignment) =>
-        (Columns.IndexOf(Locks) ?? _maximum + 1) is { } column && Noes.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
+        LockIndex is { } column && Noes.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
             ? "The grade is locked in Moodle"
             : base.LockOf(row, assignment);
 
@@ -106,44 +145,33 @@ internal sealed partial class MoodleSheet : GradeSheet
             throw new InputException($"{path} has no maximum grade; set the assignment's grade type to Point, then download it again");
     }
 
-    private bool HasKnownWord() => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null;
+    private bool HasKnownWordForParticipant() => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null;
 
-    // Logins may end in digits, too, but they seldom begin with the same word.
+    private bool HasSamePointsInAllRows(int column) => _students.Select(row => PointsText.Read(row[column])).Distinct().ToArray() is [> 0];
+
+    private bool HasAddressInAllRows(int column) => _students.All(row => Address().IsMatch(row[column].Trim()));
+
+    // Logins may end in digits, too. So an unknown word for 'Participant' counts only if two thirds of the rows have it.
     private bool HasParticipants()
     {
-        int alike = _students.CountBy(row => string.Concat(Names.Letters(row[_id]).Where(char.IsLetter))).Max(word => word.Value);
-        return !HasUniversityIds(_id) && (HasKnownWord() || alike * 3 >= Columns.Rows.Count() * 2);
+        int withSameWord = _students.CountBy(row => string.Concat(Names.Letters(row[_id]).Where(char.IsLetter))).Max(word => word.Value);
+        return !HasUniversityIds(_id) && (HasKnownWordForParticipant() || withSameWord * 3 >= Columns.Rows.Count() * 2);
     }
 
-    // In any language, the status, the grade, its maximum and its lock come before two times. A time that is missing is a dash.
-    private bool HasLayoutOfWorksheet() => Times is [.., var submitted, var graded] && _maximum > _id + 2 && _maximum + 1 < submitted
-        && _students.All(row => row[graded].Trim() == "-" || row[graded].Count(char.IsDigit) >= TimeDigitsMin);
+    private bool HasLayoutOfWorksheet()
+    {
+        if (TimeColumns is not [.., var submissionTime, var gradeTime]) return false;
+        bool hasRoomForStatusAndGrade = _maximum > _id + 2;
+        bool hasRoomForLock = _maximum + 1 < submissionTime;
+        return hasRoomForStatusAndGrade && hasRoomForLock && _students.All(row => IsTimeOrDash(row[gradeTime]));
 
+        static bool IsTimeOrDash(string cell) => cell.Trim() == "-" || cell.Count(char.IsDigit) >= TimeDigitsMin;
+    }
+
+    // For example, 'Participant 70' or 'Teilnehmer/in70'.
     [GeneratedRegex(@"^\p{L}[^0-9]+[0-9]+$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Participant();
 
     [GeneratedRegex(@"^[^@\s]+@[^@\s]+$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Address();
-}
-
-/// <summary>Moodle's name for a student in one assignment, such as <c>Participant 501</c>.</summary>
-internal static class MoodleParticipant
-{
-    private static readonly string[] Words =
-    [
-        "participant", "participante", "partecipante", "teilnehmerin", "teilnehmer", "deelnemer", "uczestnik", "deltagare", "deltaker",
-        "участник", "参与者", "参与人", "參與者", "参加者", "참여자",
-    ];
-
-    /// <summary>Whether a text is the word for a participant, in some language.</summary>
-    public static bool IsWord(string text) => Words.Contains(Names.Letters(text));
-
-    /// <summary>Returns the number in a cell of a grading worksheet; null if the cell has another form.</summary>
-    /// <param name="cell">The cell.</param>
-    /// <param name="isAnyWord">Whether the cell is known to be a participant's, so that its language doesn't matter.</param>
-    public static string? NumberIn(string cell, bool isAnyWord = false)
-    {
-        string word = cell.TrimEnd(['0', '1', '2', '3', '4', '5', '6', '7', '8', '9']);
-        return word.Length < cell.Length && (isAnyWord || IsWord(word)) ? cell[word.Length..] : null;
-    }
 }
