@@ -74,10 +74,10 @@ internal sealed class ClassOptions
         var columns = options.Columns.Where(column => file is null || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary();
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
         bool areSame = file is not null && gradeFile is not null && RealPath.AreSame(file, gradeFile);
-        var ofGrades = options with { Columns = columns, Sheet = null, TakesScores = true, IsBesideRoster = file is not null };
+        var ofGrades = options with { Columns = columns, Sheet = null, TakesScores = true, IsGradeFileBesideRoster = file is not null };
         var grades = gradeFile is null || areSame ? null : RosterFile.Read(gradeFile, ofGrades);
         bool hasExtensions = grades?.Members.Any(member => member.Extensions.Count + member.UnreadExtensions.Count > 0) == true;
-        var ofRoster = options with { TakesScores = areSame, IsBesideExtensions = hasExtensions };
+        var ofRoster = options with { TakesScores = areSame, GradeFileHasExtensions = hasExtensions };
         var roster = file is null ? Roster.None : RosterFile.Read(file, ofRoster);
         var gradeFileColumns = areSame && options.Sheet is null ? roster.Columns : grades?.Columns;
         if (grades is not null) roster = roster.With(grades);

@@ -59,7 +59,7 @@ internal sealed class GradeFileCells(GradeSheet sheet)
         var units = extensions.SelectMany(columns.UnitColumnsOf)
             .Where(column => RosterWords.IsOfUnits(columns.Header[column]) || TimeUnit.Of(Names.Letters(row[column])) is not null);
         var labs = extensions.Where(column => row[column].Length > 0).SelectMany(column => columns.OtherLabsIn(row, column));
-        return new RosterRow("", row, columns).PossibleExtensions(sparse: []).Concat(units).Concat(labs);
+        return ExtensionReader.SuggestiveColumnsIn(new RosterRow("", row, columns), columns).Concat(units).Concat(labs);
     }
 
     // The order of the rows is no change.
@@ -72,7 +72,10 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     private string TextOf(TableRow row, int column)
     {
         bool isStatus = sheet.StatusColumns.Contains(column) && !_usual.Used.Contains(column);
-        return isStatus ? string.Join('|', new RosterRow("", row, _usual).LastingRemarksIn(column)) : row[column].Trim();
+        if (!isStatus) return row[column].Trim();
+
+        var student = new RosterRow("", row, _usual);
+        return string.Join('|', student.Status.LastingRemarksIn(column, hasSubmissionTime: student[RosterField.Submitted].Length > 0));
     }
 
     private string IdsIn(TableRow row) =>

@@ -3,35 +3,31 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The columns of a roster that have extensions: the week's, the lab's, and the general one.</summary>
+/// <summary>The columns of a roster that have extensions, in the order in which they count.</summary>
+/// <remarks>For example, part B of 'raft' is graded. A student's extension is in 'Extension (raft B)'. If that cell is empty, it is in
+/// 'Extension (raft)', and if that is empty, too, in 'Extension'. Each of these is a <i>level</i>, with a wider scope than the
+/// last.</remarks>
 internal sealed class ExtensionColumns
 {
     private readonly TableRow _header;
     private readonly RosterOptions _options;
 
     /// <summary>Finds the columns to which an empty cell falls back.</summary>
-    /// <param name="header">The roster's header.</param>
-    /// <param name="options">The instructor's options.</param>
-    /// <param name="first">The columns that come first: those that the instructor has named, or the most specific ones.</param>
-    /// <param name="known">All columns with a known heading, the preferred heading first.</param>
-    public ExtensionColumns(TableRow header, RosterOptions options, int[] first, (string Heading, int Column)[] known)
+    /// <param name="firstLevel">The columns that the instructor has named, or else those with the narrowest scope.</param>
+    /// <param name="matches">The columns that match a known heading for extensions, with that heading, the preferred one first.</param>
+    public ExtensionColumns(TableRow header, RosterOptions options, int[] firstLevel, (string Heading, int Column)[] matches)
     {
         _header = header;
         _options = options;
-        var wider =
-            from one in known
-            where first.Length > 0 && ScopeOf(one.Column) > ScopeOf(first[0])
-            group one by ScopeOf(one.Column) into level
-            orderby level.Key
-            select level.Where(one => one.Heading == level.First().Heading).Select(one => one.Column).Distinct().ToArray();
-        Levels = first.Length == 0 ? [] : [first, .. wider];
-        var unused = known.Select(one => one.Column).Except(Levels.SelectMany(level => level));
+        Levels = firstLevel.Length == 0 ? [] : [firstLevel, .. LevelsWiderThan(ScopeOf(firstLevel[0]), matches)];
+        var unused = matches.Select(match => match.Column).Except(Levels.SelectMany(level => level));
         SwitchedOff = options.Columns.ContainsKey(RosterField.ExtraDays) ? [.. unused] : [];
     }
 
+    /// <summary>What the extensions in a column are for, the narrowest first.</summary>
     private enum Scope
     {
-        Week,
+        GradedParts,
         Lab,
         Course,
     }
@@ -42,29 +38,43 @@ internal sealed class ExtensionColumns
     /// <summary>The columns that look like extensions, but that an option has switched off.</summary>
     public IReadOnlyList<int> SwitchedOff { get; }
 
-    /// <summary>Says how to answer the question about a cell that may be an extension. No answer switches off another column.</summary>
-    /// <param name="column">The cell's column.</param>
-    /// <param name="isOnlyOne">Whether no other column has such a cell. The option would silence those, too.</param>
-    public string AdviceOn(int column, bool isOnlyOne)
+    /// <summary>Says how to answer the question about a cell in an unknown column that may be an extension.</summary>
+    /// <remarks>Editing the cells always works. The option <c>--roster-column</c> is suggested only if it can't hide other
+    /// extensions.</remarks>
+    /// <param name="isOnlyDoubtfulColumn">Whether no other column has such a cell. The option would silence the questions about
+    /// those.</param>
+    public string AdviceOn(int column, bool isOnlyDoubtfulColumn)
     {
+        string doubtful = HeadingOf(column);
         string used = Levels is [[var first, ..], ..] ? HeadingOf(first) : "";
-        string target = used.Length > 0 ? $"the column '{used}'" : "a new column 'extension'";
-        string advice = $"move each extension to {target}, and clear each cell that has none";
+        bool hasUsedColumn = used.Length > 0;
+        string target = hasUsedColumn ? $"the column '{used}'" : "a new column 'extension'";
+        string editing = $"move each extension to {target}, and clear each cell that has none";
 
-        // Without a heading, the option also applies to the grade file.
-        bool isSafe = isOnlyOne && !_options.IsBesideRoster && (used.Length > 0 || !_options.IsBesideExtensions);
-        if (!isSafe) return advice;
+        // To ignore the doubtful column, the option names the used one. If there is none, its heading is empty, and such an option
+        // switches off the grade file's extensions, too.
+        bool wouldSwitchOffGradeFile = !hasUsedColumn && _options.GradeFileHasExtensions;
+        if (!isOnlyDoubtfulColumn || _options.IsGradeFileBesideRoster || wouldSwitchOffGradeFile) return editing;
 
-        string ignoring = $"{_options.ArgumentsWith(RosterField.ExtraDays, used)} to ignore '{HeadingOf(column)}'";
-        string reading = $"{_options.ArgumentsWith(RosterField.ExtraDays, HeadingOf(column))} to read that column";
-        return used.Length > 0 ? $"{advice}; or add {ignoring}" : $"{advice}; or add {reading}, or {ignoring}";
+        string ignoring = $"{_options.ArgumentsWith(RosterField.ExtraDays, used)} to ignore '{doubtful}'";
+        string reading = $"{_options.ArgumentsWith(RosterField.ExtraDays, doubtful)} to read that column";
+        return hasUsedColumn ? $"{editing}; or add {ignoring}" : $"{editing}; or add {reading}, or {ignoring}";
     }
+
+    // Of the columns of one scope, only those with the preferred heading are used.
+    private IEnumerable<int[]> LevelsWiderThan(Scope scope, (string Heading, int Column)[] matches) =>
+        from match in matches
+        where ScopeOf(match.Column) > scope
+        group match by ScopeOf(match.Column) into level
+        orderby level.Key
+        let preferred = level.First().Heading
+        select level.Where(match => match.Heading == preferred).Select(match => match.Column).Distinct().ToArray();
 
     private string HeadingOf(int column) => PlainText.Line(_header[column].Trim());
 
     private Scope ScopeOf(int column)
     {
-        if (_options.Labs.NamesOwnParts(_header[column])) return Scope.Week;
+        if (_options.Labs.NamesOwnParts(_header[column])) return Scope.GradedParts;
         return _options.Labs.NamesOwn(_header[column]) ? Scope.Lab : Scope.Course;
     }
 }

@@ -39,7 +39,7 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     public IReadOnlyList<RosterStudent> OtherRows { get; init; } = [];
 
     /// <summary>Why another row may be the same student, with the login of that row; null for most.</summary>
-    public (string Login, string Doubt)? Twin { get; init; }
+    public (string Login, string Doubt)? PossibleDuplicate { get; init; }
 
     /// <summary>The time of the student's submission, if the roster has it.</summary>
     public Moment? HandedInAt { get; init; }

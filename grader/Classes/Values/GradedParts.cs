@@ -4,7 +4,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>The parts of a lab that a batch grades. A gradebook may have a column for each, so this tells which columns fit.</summary>
 /// <remarks>
-/// <para>A column fits unless its name mentions other parts (see <see cref="PartMentions"/>). For a lab 'raft' with the parts A to C:</para>
+/// <para>A column fits unless its name mentions other parts (see <see cref="PartMentions"/>). For a lab 'raft' with the parts A to
+/// C:</para>
 /// <code>
 /// graded  column                 fits  why
 /// B       Raft                   yes   It mentions no part.
@@ -38,7 +39,8 @@ internal sealed record GradedParts(IReadOnlyList<LabPart> All, IReadOnlyList<str
     public bool AreNamedBy(string name, string lab) =>
         Graded.Count > 0 && BelievedLetters(new PartMentions(name, lab, All)).ToHashSet().SetEquals(Graded);
 
-    /// <summary>Whether a column fits the graded parts. Letters decide; only a name without any is searched for titles and numbers.</summary>
+    /// <summary>Whether a column fits the graded parts. Letters decide; only a name without any is searched for titles and
+    /// numbers.</summary>
     public bool MayBeMeantBy(string name, string lab)
     {
         var mentions = new PartMentions(name, lab, All);

@@ -50,7 +50,7 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
             match = match with { Doubt = $"the {match.By} matches, but the name differs" };
         if (match.Rows.Count == 0) match = InParts(author);
         if (match.Rows.Count == 0) match = new(roster.Index.Similar(author.Name), "") { Doubt = "the name is only similar" };
-        if (match is { IsCertain: true, Rows: [{ Twin: var (login, doubt) }] })
+        if (match is { IsCertain: true, Rows: [{ PossibleDuplicate: var (login, doubt) }] })
             return Guesses(submission, author, [.. match.Rows, .. roster.Members.Where(member => member.Login == login)], doubt);
         var kind = submission.Authors.Count == 1 ? ClaimKind.Own : ClaimKind.Shared;
         return match.IsCertain

@@ -145,6 +145,18 @@ public sealed class RosterTests
     }
 
     [Test]
+    public void Of_two_rows_with_a_student_s_name_the_one_with_the_student_s_id_is_paired()
+    {
+        var gradeFile = Read("Student,ID,SIS Login ID\nAna Rivera,11,other\nAna Rivera,12,ana\n");
+
+        var roster = Read("login,name\nana,Ana Rivera\n").With(gradeFile);
+
+        Assert.That(
+            roster.Members.Select(member => (member.Login, member.Person.IdOf(IdKind.Canvas), member.IsEnrolled)),
+            Is.EqualTo(new[] { ("ana", "12", true), ("other", "11", false) }));
+    }
+
+    [Test]
     public void The_gradebook_has_the_numbers_of_students()
     {
         var roster = Read("name,sid,email\nAna Rivera,4006831,ana@example.org\n");
