@@ -84,7 +84,7 @@ internal sealed class CopiesCommand(CommandContext context)
                 continue;
             }
 
-            var authors = authorship.Of(submission);
+            var authors = authorship.StudentsOf(submission);
             string names = authors.Count == 0 ? "" : $" ({string.Join("; ", authors.Select(author => author.Name))})";
             // Each section may have a team of the same name.
             string? group = authors.Where(author => author.Group.Length > 0)

@@ -94,7 +94,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         var folder = new QuizFolder(path, lab);
         folder.Open(quiz.Students.Select(student => student.FileName).ToHashSet(), parsed.GetValue(_resume));
         foreach (string line in import.Facts().Concat(import.Warnings())) Context.Print(PlainText.Lines(line));
-        ReportCases(import, results);
+        ReportQuestions(import, results);
         import.Listing.Unpacker.Write();
 
         int done = 0, made = 0, empty = 0;
@@ -108,7 +108,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
             + (kept > 0 ? $", and kept {kept:N0}." : ".")
             + (made + kept > 0 ? $" Print {path.Combine(QuizFolder.PrintName)}, and keep {path.Combine("keys")} to yourself." : ""));
         if (!quiz.Failed.IsEmpty) return ExitStatus.GraderFailed;
-        return import.Authorship.Unresolved.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
+        return import.Authorship.Questions.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
 
         void Finished(Sheet? sheet)
         {
@@ -131,13 +131,13 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         return ClassImport.Read(download, results.Layout, settings);
     }
 
-    private void ReportCases(ClassImport import, ResultsFolder results)
+    private void ReportQuestions(ClassImport import, ResultsFolder results)
     {
-        var cases = import.Authorship.Unresolved;
-        if (cases.Count == 0) return;
-        if (import.Settings.Decisions.ToCsv(cases) is { } decisions) results.Write(Decisions.FileName, decisions);
-        Context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
-        foreach (var one in cases) Context.Print($"  {PlainText.Line(one.Problem)}.");
+        var questions = import.Authorship.Questions;
+        if (questions.Count == 0) return;
+        if (import.Settings.Decisions.ToCsv(questions) is { } decisions) results.Write(Decisions.FileName, decisions);
+        Context.Print($"{Count(questions.Count, "case")} {(questions.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
+        foreach (var question in questions) Context.Print($"  {PlainText.Line(question.Problem)}.");
         Context.Print($"To decide, open {results.Folder.Combine(Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "
             + "write the login beside each submission that counts, or 'ignore'. Then repeat the command with --resume.");
     }

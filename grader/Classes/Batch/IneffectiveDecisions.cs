@@ -53,7 +53,8 @@ internal sealed class IneffectiveDecisions(
 
         var overrides = submission.Candidates.SelectMany(version => new[] { version.TimeOverride, version.OverrideOfReplaced });
         bool isTimeUnused = decision.At is not null && !overrides.Contains(decision.At);
-        bool areStudentsUnused = decision.NamesStudents && import.Settings.Decisions.Of(submission)?.Students != decision.Students;
+        bool areStudentsUnused = decision.NamesStudents
+            && import.Settings.Decisions.AboutStudentsOf(submission)?.StudentCell != decision.StudentCell;
         return isTimeUnused || areStudentsUnused ? "has no effect: another line or another version counts" : null;
     }
 

@@ -73,7 +73,7 @@ internal sealed class CourseRules
     {
         ClassSubmission[] teamCopies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.StandInResult));
-        var recorded = ReadRecorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(Authorship.Of)], results);
+        var recorded = ReadRecorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(Authorship.StudentsOf)], results);
 
         var finder = new VersionFinder(submission, teamCopies, LatenessOf, results, Seen);
         var versions = finder.Find(replaced: recorded.FindAll(version => version.Recorded is { MayCount: true }), Attempts);
@@ -100,7 +100,7 @@ internal sealed class CourseRules
         var result = WithRubric(countedResult);
         int score = result?.Score ?? AssumedScoreOf(work.Counted.Open());
 
-        var authorQuestion = Authorship.CaseOf(submission.Name);
+        var authorQuestion = Authorship.QuestionAbout(submission.Name);
         var scoreQuestion = QuestionAboutScore(submission, work, score);
         var authors = _authorsBySubmission[submission.Name].ToList();
         bool areAllScoresSet = authors.Count > 0 && authors.TrueForAll(author => author.IsSet);
@@ -132,10 +132,10 @@ internal sealed class CourseRules
     /// <summary>Lists all that the instructor must decide: first the authors, then the scores, and then work that has vanished.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
-        .. Authorship.Unresolved.Where(question => !IsSettledBySetScores(question)),
+        .. Authorship.Questions.Where(question => !IsSettledBySetScores(question)),
         .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
-        .. StudentsWithoutSubmission.Select(student => student.Question).OfType<OpenQuestion>().Except(Authorship.Unresolved),
+        .. StudentsWithoutSubmission.Select(student => student.Question).OfType<OpenQuestion>().Except(Authorship.Questions),
     ];
 
     // Tests import classes without opening any sources. Such a version has no hash, and any result is taken to be its own.
@@ -151,7 +151,7 @@ internal sealed class CourseRules
 
     private bool HasTime(ClassSubmission submission) =>
         submission.First is { At: not null } or { Git: not null }
-        || Authorship.Of(submission).Any(author => author.ListedTime() is not null);
+        || Authorship.StudentsOf(submission).Any(author => author.ListedTime() is not null);
 
     private LabResult? WithRubric(LabResult? stored) => stored is null ? null : Rubric.Apply(stored);
 
@@ -170,11 +170,13 @@ internal sealed class CourseRules
     // The answers by which the instructor has preferred this submission to other ones of its authors.
     private IEnumerable<Answer> AnswersThatOverrule(ClassSubmission submission, VersionResults results)
     {
-        RosterStudent[] team = [.. Authorship.Of(submission)];
-        foreach (var (other, decision) in Authorship.OverruledBy(submission))
+        RosterStudent[] team = [.. Authorship.StudentsOf(submission)];
+        foreach (var overruled in Authorship.OverruledBy(submission))
         {
-            var finder = new VersionFinder(other, [other], version => TeamTimes.LatenessOfOverruled(other, version, team), results, Seen);
-            yield return finder.LeftOutBy(decision);
+            var other = overruled.Submission;
+            var finder = new VersionFinder(
+                other, [other], version => TeamTimes.LatenessOfOverruled(overruled, version, team), results, Seen);
+            yield return finder.LeftOutBy(overruled.Decision);
         }
     }
 
@@ -191,7 +193,7 @@ internal sealed class CourseRules
             SetAside = [.. ownAnswers.SelectMany(answer => answer.LeftOut.HandedIn)],
             Replaced = [.. replaced.Select(version => version.Name)],
             Uploads = [.. TeamTimes.LatestUploadsOf(submission).Select(upload => upload.Times)],
-            Authors = Authorship.Of(submission),
+            Authors = Authorship.StudentsOf(submission),
         };
     }
 
@@ -206,9 +208,9 @@ internal sealed class CourseRules
             return null;
 
         string problem = $"{submission.Name} gets no points, but {other.Name} may be from the same student";
-        return Authorship.CaseOf(other.Name) is { } aboutOther
+        return Authorship.QuestionAbout(other.Name) is { } aboutOther
             ? new(QuestionKind.Author, problem, aboutOther.Fix, [])
-            : new(QuestionKind.Score, problem, Authorship.Choose, [submission.Name, other.Name]);
+            : new(QuestionKind.Score, problem, AuthorQuestions.HowToChoose, [submission.Name, other.Name]);
     }
 
     // A new download lacks the files that the instructor had added, and a submission that was removed on the platform.
@@ -227,14 +229,14 @@ internal sealed class CourseRules
     // A question that holds back no submission affects only students without one. It needs no answer once all their scores are set.
     private bool IsSettledBySetScores(OpenQuestion question)
     {
-        bool holdsBackSubmission = question.Rows.Any(name => Authorship.CaseOf(name) is not null);
+        bool holdsBackSubmission = question.Rows.Any(name => Authorship.QuestionAbout(name) is not null);
         var affected = _withoutSubmission.Where(student => ReferenceEquals(student.Question, question));
         return !holdsBackSubmission && affected.All(student => student.IsSet);
     }
 
     private Grade GradeWithoutWork(Recipient student, int maxScore)
     {
-        if (student.Question is not null || Authorship.MayHaveWork)
+        if (student.Question is not null || Authorship.HasUnmatchedWork)
         {
             string text = student.Question is null
                 ? "unresolved: a submission whose author is unknown may be theirs"

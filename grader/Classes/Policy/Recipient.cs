@@ -38,11 +38,12 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
     /// <exception cref="InputException">A change fits no student or several, or contradicts another.</exception>
     public static IReadOnlyList<Recipient> All(Authorship authorship, AdjustmentFile adjustments)
     {
-        var withKnownAuthors = authorship.Submissions.Where(submission => authorship.CaseOf(submission.Name) is null);
+        var withKnownAuthors = authorship.Submissions.Where(submission => authorship.QuestionAbout(submission.Name) is null);
         Recipient[] all =
         [
-            .. withKnownAuthors.SelectMany(submission => AuthorsOf(submission, [.. authorship.ClaimsOf(submission)])),
-            .. authorship.Others.Select(one => new Recipient(one.Member.Person, one.Member, Submission: null) { Question = one.Case }),
+            .. withKnownAuthors.SelectMany(submission => AuthorsOf(submission, [.. authorship.WinningClaimsOf(submission)])),
+            .. authorship.StudentsWithoutWork.Select(student =>
+                new Recipient(student.Member.Person, student.Member, Submission: null) { Question = student.Question }),
         ];
         return new AdjustmentMatcher(all, authorship, adjustments).AddAdjustments();
     }

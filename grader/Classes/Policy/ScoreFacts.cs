@@ -52,13 +52,13 @@ internal static class ScoreFacts
     private static IEnumerable<Fact> OfStudent(GradedSubmission row, RosterStudent student, Authorship authorship)
     {
         string name = row.Submission.Name;
-        var kind = authorship.ClaimsOf(row.Submission).First(claim => claim.Member.Login == student.Login).Kind;
+        var kind = authorship.WinningClaimsOf(row.Submission).First(claim => claim.Member.Login == student.Login).Kind;
         if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))
             yield return new($"the points of {name}{SourceOfTeam(kind, student)}", Reasons.Team);
         else if (authorship.CopiesOf(row.Submission).Skip(1).Any())
             yield return new("the team submitted the same sources several times, and the earliest time counts", Reasons.Team);
 
-        foreach (string other in authorship.OthersOf(student).Except([name]))
+        foreach (string other in authorship.OtherSubmissionsOf(student).Except([name]))
             yield return new($"{name} counts, and {other} doesn't", Reasons.Version);
 
         foreach (var draft in student.Rows().Where(rosterRow => rosterRow.IsUnsent))

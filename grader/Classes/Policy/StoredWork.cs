@@ -44,7 +44,7 @@ internal sealed class StoredWork(
     /// <param name="counting">The names of the team's submissions, or of those that an open question is about.</param>
     public List<SubmittedVersion> Read(IReadOnlyList<string> counting, IEnumerable<RosterStudent> students)
     {
-        var notCounting = students.SelectMany(import.Authorship.OthersOf).Except(counting).ToList();
+        var notCounting = students.SelectMany(import.Authorship.OtherSubmissionsOf).Except(counting).ToList();
         var removed = students.SelectMany(student => log.ByLogin[student.Login]).Where(IsRemoved);
         var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name]).SelectMany(one => one.Versions).ToList();
         bool hasClone = downloaded.Exists(version => version.Git is not null);
@@ -99,7 +99,7 @@ internal sealed class StoredWork(
         var attempt = past.Attempt;
         var timeOverride = OverrideOf(past);
         bool hasTime = attempt.At is not null || attempt.IsLate is not null || timeOverride is not null;
-        bool isIgnored = past.RowNames.Any(row => decisions.Ignoring(row) is not null);
+        bool isIgnored = past.RowNames.Any(row => decisions.ReasonToIgnore(row) is not null);
         bool canBeScored = sources is not null || past.Result is not null;
 
         // The instructor may have replaced a folder's files, or removed a submission, on purpose.

@@ -125,7 +125,7 @@ internal static class BatchInputs
     private static string HashOf(byte[] content) => SourceHash.Of([new SourceFile("", content)]);
 
     private static IEnumerable<string> RowsOf(Decision decision) =>
-        Enumerable.Repeat($"{decision.Submission}|{decision.Students}|{decision.At}", decision.Choices);
+        Enumerable.Repeat($"{decision.Submission}|{decision.StudentCell}|{decision.At}", decision.ChoiceRows);
 
     private static IEnumerable<string> PointsIn(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
         .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);

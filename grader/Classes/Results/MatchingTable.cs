@@ -31,8 +31,8 @@ internal sealed class MatchingTable
                 from entry in submission.Entries
                 select new MatchingRow(OfDownload, entry, MatchingOutcome.Replaced) { Note = authorship.Replaced[submission.Name] });
         var others = import.Listing.LeftOut.Select(entry => RowOf(OfDownload, entry));
-        var claims = import.Submissions.SelectMany(authorship.ClaimsOf).ToDictionary(claim => claim.Member.Login);
-        var waiting = authorship.Others.ToDictionary(one => one.Member.Login, one => one.Case);
+        var claims = import.Submissions.SelectMany(authorship.WinningClaimsOf).ToDictionary(claim => claim.Member.Login);
+        var waiting = authorship.StudentsWithoutWork.ToDictionary(one => one.Member.Login, one => one.Question);
         var roster = import.Settings.Roster;
         Rows =
         [
@@ -106,7 +106,7 @@ internal sealed class MatchingTable
     private static MatchingRow RowOf(GradedSubmission graded, Authorship authorship)
     {
         var (submission, counted) = (graded.Submission, graded.Counted);
-        var claims = authorship.ClaimsOf(submission).ToList();
+        var claims = authorship.WinningClaimsOf(submission).ToList();
         string?[] notes =
         [
             graded.Question?.Problem,

@@ -18,7 +18,7 @@ internal sealed class RosterMerger
     {
         _roster = roster;
         _gradeFile = gradeFile;
-        bool areReordered = roster.Index.AreTurned(gradeFile.Members.Select(row => row.Person));
+        bool areReordered = roster.Index.AreMostReordered(gradeFile.Members.Select(row => row.Person));
         _matches = [.. gradeFile.Members.Select(row => new RowMatch(row, roster.Index.Find(row.Person, areReordered)))];
         _pairedRowsByLogin = Pair(_matches);
     }
@@ -69,7 +69,7 @@ internal sealed class RosterMerger
 
     private (string Login, string Doubt)? PossibleDuplicateOf(RosterStudent row, PersonMatch<RosterStudent> match)
     {
-        var similar = match.Rows.Concat(_roster.Index.Similar(row.Person.Name));
+        var similar = match.Rows.Concat(_roster.Index.FindSimilar(row.Person.Name));
         if (similar.FirstOrDefault(student => !_pairedRowsByLogin.ContainsKey(student.Login)) is not { } unpaired) return null;
         return (unpaired.Login, $"it is not clear whether {row.Place} and {unpaired.Place} are the same student");
     }

@@ -43,7 +43,7 @@ internal sealed class CommitDecisions
             .OrderBy(snapshot => (snapshot.First.At.UtcDateTime - timeOverride.SortKey).Duration())
             .ToList();
         return nearestFirst.Find(snapshot => About(snapshot).Any(decision => decision.At == timeOverride))
-            ?? nearestFirst.Find(snapshot => About(snapshot).Any(decision => decision.Chooses));
+            ?? nearestFirst.Find(snapshot => About(snapshot).Any(decision => decision.IsChoice));
     }
 
     /// <summary>Returns a state with the name of its row, and with the decisions about it.</summary>

@@ -11,7 +11,7 @@ internal static class Attempts
     {
         var work = WorkAmong(uploads, decisions);
         leftOut.AddRange(uploads.Except(work).Select(upload =>
-            new LeftOut(upload.Entry.Name, decisions.Ignoring(upload.Entry.Name) ?? $"it is {upload.Aside}") { IsRoutine = true }));
+            new LeftOut(upload.Entry.Name, decisions.ReasonToIgnore(upload.Entry.Name) ?? $"it is {upload.Aside}") { IsRoutine = true }));
         return
         [
             .. work.GroupBy(upload => (Replacements: CountReplacements(upload), Time: upload.At?.SortKey))
@@ -26,7 +26,7 @@ internal static class Attempts
     // Leaves out what the instructor ignores, and asides such as a receipt or a text.
     private static List<Upload> WorkAmong(IReadOnlyList<Upload> uploads, Decisions decisions)
     {
-        var notIgnored = uploads.Where(upload => decisions.Ignoring(upload.Entry.Name) is null).ToList();
+        var notIgnored = uploads.Where(upload => decisions.ReasonToIgnore(upload.Entry.Name) is null).ToList();
         var work = notIgnored.FindAll(upload => upload.Aside is null);
         // A student who has handed in only a text gets a report that says so.
         bool hasOnlyAsides = work.Count == 0 && notIgnored.Count == uploads.Count;

@@ -28,11 +28,11 @@ internal static class ClassFolder
 
         var entryNames = download.Entries.Select(entry => entry.Name).ToHashSet();
         var named = SubmissionNames.Of(all, results)
-            .ToLookup(one => !entryNames.Contains(one.Name) && settings.Decisions.Ignoring(one.Name) is not null);
+            .ToLookup(one => !entryNames.Contains(one.Name) && settings.Decisions.ReasonToIgnore(one.Name) is not null);
         leftOut.AddRange(
             from one in named[true]
             from upload in one.Attempts.SelectMany(attempt => attempt)
-            select new LeftOut(upload.Entry.Name, settings.Decisions.Ignoring(one.Name)!) { IsRoutine = true });
+            select new LeftOut(upload.Entry.Name, settings.Decisions.ReasonToIgnore(one.Name)!) { IsRoutine = true });
         ClassSubmission[] submissions = [.. named[false].Select(one => Open(one.Name, one.Attempts))];
         string names = download.NamesEncoding is { } encoding ? $", with names in {encoding}" : "";
         string fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.";
@@ -59,7 +59,7 @@ internal static class ClassFolder
         leftOut.AddRange(entries.Except(uploads.Select(upload => upload.Entry)).Select(entry => entry.Name switch
         {
             var name when name == platform.IndexName => new LeftOut(name, "it is the list of the submissions") { IsRoutine = true },
-            var name when settings.Decisions.Ignoring(name) is { } decision => new LeftOut(name, decision) { IsRoutine = true },
+            var name when settings.Decisions.ReasonToIgnore(name) is { } decision => new LeftOut(name, decision) { IsRoutine = true },
             var name when ClassEntry.IsCode(name) => new LeftOut(name, "to grade it, move it into a folder with the student's name"),
             var name => new LeftOut(name, "it is neither a folder nor an archive"),
         }));

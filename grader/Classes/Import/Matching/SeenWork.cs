@@ -65,7 +65,7 @@ internal sealed class SeenWork
     public int RoundOf(Decision answer)
     {
         var (rows, round) = _answers.GetValueOrDefault(answer.Submission);
-        return answer.Choices <= rows ? round : Math.Max(_lastRound, 1);
+        return answer.ChoiceRows <= rows ? round : Math.Max(_lastRound, 1);
     }
 
     /// <summary>Returns the file's text, with the recorded versions, those of this run, and all answers.</summary>
@@ -84,8 +84,8 @@ internal sealed class SeenWork
             select new[] { $"{same.Key.Round}", same.Key.Submission, string.Join(' ', same), "", "" };
         var ofAnswers =
             from answer in decisions.All
-            where answer.Chooses
-            select new[] { $"{RoundOf(answer)}", "", "", answer.Submission, $"{answer.Choices}" };
+            where answer.IsChoice
+            select new[] { $"{RoundOf(answer)}", "", "", answer.Submission, $"{answer.ChoiceRows}" };
         return "\uFEFF" + CsvFile.Write(ofVersions.Concat(ofAnswers).Prepend(Header).Select(row => row.Select(CsvFile.Plain)));
     }
 

@@ -1,137 +1,149 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which groups of a roster are teams, whose members get the points of one member's submission.</summary>
-/// <remarks>A roster's groups may also be tutorials, whose members work alone. That a lab has teams doesn't make each group one.</remarks>
+/// <summary>Extends the claims of a submission's authors to their teammates.</summary>
+/// <remarks>For example, Bo hands in, and the roster has Bo and Cleo in 'Team 7'. If <see cref="GroupJudge"/> takes that group for a team,
+/// Cleo gets a certain claim on Bo's submission. If it has doubts, her claim can only raise a question. If it is no team, she gets
+/// none.</remarks>
 internal sealed class Teams
 {
-    private const int SureSizeMax = 4;
-    private const int SizeMax = 8;
-    private const string Sections = "it has students of several sections";
+    private const string SeveralSections = "it has students of several sections";
 
     private readonly Roster _roster;
-    private readonly bool? _hasTeams;
-    private readonly IReadOnlyList<Claim> _claims;
-    private readonly HashSet<string> _divided;
-    private readonly bool _areMostDivided;
-    private readonly bool _areMostNumbered;
-    private readonly int _usualSize;
+    private readonly ILookup<string, Claim> _directClaimsBySubmission;
+    private readonly TeamsOption _option;
+    private readonly GroupJudge _judge;
 
-    /// <summary>Collects the evidence.</summary>
-    /// <param name="roster">The roster.</param>
-    /// <param name="claims">The students that the submissions name.</param>
-    /// <param name="hasTeams">What the instructor says; null for nothing.</param>
-    public Teams(Roster roster, IReadOnlyList<Claim> claims, bool? hasTeams)
+    /// <summary>Judges the groups of a roster.</summary>
+    /// <param name="directClaimsBySubmission">The claims of the students whom each submission names itself.</param>
+    /// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given.</param>
+    public Teams(Roster roster, ILookup<string, Claim> directClaimsBySubmission, bool? hasTeams)
     {
-        (_roster, _claims, _hasTeams) = (roster, claims, hasTeams);
-        var groups = claims.Where(claim => claim is { Kind: ClaimKind.Own, Member.Group.Length: > 0, Submission.MayHaveWork: true })
-            .DistinctBy(claim => claim.Member.Login)
-            .GroupBy(claim => Names.Slug(claim.Member.Group), claim => claim.Submission)
-            .ToList();
-        _divided = [.. groups.Where(work => work.DistinctBy(WorkOf).Count() > 1).Select(work => work.Key)];
-        _areMostDivided = _divided.Count * 2 > groups.Count && groups.Count > 1;
-        var sizes = roster.Members.Where(member => member.Group.Length > 0).CountBy(member => Names.Slug(member.Group)).ToList();
-        _areMostNumbered = sizes.Count(group => group.Key.Any(char.IsDigit)) * 2 > sizes.Count;
-        _usualSize = sizes.Select(group => group.Value).Order().ElementAtOrDefault((sizes.Count - 1) / 2);
+        (_roster, _directClaimsBySubmission) = (roster, directClaimsBySubmission);
+        _option = hasTeams switch { true => TeamsOption.Yes, false => TeamsOption.No, null => TeamsOption.NotGiven };
+        _judge = new GroupJudge(roster, DirectClaims, _option);
     }
 
     /// <summary>The advice about a group that may be a team.</summary>
-    public string Fix => _hasTeams is null
+    public string HowToSettleDoubt => _option == TeamsOption.NotGiven
         ? "add --teams yes if the lab is done in teams, and --teams no if each student works alone"
         : $"write the logins of all its authors beside the submission in {Decisions.FileName}; or, in the roster, give each team its own "
             + "name, and leave it empty for students who work alone; or add --roster-column section= if teams may span sections";
 
+    private IEnumerable<Claim> DirectClaims => _directClaimsBySubmission.SelectMany(claims => claims);
+
     /// <summary>Returns a text that is the same for two submissions only if they are known to have the same sources.</summary>
-    public static string WorkOf(ClassSubmission submission) =>
+    public static string WorkKeyOf(ClassSubmission submission) =>
         submission.Candidates is [{ Hash.Length: > 0 } only] ? only.Hash : $"/{submission.Name}";
 
-    /// <summary>Returns a claim, and those that it gives the other members of the student's team.</summary>
-    public IEnumerable<Claim> WithTeammates(Claim claim)
+    /// <summary>Lists the direct claims and those of the teammates. The submissions are in the order of their authors' times in the
+    /// roster, so that the earliest of several copies comes first.</summary>
+    public List<Claim> ClaimsWithTeammates() =>
+        [.. _directClaimsBySubmission.OrderBy(claims => claims.First().Member.ListedTime()?.SortKey).SelectMany(ClaimsOfSubmission)];
+
+    /// <summary>Asks about the students who may be in a team that the roster lacks; null if there are none.</summary>
+    /// <param name="absent">The students without a submission.</param>
+    public OpenQuestion? QuestionAboutUnlistedTeams(IEnumerable<RosterStudent> absent)
     {
-        string name = claim.Member.Group;
-        var group = _roster.Group(name);
-        if (claim is { Kind: ClaimKind.Shared, Author: null }) return [OfGroup(claim, group)];
-        if (group.Count < 2 || !MayBeTeam(group)) return [claim];
-        string? doubt = DoubtAbout(group);
-        return group.Select(OfMate).Prepend(claim);
+        string[] submissions = [.. SubmissionsOfUnlistedTeams()];
+        RosterStudent[] withoutGroup = [.. absent.Where(member => member.Group.Length == 0)];
+        if (submissions.Length == 0 || withoutGroup.Length == 0) return null;
 
-        Claim OfMate(RosterStudent mate)
+        return new OpenQuestion(
+            QuestionKind.Author,
+            $"the roster has no teams for {NameList.Of(submissions)}, whose members may include "
+                + NameList.Of(withoutGroup.Select(member => member.Label)),
+            $"name the teams in a column 'team' of the roster; or, in {Decisions.FileName}, write the logins of all members beside each submission",
+            submissions,
+            withoutGroup);
+    }
+
+    /// <inheritdoc cref="GroupJudge.Notes"/>
+    public IEnumerable<string> Notes() => _judge.Notes();
+
+    // A decision for several students names all authors, so it leaves no doubtful teammates.
+    private IEnumerable<Claim> ClaimsOfSubmission(IEnumerable<Claim> directClaims)
+    {
+        bool areAllAuthorsDecided = directClaims.Count(claim => claim.Kind == ClaimKind.Decided) > 1;
+        var claims = directClaims.SelectMany(WithTeammates);
+        return areAllAuthorsDecided ? claims.Where(claim => claim.Kind != ClaimKind.DoubtfulTeammate) : claims;
+    }
+
+    private IEnumerable<Claim> WithTeammates(Claim claim)
+    {
+        // If the submission is named after the group, each member has a direct claim already.
+        var group = _roster.Group(claim.Member.Group);
+        bool isNamedAfterGroup = claim is { Kind: ClaimKind.Shared, Author: null };
+        if (isNamedAfterGroup) return [WeakenIfNoTeam(claim, group)];
+        if (group.Count < 2 || !_judge.MayBeTeam(group)) return [claim];
+
+        // The author gets a teammate's claim, too. It records whether the team has one score.
+        string? doubt = _judge.DoubtAbout(group);
+        return group.Select(mate => ClaimOfTeammate(mate, claim, doubt)).Prepend(claim);
+    }
+
+    private Claim ClaimOfTeammate(RosterStudent mate, Claim direct, string? doubtAboutGroup)
+    {
+        var (submission, author) = (direct.Submission, direct.Member);
+        if (direct.Kind == ClaimKind.Guess)
+            return new(submission, mate, ClaimKind.Guess) { Doubt = direct.Doubt };
+
+        if (doubtAboutGroup is not null)
+            return new(submission, mate, ClaimKind.DoubtfulTeammate) { Doubt = $"{UnclearTeam(author.Group)}: {doubtAboutGroup}" };
+
+        if (AreSeparatedBySections(mate, author))
         {
-            if (claim.Kind == ClaimKind.Guess) return new(claim.Submission, mate, ClaimKind.Guess, claim.By);
-            bool isApart = new[] { mate.Section, claim.Member.Section }.Except([""]).Count() > 1
-                && (_hasTeams is null || _roster.HasTeamsBySection);
-            if (doubt is not null || isApart)
+            return new(submission, mate, ClaimKind.DoubtfulTeammate)
             {
-                return new(claim.Submission, mate, ClaimKind.Classmate, $"it is not clear whether {name} is a team: {doubt ?? Sections}")
-                {
-                    HasOneScore = doubt is null && _hasTeams == true && _roster.TeamsCalled(name).Count == 1,
-                };
-            }
-
-            return new(claim.Submission, mate, claim.IsChosen ? ClaimKind.Decided : ClaimKind.Teammate, $"teammate of {claim.Member.Login}")
-            {
-                HasOneScore = _hasTeams == true || _divided.Contains(Names.Slug(name)),
+                Doubt = $"{UnclearTeam(author.Group)}: {SeveralSections}",
+                HasOneScore = _option == TeamsOption.Yes && _roster.TeamsCalled(author.Group).Count == 1,
             };
         }
+
+        return new(submission, mate, direct.IsChosen ? ClaimKind.Decided : ClaimKind.Teammate)
+        {
+            By = $"teammate of {author.Login}",
+            HasOneScore = _option == TeamsOption.Yes || _judge.HasDifferentWork(author.Group),
+        };
     }
 
-    /// <summary>Returns the case of the students who may be in a team that the roster lacks; null if there is none.</summary>
-    /// <param name="absent">The students without a submission.</param>
-    public OpenQuestion? CaseOf(IEnumerable<RosterStudent> absent)
+    // Different sections don't matter if the instructor says that there are teams, and the teams of this class usually span sections.
+    private bool AreSeparatedBySections(RosterStudent mate, RosterStudent author)
     {
-        bool areAll = _hasTeams == true && _roster.Members.All(member => member.Group.Length == 0);
-        // Moodle repeats a group's files for each member.
-        string[] teams =
-        [
-            .. from claim in _claims
-               where _hasTeams != false && claim is { Kind: ClaimKind.Own, Member.Group: "" } && claim.Author?.IdOf(IdKind.Moodle) is null
-               where areAll || (Names.IsOfGroup(claim.Submission.Name) && !Names.IsOfGroup(claim.Member.Login))
-               select claim.Submission.Name,
-        ];
-        RosterStudent[] members = [.. absent.Where(member => member.Group.Length == 0)];
-        return teams.Length == 0 || members.Length == 0 ? null : new OpenQuestion(
-            QuestionKind.Author,
-            $"the roster has no teams for {NameList.Of(teams)}, whose members may include "
-                + NameList.Of(members.Select(member => member.Label)),
-            $"name the teams in a column 'team' of the roster; or, in {Decisions.FileName}, write the logins of all members beside each submission",
-            teams,
-            members);
+        bool sectionsDiffer = mate.Section.Length > 0 && author.Section.Length > 0 && mate.Section != author.Section;
+        return sectionsDiffer && (_option == TeamsOption.NotGiven || _roster.HasTeamsBySection);
     }
 
-    /// <summary>Names the groups whose members share no submission, unless the instructor has said so; in at most one sentence.</summary>
-    public IEnumerable<string> Notes() => _hasTeams is not null ? [] : NameList.Note(
-        $"These groups are not teams, because they have more than {SizeMax} students, or their members submitted different work",
-        _roster.Members.Select(member => member.Group).DistinctBy(Names.Slug).Where(name => _roster.Group(name) is [_, _, ..] group
-            && (!MayBeTeam(group) || (_areMostDivided && _divided.Contains(Names.Slug(name))))));
-
-    // A platform names a submission after a group only if the group has handed it in, but a folder may be that of a tutorial.
-    private Claim OfGroup(Claim claim, IReadOnlyList<RosterStudent> group)
+    // Checks a member's claim on a submission that is named after the group, such as 'raft-team-7'.
+    private Claim WeakenIfNoTeam(Claim claim, IReadOnlyList<RosterStudent> group)
     {
-        string name = claim.Member.Group, doubt = $"it is not clear whether {name} is a team";
-        if (_hasTeams == false) return claim with { Kind = ClaimKind.Guess, By = $"{claim.Submission.Name} is from a group, but --teams says no" };
-        if (_roster.TeamsCalled(name).Count > 1) return claim with { Kind = ClaimKind.Classmate, By = $"{doubt}: {Sections}" };
-        bool mayBeTutorial = claim.Submission.Authors[0].IdOf(IdKind.Any) is not null
-            && (group.Count > SizeMax || RosterWords.IsNoTeam(name));
-        return _hasTeams is null && mayBeTutorial ? claim with { Kind = ClaimKind.Classmate, By = doubt } : claim;
+        string name = claim.Member.Group;
+        if (_option == TeamsOption.No)
+            return claim with { Kind = ClaimKind.Guess, Doubt = $"{claim.Submission.Name} is from a group, but --teams says no" };
+
+        if (_roster.TeamsCalled(name).Count > 1)
+            return claim with { Kind = ClaimKind.DoubtfulTeammate, Doubt = $"{UnclearTeam(name)}: {SeveralSections}" };
+
+        // A platform names a submission after a group only if the group has handed it in, but a folder may be that of a tutorial.
+        bool isFolderName = claim.Submission.Authors[0].HasUntypedId;
+        bool looksLikeTutorial = group.Count > GroupJudge.TeamSizeMax || RosterWords.IsNoTeam(name);
+        return _option == TeamsOption.NotGiven && isFolderName && looksLikeTutorial
+            ? claim with { Kind = ClaimKind.DoubtfulTeammate, Doubt = UnclearTeam(name) }
+            : claim;
     }
 
-    // In what looks like a team, different work may also be two versions. Then the instructor chooses one.
-    private bool MayBeTeam(IReadOnlyList<RosterStudent> group) =>
-        _hasTeams ?? (group.Count <= SizeMax && !(_divided.Contains(Names.Slug(group[0].Group)) && LooksLikeTutorial(group) is not null));
+    private static string UnclearTeam(string groupName) => $"it is not clear whether {groupName} is a team";
 
-    private string? DoubtAbout(IReadOnlyList<RosterStudent> group) => LooksLikeTutorial(group)
-        ?? (_areMostNumbered && !group[0].Group.Any(char.IsDigit) ? "the other teams have numbers" : null)
-        ?? (_hasTeams is null && _areMostDivided ? "the members of most groups submitted different work" : null);
-
-    private string? LooksLikeTutorial(IReadOnlyList<RosterStudent> group)
+    // The work of a student without a group may be a team's: if it has a name such as 'team_2', or if the lab is done in teams, and the
+    // roster has none at all. Moodle is exempt, because it repeats a group's files for each member.
+    private IEnumerable<string> SubmissionsOfUnlistedTeams()
     {
-        string name = group[0].Group;
-        bool hasTeams = _hasTeams == true;
-        if (RosterWords.DeniesTeam(name) || (RosterWords.IsNoTeam(name) && !(hasTeams && Names.IsOfGroup(name)))) return "its name doesn't look like a team's";
-        // The name may be that of a team in each section.
-        int size = _roster.TeamsCalled(name).Max(team => team.Count);
-        if (size > Math.Clamp(hasTeams ? 2 * _usualSize : 0, SureSizeMax, SizeMax)) return $"it has {size} students";
-        return !hasTeams && _roster.ListsAllGroups && !name.StartsWith("team", StringComparison.OrdinalIgnoreCase)
-            ? "the roster lists groups of all kinds"
-            : null;
+        if (_option == TeamsOption.No) return [];
+
+        bool areAllUnlisted = _option == TeamsOption.Yes && _roster.Members.All(member => member.Group.Length == 0);
+        return
+            from claim in DirectClaims
+            where claim is { Kind: ClaimKind.SoleAuthor, Member.Group: "" } && claim.Author?.IdOf(IdKind.Moodle) is null
+            where areAllUnlisted || (Names.IsOfGroup(claim.Submission.Name) && !Names.IsOfGroup(claim.Member.Login))
+            select claim.Submission.Name;
     }
 }

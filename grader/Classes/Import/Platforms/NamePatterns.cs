@@ -43,7 +43,8 @@ internal sealed partial class NamePatterns
 
     private static IEnumerable<Reading> ReadingsOf(string name, Roster roster) => roster.Knows(name)
         ? [new Reading(Whole, name)]
-        : Names.PartsOf(name).Where(part => Names.IsTelling(name[part]) ? roster.Knows(name[part]) : roster.Group(name[part]).Count > 0)
+        : Names.PartsOf(name)
+            .Where(part => Names.IsShortNumber(name[part]) ? roster.Group(name[part]).Count > 0 : roster.Knows(name[part]))
             .Select(part => new Reading(new Pattern(Names.Slug(name[..part.Start]), Names.Slug(name[part.End..])), name[part]));
 
     private bool NamesLab(Pattern pattern) =>

@@ -56,7 +56,7 @@ internal sealed class SubmissionOpener(ImportSettings settings, Unpacker unpacke
     private List<FoundVersion> EligibleAmong(List<FoundVersion> found)
     {
         var withSources = WithoutUnlessAll(found, version => version.Sources.IsEmpty);
-        var eligible = WithoutUnlessAll(withSources, version => settings.Decisions.Ignoring(version.Label) is not null);
+        var eligible = WithoutUnlessAll(withSources, version => settings.Decisions.ReasonToIgnore(version.Label) is not null);
         bool areAllEmpty = eligible[0].Sources.IsEmpty;
         return areAllEmpty ? [eligible[0]] : eligible;
     }

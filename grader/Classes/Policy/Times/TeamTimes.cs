@@ -11,9 +11,10 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     public Lateness LatenessOf(
         ClassSubmission submission, ClassSubmission[] copies, SubmittedVersion version, DateTimeOffset? timeWhenGraded)
     {
-        RosterStudent[] team = [.. copies.SelectMany(authorship.Of)];
+        RosterStudent[] team = [.. copies.SelectMany(authorship.StudentsOf)];
 
-        // Only a submission with a single candidate has copies (Teams.WorkOf). A version that an answer has set aside gets their time, too.
+        // Only a submission with a single candidate has copies (Teams.WorkKeyOf). A version that an answer has set aside gets their time,
+        // too.
         if (copies.Length > 1 && !version.IsOtherCommit)
             return EarliestOf(copies, team);
 
@@ -22,8 +23,8 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     }
 
     /// <summary>Returns the lateness that a version of an overruled submission would have if it counted for the team.</summary>
-    public Lateness LatenessOfOverruled(ClassSubmission overruled, SubmittedVersion version, RosterStudent[] team) =>
-        new(overruled.Name, version, authorship.TimedOnlyBy(overruled), team, deadline, bindings);
+    public Lateness LatenessOfOverruled(OverruledSubmission overruled, SubmittedVersion version, RosterStudent[] team) =>
+        new(overruled.Submission.Name, version, overruled.TimedStudents, team, deadline, bindings);
 
     /// <summary>Returns the lateness of work that an earlier run has recorded. Today's roster has no time for such work.</summary>
     public Lateness LatenessOfRecorded(SubmittedVersion version, RosterStudent[] team) =>
@@ -33,10 +34,10 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     public IEnumerable<(string Submission, RosterTimes Times)> LatestUploadsOf(ClassSubmission submission)
     {
         var zone = deadline?.Zone ?? Zones.OfMachine;
-        var authors = WithoutOverruled(submission, authorship.Of(submission));
+        var authors = WithoutOverruled(submission, authorship.StudentsOf(submission));
         yield return (submission.Name, new RosterTimes(submission.First, authors, zone, bindings));
-        foreach (var (overruled, _) in authorship.OverruledBy(submission))
-            yield return (overruled.Name, new RosterTimes(overruled.First, authorship.TimedOnlyBy(overruled), zone, bindings));
+        foreach (var overruled in authorship.OverruledBy(submission))
+            yield return (overruled.Submission.Name, new RosterTimes(overruled.Submission.First, overruled.TimedStudents, zone, bindings));
     }
 
     /// <summary>Returns the question about any team member's upload that the download lacks; null if there is no such upload.</summary>
@@ -52,7 +53,7 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     private Lateness EarliestOf(ClassSubmission[] copies, RosterStudent[] team)
     {
         var earliestFirst = copies
-            .Select(copy => new Lateness(copy.Name, copy.First, authorship.Of(copy), team, deadline, bindings))
+            .Select(copy => new Lateness(copy.Name, copy.First, authorship.StudentsOf(copy), team, deadline, bindings))
             .OrderBy(OrderOf)
             .ToList();
         var earliest = earliestFirst[0];
@@ -67,7 +68,7 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     // Leaves out the members whose times in the roster are about an overruled submission.
     private RosterStudent[] WithoutOverruled(ClassSubmission submission, IEnumerable<RosterStudent> team)
     {
-        var timedElsewhere = authorship.OverruledBy(submission).SelectMany(overruled => authorship.TimedOnlyBy(overruled.Other));
+        var timedElsewhere = authorship.OverruledBy(submission).SelectMany(overruled => overruled.TimedStudents);
         return [.. team.ExceptBy(timedElsewhere.Select(member => member.Login), member => member.Login)];
     }
 }

@@ -39,7 +39,7 @@ internal sealed class CommitVersions(
         {
             // A decision about uncommitted sources has no snapshot. It lapses once the clone has no such sources.
             if (snapshot is null && head.Snapshot is not null) continue;
-            foreach (var decision in commits.Decisions.About(snapshot).Where(decision => decision.Chooses))
+            foreach (var decision in commits.Decisions.About(snapshot).Where(decision => decision.IsChoice))
                 yield return new ChosenVersion(snapshot is null ? checkedOut : VersionOf(snapshot), decision);
         }
     }

@@ -17,26 +17,42 @@ internal sealed record Person(string Name, IReadOnlyList<PersonId> Ids)
     /// <summary>The name, or else an id.</summary>
     public string Label => Name.Length > 0 || Ids.Count == 0 ? Name : Ids[^1].Value;
 
+    /// <summary>Whether an id is of an unknown kind. That holds for an author who is known only by the name of a folder or a
+    /// file.</summary>
+    public bool HasUntypedId => IdOf(IdKind.Any) is not null;
+
     /// <summary>Makes a student from a text that may be a name or any id, such as a folder's name.</summary>
     public static Person Called(string text) => new(text, [new(IdKind.Any, text)]);
 
     /// <summary>Returns the first id of a kind; null if there is none.</summary>
     public string? IdOf(IdKind kind) => Ids.FirstOrDefault(id => id.Kind == kind)?.Value;
 
+    /// <summary>Returns an id which shows that another person is somebody else; null if there is none. That is so if both have ids of its
+    /// kind, but share none of them.</summary>
+    public PersonId? ConflictWith(Person other) =>
+        Ids.FirstOrDefault(id => id.IsSameEverywhere && other.IdOf(id.Kind) is not null && !SharesId(other, id.Kind));
+
     /// <summary>Adds what another source knows about the same student.</summary>
     public Person With(Person other) => new(Name.Length > 0 ? Name : other.Name, [.. Ids, .. other.Ids])
     {
         OtherNames = [.. OtherNames.Concat(other.OtherNames).Append(other.Name).Except([Name, ""])],
     };
+
+    private bool SharesId(Person other, IdKind kind) => Ids.Any(id => id.Kind == kind && other.Ids.Any(id.IsSameAs));
 }
 
 /// <summary>One id of a student.</summary>
-/// <param name="Kind">The kind of id.</param>
 /// <param name="Value">The id; its case doesn't matter.</param>
 internal sealed record PersonId(IdKind Kind, string Value)
 {
     /// <summary>Whether a platform made up the number, so that it means nothing as another kind of id.</summary>
-    public bool IsOfPlatform => Kind < IdKind.Number;
+    public bool IsOfPlatform => Kind is IdKind.Canvas or IdKind.Moodle or IdKind.Brightspace;
+
+    /// <summary>Whether it is a platform's or the university's number.</summary>
+    public bool IsNumber => IsOfPlatform || Kind == IdKind.Number;
+
+    /// <summary>Whether all sources agree on a student's id of this kind. Logins differ between systems.</summary>
+    public bool IsSameEverywhere => IsNumber || Kind == IdKind.Email;
 
     /// <summary>The kind of id, in words.</summary>
     public string KindInWords => Kind switch
@@ -49,6 +65,10 @@ internal sealed record PersonId(IdKind Kind, string Value)
         IdKind.Login => "login",
         _ => "id",
     };
+
+    /// <summary>Whether two ids are equal, apart from case and leading zeros.</summary>
+    public bool IsSameAs(PersonId other) =>
+        Kind == other.Kind && Value.TrimStart('0').Equals(other.Value.TrimStart('0'), StringComparison.OrdinalIgnoreCase);
 }
 
 /// <summary>The kinds of ids that a student can have, the most reliable first.</summary>

@@ -1,179 +1,121 @@
-using System.Text;
-
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds students in a table, by all their ids and their names.</summary>
-/// <remarks>A match is certain only if all that is known points to the same row.</remarks>
+/// <remarks>A match is certain only if all that is known points to the same row. The ids are tried first, and the name must then not speak
+/// against them: Ana's number beside Ben's name finds both rows, with a doubt. The name alone decides only if no row has any of the
+/// ids.</remarks>
 /// <typeparam name="T">The type of the rows.</typeparam>
 internal sealed class PersonIndex<T>
 {
     /// <summary>The word for a match that no id confirms.</summary>
     public const string ByName = "name";
 
+    // A row's number is its index in both lists.
     private readonly IReadOnlyList<T> _rows;
     private readonly Person[] _people;
-    private readonly ILookup<string, int> _ids;
-    private readonly ILookup<string, int> _looseIds;
-    private readonly ILookup<string, (int Row, bool IsTurned)> _names;
-    private readonly Lazy<ILookup<string, (int Row, bool IsTurned)>> _spellings;
-    private readonly Lazy<ILookup<string, int>> _words;
+    private readonly IdIndex _ids;
+    private readonly NameIndex _names;
 
     /// <summary>Indexes a table.</summary>
     public PersonIndex(IReadOnlyList<T> rows, Func<T, Person> personOf)
     {
-        (_rows, _people) = (rows, [.. rows.Select(personOf)]);
-        _ids = IndexOf(person => person.Ids.SelectMany(id =>
-            id.IsOfPlatform ? [Key(id.Kind, id.Value)] : (string[])[Key(id.Kind, id.Value), Key(IdKind.Any, id.Value)]));
-        _looseIds = IndexOf(person => person.Ids.Where(MayHaveOtherKind)
-            .SelectMany(id => (string[])[Loose(id.Value), Key(id.Kind, Loose(id.Value))]));
-        _names = NamesOf(name => [name]);
-        _spellings = new(() => _people.SelectMany(NamesOf).All(name => Ascii.IsValid(name)) ? _names : NamesOf(Names.Spellings));
-        _words = new(() => IndexOf(person => NamesOf(person).SelectMany(Names.Spellings).SelectMany(Names.Words)));
+        _rows = rows;
+        _people = [.. rows.Select(personOf)];
+        _ids = new IdIndex(_people);
+        _names = new NameIndex(_people);
     }
 
     /// <summary>Finds the rows that fit a student best.</summary>
-    /// <param name="person">The student.</param>
-    /// <param name="isTurned">Whether the student's source writes the words of names in another order; see <see cref="AreTurned"/>.</param>
-    public PersonMatch<T> Find(Person person, bool isTurned = false)
+    /// <param name="mayBeReordered">Whether another order of the name's words is as good as the table's; see
+    /// <see cref="AreMostReordered"/>.</param>
+    public PersonMatch<T> Find(Person person, bool mayBeReordered = false)
     {
-        var exact = person.Ids.Select(id => new Hit(id, [.. _ids[Key(id.Kind, id.Value)]], IsExact: true)).Where(hit => hit.Rows.Length > 0)
-            .ToList();
-        // An id of another kind counts only for want of a better one.
-        var hits = exact.Count > 0 ? exact : [.. person.Ids.Select(LooseHit).Where(hit => hit.Rows.Length > 0)];
-        if (hits is not [var first, ..]) return FindByName(person, isTurned || person.IsFamilyFirst);
-        string by = first.Id.KindInWords;
-        int[] common = [.. first.Rows.Where(row => hits.TrueForAll(hit => hit.Rows.Contains(row)))];
-        if (common.Length == 0) return Match(hits.SelectMany(hit => hit.Rows), by, "the ids belong to different students");
-        if (common is not [var only]) return Match(common, by, doubt: null);
-
-        // A folder's name is an id or a name, but not both.
-        bool isOnlyId = person.Name == first.Id.Value;
-        if (isOnlyId && !person.Name.Any(char.IsLetter))
-            return Match(common, by, DoubtAbout(first, Likeness.Unknown, person, _people[only]));
-        var likeness = LikenessOf(person.Name, only);
-        int[] rivals = likeness == Likeness.Same ? []
-            : isOnlyId ? [.. Named(person.Name).Where(one => !one.IsTurned).Select(one => one.Row)]
-            : [.. Alike(person.Name)
-                .Where(row => LikenessOf(person.Name, row) is var other && other > likeness && other >= Likeness.Within)];
-        return rivals.Length > 0
-            ? Match([only, .. rivals], by, $"the {by} belongs to one student, but the name is that of another")
-            : Match(common, by, DoubtAbout(first, isOnlyId ? Likeness.Unknown : likeness, person, _people[only])) with
-            {
-                RestsOnNumber = likeness == Likeness.Partly && hits.Count == 1 && first.Id.Kind <= IdKind.Number,
-            };
+        var hits = _ids.HitsOf(person);
+        return hits.Count > 0 ? FindByIds(person, hits) : FindByName(person, mayBeReordered || person.IsFamilyFirst);
     }
 
-    /// <summary>Whether a source writes the words of names in another order than the table: most fit only that way.</summary>
-    public bool AreTurned(IEnumerable<Person> people)
+    /// <summary>Whether a source writes the words of names in another order than the table: most of its names that fit a row, and at least
+    /// two, fit only that way.</summary>
+    public bool AreMostReordered(IEnumerable<Person> people)
     {
-        var fits = people.Select(person => Named(person.Name)).Where(found => found.Count > 0).ToList();
-        int turned = fits.Count(found => found.TrueForAll(one => one.IsTurned));
-        return turned > 1 && turned * 2 > fits.Count;
+        var hitsOfEach = people.Select(person => _names.HitsOf(person.Name)).Where(hits => hits.Count > 0).ToList();
+        int reordered = hitsOfEach.Count(hits => hits.TrueForAll(hit => hit.IsReordered));
+        return reordered > 1 && reordered * 2 > hitsOfEach.Count;
     }
 
-    /// <summary>Finds the rows whose names have all words of a name, or the other way round.</summary>
-    public IReadOnlyList<T> Similar(string name) =>
-        [.. Alike(name).Where(row => LikenessOf(name, row) >= Likeness.Within).Select(row => _rows[row])];
+    /// <inheritdoc cref="NameIndex.SimilarRows"/>
+    public IReadOnlyList<T> FindSimilar(string name) => [.. _names.SimilarRows(name).Select(row => _rows[row])];
 
-    /// <summary>Whether a word in lowercase is part of some row's name.</summary>
-    public bool HasWord(string word) => Names.Spellings(word).Any(_words.Value.Contains);
+    /// <inheritdoc cref="NameIndex.HasWord"/>
+    public bool HasWord(string word) => _names.HasWord(word);
 
-    private static IEnumerable<string> NamesOf(Person person) => person.OtherNames.Prepend(person.Name);
-
-    private static string Key(IdKind kind, string value) => $"{(int)kind}:{value}";
-
-    // A folder may be named after a number in Canvas, but a short one may be anything.
-    private static bool MayHaveOtherKind(PersonId id) => !id.IsOfPlatform || (id.Kind == IdKind.Canvas && Names.IsTelling(id.Value));
-
-    // An address without its server is often the login, and a spreadsheet drops the leading zeros of a number.
-    private static string Loose(string id) => id.All(char.IsAsciiDigit) ? id.TrimStart('0')
-        : id.Split('@', '.')[^1].All(char.IsLetter) ? id.Split('@')[0] : id;
-
-    // Logins differ between systems, but each of the other ids is the same everywhere.
-    private static PersonId? Conflict(Person one, Person other) => one.Ids.FirstOrDefault(id => id.Kind < IdKind.Login
-        && other.IdOf(id.Kind) is not null
-        && !one.Ids.Any(own => own.Kind == id.Kind && other.Ids.Any(theirs => theirs.Kind == id.Kind && IsSame(own.Value, theirs.Value))));
-
-    private static bool IsSame(string one, string other) =>
-        one.TrimStart('0').Equals(other.TrimStart('0'), StringComparison.OrdinalIgnoreCase);
-
-    // The less reliable the id, the better the name must agree.
-    private static string? DoubtAbout(Hit hit, Likeness likeness, Person person, Person row)
+    // The first hit is that of the most reliable id.
+    private PersonMatch<T> FindByIds(Person person, List<IdHit> hits)
     {
-        var id = hit.Id;
-        // Moodle numbers the participants of each assignment, and its groups, too. Canvas's small numbers may be a row's by chance.
-        bool isWeak = !hit.IsExact || id.Kind == IdKind.Moodle;
-        if (likeness == Likeness.Different && hit.IsExact && id.Kind == IdKind.Canvas && Names.IsOfGroup(person.Name)) return null;
-        if (likeness == Likeness.Different || (isWeak && likeness is Likeness.Partly or Likeness.OtherScript))
-            return $"the {id.KindInWords} matches, but the name differs";
-        if (Conflict(person, row) is { } conflict && (!hit.IsExact || likeness < Likeness.Within)) return $"the {conflict.KindInWords} differs";
-        if (hit.IsExact) return null;
-        return id.Kind == IdKind.Canvas && likeness == Likeness.Unknown && !Names.IsTelling(id.Value) ? "only a short number matches"
-            : id.Kind != IdKind.Email && id.Value.Contains('@') && row.IdOf(IdKind.Email) is not null ? "the e-mail address differs"
-            : null;
+        string by = hits[0].Id.KindInWords;
+        int[] rowsWithAllIds = Array.FindAll(hits[0].Rows, row => hits.TrueForAll(hit => hit.Rows.Contains(row)));
+        return rowsWithAllIds switch
+        {
+            [] => Match(hits.SelectMany(hit => hit.Rows), by, "the ids belong to different students"),
+            [var only] => CheckAgainstName(person, hits, only),
+            _ => Match(rowsWithAllIds, by, doubt: null),
+        };
     }
 
-    // Only a column 'id' may have Canvas's numbers.
-    private Hit LooseHit(PersonId id) => new(
-        id,
-        id.Kind is IdKind.Moodle or IdKind.Brightspace
-            ? []
-            : [.. _looseIds[id.Kind == IdKind.Canvas ? Key(IdKind.Any, Loose(id.Value)) : Loose(id.Value)]],
-        IsExact: false);
-
-    private Likeness LikenessOf(string name, int row) => NamesOf(_people[row]).Max(own => Names.Compare(name, own));
-
-    // The rows that share a word with a name, or whose words a name without spaces begins with.
-    private IEnumerable<int> Alike(string name) => Names.Spellings(name).Select(Names.Words)
-        .SelectMany(words => words is [var joined] ? Enumerable.Range(1, joined.Length).Select(length => joined[..length]) : words)
-        .SelectMany(word => _words.Value[word])
-        .Distinct();
-
-    private PersonMatch<T> FindByName(Person person, bool isTurned)
+    private PersonMatch<T> CheckAgainstName(Person person, List<IdHit> hits, int row)
     {
-        var found = Named(person.Name).FindAll(one => LikenessOf(person.Name, one.Row) is Likeness.Same or Likeness.Unknown);
-        if (!isTurned && found.Exists(one => !one.IsTurned)) found.RemoveAll(one => one.IsTurned);
-        if (found is not [var (row, isOtherOrder)]) return Match(found.Select(one => one.Row), ByName, doubt: null);
-        string? doubt = Conflict(person, _people[row]) is { } conflict ? $"the name matches, but the {conflict.KindInWords} differs"
-            // 'Lin Yang' and 'Yang Lin' may be two students, but only in Latin letters.
-            : isOtherOrder && !isTurned && person.Name.Any(char.IsAsciiLetter) ? "the name matches only if its words are reordered"
-            : null;
-        return Match([row], ByName, doubt);
+        var hit = hits[0];
+        string by = hit.Id.KindInWords;
+
+        // A folder's name serves as both name and id. If it is a row's id, it says nothing about that row's name. But if it has letters,
+        // it may be the name of another row.
+        bool nameIsTheId = person.Name == hit.Id.Value;
+        if (nameIsTheId && !person.Name.Any(char.IsLetter))
+            return Match([row], by, hit.DoubtAbout(person, _people[row], Likeness.Unknown));
+
+        var likeness = _names.LikenessOf(person.Name, row);
+        int[] namesakes = [.. RowsWithBetterName(person.Name, likeness, nameIsTheId)];
+        if (namesakes.Length > 0)
+            return Match([row, .. namesakes], by, $"the {by} belongs to one student, but the name is that of another");
+
+        string? doubt = hit.DoubtAbout(person, _people[row], nameIsTheId ? Likeness.Unknown : likeness);
+        return Match([row], by, doubt) with { RestsOnNumber = hits.Count == 1 && hit.Id.IsNumber && likeness == Likeness.Partly };
     }
 
-    private List<(int Row, bool IsTurned)> Named(string name)
+    // The rows that a name fits better than the row that the ids have found.
+    private IEnumerable<int> RowsWithBetterName(string name, Likeness toBeat, bool nameIsTheId)
     {
-        var found = Named(_names, name);
-        return found.Count > 0 || (Ascii.IsValid(name) && _spellings.Value == _names)
-            ? found
-            : [.. Names.Spellings(name).SelectMany(spelling => Named(_spellings.Value, spelling)).DistinctBy(one => one.Row)];
+        if (toBeat == Likeness.Same) return [];
+        if (nameIsTheId) return _names.HitsOf(name).Where(hit => !hit.IsReordered).Select(hit => hit.Row);
+        return _names.SimilarRows(name).Where(row => _names.LikenessOf(name, row) > toBeat);
     }
 
-    // Either side may have the spaces that show where a name can be turned.
-    private static List<(int Row, bool IsTurned)> Named(ILookup<string, (int Row, bool IsTurned)> names, string name) =>
-    [
-        .. Names.Orders(name).SelectMany((order, i) => names[order].Select(one => (one.Row, IsTurned: one.IsTurned || i > 0)))
-            .DistinctBy(one => one.Row),
-    ];
+    private PersonMatch<T> FindByName(Person person, bool mayBeReordered)
+    {
+        // The same letters are not enough: 'Li Nan' is not 'Lin An'.
+        var hits = _names.HitsOf(person.Name).FindAll(hit => _names.LikenessOf(person.Name, hit.Row) is Likeness.Same or Likeness.Unknown);
+        if (!mayBeReordered && hits.Exists(hit => !hit.IsReordered))
+            hits.RemoveAll(hit => hit.IsReordered);
+
+        string? doubt = hits is [var only] ? DoubtAboutName(person, only, mayBeReordered) : null;
+        return Match(hits.Select(hit => hit.Row), ByName, doubt);
+    }
+
+    private string? DoubtAboutName(Person person, NameHit hit, bool mayBeReordered)
+    {
+        if (person.ConflictWith(_people[hit.Row]) is { } conflict)
+            return $"the name matches, but the {conflict.KindInWords} differs";
+
+        // 'Lin Yang' and 'Yang Lin' may be two students, but only in Latin letters.
+        bool orderMatters = !mayBeReordered && person.Name.Any(char.IsAsciiLetter);
+        return hit.IsReordered && orderMatters ? "the name matches only if its words are reordered" : null;
+    }
 
     private PersonMatch<T> Match(IEnumerable<int> rows, string by, string? doubt) =>
         new([.. rows.Distinct().Select(row => _rows[row])], by) { Doubt = doubt };
-
-    private ILookup<string, int> IndexOf(Func<Person, IEnumerable<string>> keys) => _people.Index()
-        .SelectMany(row => keys(row.Item).Distinct(StringComparer.OrdinalIgnoreCase), (row, key) => (row.Index, Key: key))
-        .ToLookup(one => one.Key, one => one.Index, StringComparer.OrdinalIgnoreCase);
-
-    private ILookup<string, (int Row, bool IsTurned)> NamesOf(Func<string, string[]> forms) => _people.Index()
-        .SelectMany(row => NamesOf(row.Item).SelectMany(forms)
-            .SelectMany(name => Names.Orders(name).Select((order, i) => (Order: order, Row: row.Index, IsTurned: i > 0))))
-        .ToLookup(one => one.Order, one => (one.Row, one.IsTurned));
-
-    // An id, and the rows that have it.
-    private sealed record Hit(PersonId Id, int[] Rows, bool IsExact);
 }
 
 /// <summary>The rows of a table that fit a student.</summary>
-/// <typeparam name="T">The type of the rows.</typeparam>
 /// <param name="Rows">The rows; none if nothing fits.</param>
 /// <param name="By">What fits, such as "login" or "name".</param>
 internal sealed record PersonMatch<T>(IReadOnlyList<T> Rows, string By)

@@ -29,20 +29,20 @@ public sealed class AccountingTests
             foreach (var student in import.Submissions)
             {
                 var owner = student.Entries.Select(entry => owners[entry]).Distinct().Single()!;
-                Assert.That(import.Authorship.Of(student).Select(member => member.Login), Is.SubsetOf(new[] { owner.Login }), student.Name);
-                Assert.That(
-                    import.Authorship.Of(student).Count == 0, Is.EqualTo(import.Authorship.CaseOf(student.Name) is not null), student.Name);
+                var members = import.Authorship.StudentsOf(student);
+                Assert.That(members.Select(member => member.Login), Is.SubsetOf(new[] { owner.Login }), student.Name);
+                Assert.That(members.Count == 0, Is.EqualTo(import.Authorship.QuestionAbout(student.Name) is not null), student.Name);
             }
 
             var handedIn = generated.Students.Where(pupil => pupil.Files.Length > 0).ToList();
             Assert.That(import.Submissions, Has.Count.EqualTo(handedIn.Count));
             Assert.That(
-                import.Authorship.Others.Where(one => one.Case is null).Select(one => one.Member.Login)
+                import.Authorship.StudentsWithoutWork.Where(one => one.Question is null).Select(one => one.Member.Login)
                     .Intersect(handedIn.Select(pupil => pupil.Login)),
                 Is.Empty);
             // If all are on the roster, only a name without ids can leave a case open.
             if (handedIn.TrueForAll(pupil => pupil.IsOnRoster) && !generated.Platform.StartsWith("brightspace", StringComparison.Ordinal))
-                Assert.That(import.Authorship.Unresolved.Select(one => one.Problem), Is.Empty);
+                Assert.That(import.Authorship.Questions.Select(one => one.Problem), Is.Empty);
         },
         count: 300);
 }

@@ -207,7 +207,7 @@ public sealed class CourseRulesTests
     {
         var sample = new SampleGradebook([Member("ana"), Member("ben", "2026-10-15 08:00")], [Ana], adjustments: "ben,,0,Withdrawn.");
 
-        Assert.That(sample.Rules.Authorship.Unresolved, Has.Exactly(1).Items);
+        Assert.That(sample.Rules.Authorship.Questions, Has.Exactly(1).Items);
         Assert.That(sample.Rules.Questions(sample.Rows), Is.Empty);
     }
 

@@ -40,7 +40,8 @@ public sealed class MatchingTests
 
         var import = imported.Read([$"{folder}.zip"]);
 
-        Assert.That(string.Join(' ', import.Authorship.Of(import.Submissions[0]).Select(member => member.Login)), Is.EqualTo(logins));
+        var members = import.Authorship.StudentsOf(import.Submissions[0]);
+        Assert.That(string.Join(' ', members.Select(member => member.Login)), Is.EqualTo(logins));
     }
 
     [TestCase("raft-li-wei", "raft-li-wei may be from 王伟 (wei): only part of its name matches")]
@@ -57,7 +58,7 @@ public sealed class MatchingTests
         var import = imported.Read([$"{folder}.zip"]);
 
         Assert.That(Recipient.All(import.Authorship, AdjustmentFile.None).Select(one => one.Submission), Is.All.Null);
-        Assert.That(import.Authorship.CaseOf(import.Submissions[0].Name)?.Problem, Is.EqualTo(problem));
+        Assert.That(import.Authorship.QuestionAbout(import.Submissions[0].Name)?.Problem, Is.EqualTo(problem));
     }
 
     [TestCase("hw3-ana hw3-wei hw3-li-wei", "ana: hw3-ana | wei: hw3-wei | bo: no submission")]
@@ -100,7 +101,7 @@ public sealed class MatchingTests
 
         var import = imported.Read(["s1.zip"]);
 
-        Assert.That(import.Authorship.Others.Select(one => one.Case), Has.Exactly(8).Items.And.All.Null);
+        Assert.That(import.Authorship.StudentsWithoutWork.Select(one => one.Question), Has.Exactly(8).Items.And.All.Null);
         Assert.That(import.Warnings(), Has.One.StartsWith("These groups are not teams, "));
     }
 
@@ -111,7 +112,7 @@ public sealed class MatchingTests
 
         var import = imported.Read(Archives("ana dan"));
 
-        Assert.That(import.Authorship.Unresolved.Single().Problem, Does.EndWith("1 is a team: it has students of several sections"));
+        Assert.That(import.Authorship.Questions.Single().Problem, Does.EndWith("1 is a team: it has students of several sections"));
         Assert.That(ImportedClass.Outcomes(import), Does.EndWith("dan: dan | eve: no submission"), "a dash is not a group");
     }
 
@@ -124,7 +125,7 @@ public sealed class MatchingTests
         var authorship = new Authorship(Roster.None, students);
 
         Assert.That(authorship.Notes.Single(), Does.EndWith(" adds the others: ana."));
-        Assert.That(authorship.Unresolved, Is.Empty);
+        Assert.That(authorship.Questions, Is.Empty);
     }
 
     [TestCase("Li Wei", "kleinjulia", Likeness.Different)]
@@ -139,7 +140,7 @@ public sealed class MatchingTests
     [TestCase("Li Wei", "weili", Likeness.Same)]
     [TestCase("李伟", "liwei", Likeness.OtherScript)]
     public void Names_agree_by_whole_words(string one, string other, object likeness) =>
-        Assert.That(new[] { Names.Compare(one, other), Names.Compare(other, one) }, Is.All.EqualTo(likeness));
+        Assert.That(new[] { PersonNames.Compare(one, other), PersonNames.Compare(other, one) }, Is.All.EqualTo(likeness));
 
     [Test]
     public void Ids_that_contradict_each_other_or_the_name_give_no_points()
@@ -166,7 +167,7 @@ public sealed class MatchingTests
 
         var import = imported.Read(Archives("raft-ana raft-ana-1 zoe"));
 
-        Assert.That((ImportedClass.Outcomes(import), import.Authorship.Unresolved.Count), Is.EqualTo((outcomes, cases)));
+        Assert.That((ImportedClass.Outcomes(import), import.Authorship.Questions.Count), Is.EqualTo((outcomes, cases)));
     }
 
     [Test]

@@ -129,7 +129,7 @@ public sealed class PlatformTests
 
         var import = imported.Read([$"{prefix}_assignsubmission_file/lab.zip"]);
 
-        var logins = import.Authorship.Of(import.Submissions[0]).Select(member => member.Login);
+        var logins = import.Authorship.StudentsOf(import.Submissions[0]).Select(member => member.Login);
         Assert.That($"{string.Join(' ', logins)} {ImportedClass.TableOf(import).Rows[0].Time}", Is.EqualTo(expected));
     }
 

@@ -92,7 +92,7 @@ public sealed class TruthTests
 
         var (import, rules) = Read("class", truth.Files);
         import.Listing.Unpacker.Write();
-        var rows = import.Submissions.Select(one => import.Authorship.Of(one).Any(IsNotGraded)
+        var rows = import.Submissions.Select(one => import.Authorship.StudentsOf(one).Any(IsNotGraded)
             ? rules.Apply(one, countedResult: null, absence: GradeState.NotGraded)
             : rules.Apply(one, ResultOf(rules.GradeAndChoose(one, ResultOf).Counted.Open()), ResultOf)).ToList();
         var byPlace = rows.SelectMany(row => row.Grades).Concat(rules.GradesWithoutSubmission())
