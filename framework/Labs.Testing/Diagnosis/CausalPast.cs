@@ -16,7 +16,7 @@ internal sealed class CausalPast
         var index = scene.Index;
         _groupsWithCalls = [.. index.Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
         foreach (string node in NodesAtEnd(scene))
-            Extend(node, scene.End.At);
+            Extend(node, scene.FailureEvent.At);
         foreach (var happened in EventsOfFailure(scene))
             Extend(happened.Node, happened.At);
         foreach (var arrival in index.Events.Reverse().Where(happened => happened.Event is EventKind.Receive or EventKind.Answer))
@@ -34,7 +34,8 @@ internal sealed class CausalPast
 
     private static IEnumerable<TraceEvent> EventsOfFailure(FailureScene scene)
     {
-        TraceEvent?[] events = [scene.Moment, scene.Breach, scene.Operation?.End, .. scene.Citations.Select(citation => citation.Event)];
+        var cited = scene.Citations.Select(citation => citation.Event);
+        TraceEvent?[] events = [scene.FocusEvent, scene.OffendingEvent, scene.Operation?.End, .. cited];
         return events.OfType<TraceEvent>().Where(TracedEvents.IsAtNode);
     }
 

@@ -17,25 +17,25 @@ internal sealed class FailureScene
         Words = new Wording(Index) { HasTotals = run.Traffic is not null };
         Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
         Turns = new TurnIndex(Index, Fields);
-        End = Index.Last(EventKind.Failure) ?? Index.Events[^1];
+        FailureEvent = Index.Last(EventKind.Failure) ?? Index.Events[^1];
         Citations = [.. FindCitations()];
         Chain = chain;
         Operation = WrongOperation();
-        Violation = FindViolation();
+        FirstSymptom = FindViolation();
         IsStall = run.Failure?.Kind == FailureKind.Liveness && Operation?.End is null && run.Explanation is null;
         if (IsStall)
         {
-            Moment = End;
+            FocusEvent = FailureEvent;
             Operation = Chain?.Operation is { Begin.Event: EventKind.Invoke } late ? late : null;
-            Followed = Chain?.Operation ?? FailedOperation.Timed(Index, End);
+            Followed = Chain?.Operation ?? FailedOperation.Timed(Index, FailureEvent);
             Nodes = [.. StalledNodes().Distinct()];
             return;
         }
 
-        Task = FailedOperation.CitedTask(Index, End);
+        Task = FailedOperation.CitedTask(Index, FailureEvent);
         Followed = Operation ?? Task ?? FailedOperation.UpTo(Index, Throw) ?? OverBudget();
-        Breach = Task?.End ?? FindBreach();
-        var wrong = Operation?.End ?? Breach ?? End;
+        OffendingEvent = Task?.End ?? FindBreach();
+        var wrong = Operation?.End ?? OffendingEvent ?? FailureEvent;
         var causes = Index.CausesOf(wrong).Prepend(wrong).Take(CausesMax).Where(TracedEvents.IsAtNode).ToList();
         if (Operation is not null)
         {
@@ -44,8 +44,8 @@ internal sealed class FailureScene
         }
 
         // A node that has answered wrongly may have changed since, so its reply is the moment that counts.
-        Moment = Reply ?? wrong;
-        Nodes = [.. causes.Prepend(Moment).Where(TracedEvents.IsAtNode).Select(cause => cause.Node).Distinct()];
+        FocusEvent = Reply ?? wrong;
+        Nodes = [.. causes.Prepend(FocusEvent).Where(TracedEvents.IsAtNode).Select(cause => cause.Node).Distinct()];
     }
 
     public RunResult Run { get; }
@@ -68,10 +68,10 @@ internal sealed class FailureScene
     public WaitChain? Chain { get; }
 
     /// <summary>The event in which the check has failed.</summary>
-    public TraceEvent End { get; }
+    public TraceEvent FailureEvent { get; }
 
     /// <summary>The wrong state that a probe showed before the failure, or the wrong result of a client, or else the failure.</summary>
-    public TraceEvent Violation { get; }
+    public TraceEvent FirstSymptom { get; }
 
     /// <summary>What the scenario was doing when the run went wrong; null if it hasn't said so, or if that moment is unknown.</summary>
     public Announcement? During
@@ -85,7 +85,7 @@ internal sealed class FailureScene
     }
 
     /// <summary>The event of a node that caused the violation; null if there is none, as after a timeout or a budget.</summary>
-    public TraceEvent? Breach { get; }
+    public TraceEvent? OffendingEvent { get; }
 
     /// <summary>The events to which the check has referred, the latest one first.</summary>
     public IReadOnlyList<Citation> Citations { get; }
@@ -105,7 +105,7 @@ internal sealed class FailureScene
 
     /// <summary>The notes about the scenario's calls that were still waiting for a busy client when the run failed.</summary>
     public IReadOnlyList<TraceEvent> QueuedCalls =>
-        field ??= [.. Index.Events.Where(note => note.Variant == EventVariant.QueuedCall && note.Id > End.Id)];
+        field ??= [.. Index.Events.Where(note => note.Variant == EventVariant.QueuedCall && note.Id > FailureEvent.Id)];
 
     /// <summary>Whether the run may have stalled only because the submission never got such a call.</summary>
     public bool MayBeFaultOfScenario => IsStall && QueuedCalls.Count > 0;
@@ -114,7 +114,7 @@ internal sealed class FailureScene
     public TraceEvent? Reply { get; }
 
     /// <summary>The event at which the nodes' fields matter most.</summary>
-    public TraceEvent Moment { get; }
+    public TraceEvent FocusEvent { get; }
 
     /// <summary>The nodes that took part, the most important one first.</summary>
     public IReadOnlyList<string> Nodes { get; }
@@ -129,12 +129,12 @@ internal sealed class FailureScene
     public TraceEvent? Demand => Index.Find(Chain?.Run.Expected?.Wait?.Event ?? 0);
 
     /// <summary>Returns a node's fields at the failure's moment.</summary>
-    public NodeState StateOf(string node) => Fields.At(node, Moment);
+    public NodeState StateOf(string node) => Fields.At(node, FocusEvent);
 
     /// <summary>Whether a node is running, and has fields, at the failure's moment.</summary>
     public bool IsUp(string node)
     {
-        var condition = Index.ConditionAt(node, Moment.Id);
+        var condition = Index.ConditionAt(node, FocusEvent.Id);
         int moment = StateOf(node).Moment;
         bool isConstructed = moment >= 0 && Fields.Steps[moment].Incarnation >= (condition?.Start?.Incarnation ?? 0);
         return condition is { IsDown: false } && isConstructed && Fields.Nodes.Contains(node);
@@ -150,7 +150,7 @@ internal sealed class FailureScene
 
     private IEnumerable<Citation> FindCitations() =>
         from note in Index.Events
-        where note.Variant == EventVariant.Citation && note.At == End.At && note.Id < End.Id
+        where note.Variant == EventVariant.Citation && note.At == FailureEvent.At && note.Id < FailureEvent.Id
         let cited = Index.CauseOf(note)
         where cited is not null && cited.IsAtNode()
         orderby cited.Id descending
@@ -159,7 +159,7 @@ internal sealed class FailureScene
     // If the student's line has called a lab's contract, the event has the contract's line.
     private TraceEvent? ThrowAt(CodePlace place) =>
         Index.Events.LastOrDefault(one => one.Event == EventKind.Throw && one.Source == new SourceLine(place.File, place.Line))
-        ?? ExceptionFinder.LastIn(Index.Events.Where(one => one.At == End.At && one.Id < End.Id));
+        ?? ExceptionFinder.LastIn(Index.Events.Where(one => one.At == FailureEvent.At && one.Id < FailureEvent.Id));
 
     private TracedOperation? WrongOperation()
     {
@@ -168,8 +168,8 @@ internal sealed class FailureScene
             return OperationOf(mark);
         if (Run.Failure?.Kind != FailureKind.Safety || Citations.Count > 0)
             return null;
-        var cause = Index.CauseOf(End);
-        if (cause?.Event == EventKind.Return && cause.At == End.At)
+        var cause = Index.CauseOf(FailureEvent);
+        if (cause?.Event == EventKind.Return && cause.At == FailureEvent.At)
             return OperationOf(cause);
         return cause?.Event == EventKind.Call ? null : UnrecordedOperation();
     }
@@ -178,7 +178,7 @@ internal sealed class FailureScene
     {
         if (Run.Traffic is not null)
             return FailedOperation.OfMessage(Index, TrafficFinder.Example(this));
-        return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.Timed(Index, End) : null;
+        return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.Timed(Index, FailureEvent) : null;
     }
 
     private TracedOperation? OperationOf(TraceEvent step) => Index.Operations.FirstOrDefault(operation => operation.Begin.Id == step.Call);
@@ -186,8 +186,8 @@ internal sealed class FailureScene
     // The suite has recorded no return. A result is known to be the checked one only if it is the only one at this instant.
     private TracedOperation? UnrecordedOperation()
     {
-        var exits = Index.Events.Where(exit => exit.Event == EventKind.Exit && exit.At == End.At).ToList();
-        if (exits is not [{ Value: not null } only] || only.Cause != End.Cause)
+        var exits = Index.Events.Where(exit => exit.Event == EventKind.Exit && exit.At == FailureEvent.At).ToList();
+        if (exits is not [{ Value: not null } only] || only.Cause != FailureEvent.Cause)
             return null;
         var entries = Index.Events.Where(one => one.Event == EventKind.Enter && one.Activity == only.Activity);
         var entry = entries.LastOrDefault(one => one.Type == only.Type);
@@ -199,32 +199,32 @@ internal sealed class FailureScene
         if (Run.Failure?.Cause is not null && Index.Last(EventKind.Explanation) is { } wrongState)
             return wrongState;
         // The suite may check a client's result much later.
-        bool isWrongResult = End.Event == EventKind.Failure && Operation is { IsWrong: true, End.Event: EventKind.Return };
-        return isWrongResult ? Operation!.End! : End;
+        bool isWrongResult = FailureEvent.Event == EventKind.Failure && Operation is { IsWrong: true, End.Event: EventKind.Return };
+        return isWrongResult ? Operation!.End! : FailureEvent;
     }
 
     private TraceEvent? FirstWrongEvent()
     {
         if (Run.Failure is null or { Kind: FailureKind.Nondeterministic })
             return null;
-        if (Violation != End)
-            return Violation;
+        if (FirstSymptom != FailureEvent)
+            return FirstSymptom;
         if (Operation is { IsWrong: true })
             return Operation.End;
         // The check of a history doesn't always show its wrong answer, and a full trace may have dropped it.
         bool isOfHistory = Run.Failure.Violation.Topic == ViolationTopic.Order || Index.Last(EventKind.Conflict) is not null;
-        return isOfHistory ? null : End;
+        return isOfHistory ? null : FailureEvent;
     }
 
     private TraceEvent? FindBreach()
     {
-        if (Run.Failure is null || (Run.Failure.Kind == FailureKind.Budget && Violation == End))
+        if (Run.Failure is null || (Run.Failure.Kind == FailureKind.Budget && FirstSymptom == FailureEvent))
             return null;
-        if (Violation == End && Citations.Count > 0)
+        if (FirstSymptom == FailureEvent && Citations.Count > 0)
             return Citations[0].Event;
         // After a wait of the scenario, the earlier causes are a coincidence.
-        var causes = Index.CausesOf(Violation).Prepend(Violation).TakeWhile(cause => cause.At == Violation.At);
-        var sameTurn = Index.Events.Where(one => one.Iteration == Violation.Iteration && one.Id < Violation.Id);
+        var causes = Index.CausesOf(FirstSymptom).Prepend(FirstSymptom).TakeWhile(cause => cause.At == FirstSymptom.At);
+        var sameTurn = Index.Events.Where(one => one.Iteration == FirstSymptom.Iteration && one.Id < FirstSymptom.Id);
         var direct = causes.TakeWhile(cause => cause.Event != EventKind.Deviates);
         return direct.FirstOrDefault(TracedEvents.IsAtNode) ?? sameTurn.LastOrDefault(TracedEvents.IsAtNode) ?? Operation?.End;
     }

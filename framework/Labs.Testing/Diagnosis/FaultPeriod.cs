@@ -19,11 +19,11 @@ internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
     /// <param name="isFault">Whether the fault holds after such an event.</param>
     public static FaultPeriod? Last(FailureScene scene, IEnumerable<TraceEvent> changes, Func<TraceEvent, bool> isFault)
     {
-        var earlier = changes.Where(change => change.Id <= scene.Moment.Id).ToList();
+        var earlier = changes.Where(change => change.Id <= scene.FocusEvent.Id).ToList();
         var periods = earlier.Select((change, place) => new FaultPeriod(change, earlier.ElementAtOrDefault(place + 1)));
         // A scenario may change several links, one after the other, in one instant.
         var last = periods.LastOrDefault(period => isFault(period.Begin) && period.End?.At != period.Begin.At);
-        var work = scene.Followed?.Begin ?? scene.Chain?.Run.Expected ?? scene.Moment;
+        var work = scene.Followed?.Begin ?? scene.Chain?.Run.Expected ?? scene.FocusEvent;
         return last?.End?.At < work.At - Aftermath ? null : last;
     }
 

@@ -28,7 +28,7 @@ internal static class Ranking
         var kinds = KindsFor(scene);
         var telling = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
         // A restart between two consents explains the failure, unless a probe names an earlier one. Any other reset is only a guess.
-        if (scene.Violation == scene.End && telling.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start }))
+        if (scene.FirstSymptom == scene.FailureEvent && telling.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start }))
             telling = telling.ConvertAll(fact => fact.Kind is Other or FailingTurn ? fact with { Relevance = Relevance.Aside } : fact);
         // The run doesn't show whether the answer is wrong, or the request, or the state from which the handler answers.
         bool isChainOpen = MostTelling(Wait, telling).Any(end => end.IsPlainAnswer);

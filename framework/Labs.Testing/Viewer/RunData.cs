@@ -166,13 +166,13 @@ internal sealed class RunData(RunPage page)
     private void AddPanels(JsonObject data, FailureScene scene, RunFocus focus)
     {
         var index = scene.Index;
-        data["violation"] = Place(scene.Violation);
-        data["breaking"] = Place(scene.Breach ?? scene.Violation);
-        data["isBrokenByEvent"] = scene.Breach is not null;
+        data["violation"] = Place(scene.FirstSymptom);
+        data["breaking"] = Place(scene.OffendingEvent ?? scene.FirstSymptom);
+        data["isBrokenByEvent"] = scene.OffendingEvent is not null;
         // Each await throws an exception again, and only the first time shows its line.
-        var thrown = index.Events.Take(Place(scene.Violation)).Reverse().TakeWhile(happened => happened.Event == EventKind.Throw);
+        var thrown = index.Events.Take(Place(scene.FirstSymptom)).Reverse().TakeWhile(happened => happened.Event == EventKind.Throw);
         bool hasStack = Run.Failure?.Details.Split('\n').Any(StudentFrames.Has) == true;
-        data["thrown"] = hasStack ? Place(thrown.LastOrDefault() ?? scene.Violation) : -1;
+        data["thrown"] = hasStack ? Place(thrown.LastOrDefault() ?? scene.FirstSymptom) : -1;
         data["accused"] = List(scene.Suspects().Take(AccusedMax), operation => new JsonObject
         {
             ["title"] = $"{(operation.End is null ? "Without an answer" : "From call to return")}: {TitleOf(operation.Begin, index)}",
@@ -204,7 +204,7 @@ internal sealed class RunData(RunPage page)
         // Without a known cause, a stall's picture opens where progress has stopped.
         var lastLink = scene.Chain?.Links.LastOrDefault(link => link.Source is not null);
         var first = diagnosis.Lead ?? lastLink ?? diagnosis.Shown.FirstOrDefault();
-        data["opening"] = Place(scene.Breach is null && first is not null ? EventOf(first) : scene.Violation);
+        data["opening"] = Place(scene.OffendingEvent is null && first is not null ? EventOf(first) : scene.FirstSymptom);
 
         TraceEvent EventOf(Evidence evidence) => evidence.IsOfTurn ? steps.ResultOf(evidence.Event) : evidence.Event;
     }

@@ -14,7 +14,7 @@ internal sealed class RunFocus(FailureScene scene)
     /// <summary>Returns the cause that the picture shows.</summary>
     public TraceEvent? CauseOf(TraceEvent happened)
     {
-        bool isCited = happened == scene.End && scene.Citations.Count > 0;
+        bool isCited = happened == scene.FailureEvent && scene.Citations.Count > 0;
         var cause = isCited ? scene.Citations[0].Event : _index.CauseOf(happened);
         // Operations that begin at once don't cause each other.
         while (happened.Event is EventKind.Invoke or EventKind.Deviates && cause?.Event == EventKind.Invoke)

@@ -142,7 +142,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         }
 
         // A check may notice a wrong state or a wrong answer only much later.
-        var last = diagnosis?.Scene.Violation ?? listed[^1];
+        var last = diagnosis?.Scene.FirstSymptom ?? listed[^1];
         string[] shown = [.. events.Of([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(LastEvents)];
         PrintLines(shown);
         return $"Only the last {shown.Length} events up to {Wording.When(last)} are listed above. "

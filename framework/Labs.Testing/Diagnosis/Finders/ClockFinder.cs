@@ -36,7 +36,7 @@ internal static class ClockFinder
     {
         var readers = scene.Fields.Log.TimeOfDayReaders;
         var jumps = scene.Index.Events
-            .Where(jump => jump.Event == EventKind.Clock && jump.Id < scene.Moment.Id && readers.Contains(jump.Node))
+            .Where(jump => jump.Event == EventKind.Clock && jump.Id < scene.FocusEvent.Id && readers.Contains(jump.Node))
             .ToList();
         var latest = jumps.AsEnumerable().Reverse().DistinctBy(jump => (jump.Node, jump.Variant)).ToList();
         var ofFailingNode = latest.Where(jump => jump.Node == scene.Nodes.ElementAtOrDefault(0)).Take(1);

@@ -72,10 +72,10 @@ internal static class DeliveryFinder
             return null;
         var attempts = sent.FindAll(call => call.Target == node);
         if (attempts is not [.., var last])
-            return new Evidence($"no request with {value} was ever sent to {name}", scene.End);
+            return new Evidence($"no request with {value} was ever sent to {name}", scene.FailureEvent);
         string senders = scene.Words.Names(attempts.Select(call => call.Caller));
         string text = $"no message with {value} has reached {name}; {senders} sent it {scene.Words.Times(attempts.Count)}";
-        return new Evidence($"{text}, last at {Wording.When(last.Send)}", scene.End);
+        return new Evidence($"{text}, last at {Wording.When(last.Send)}", scene.FailureEvent);
     }
 
     // The value is the late server's own, so it waits for the others to get it.
@@ -105,6 +105,6 @@ internal static class DeliveryFinder
             return null;
         var places = holders.DistinctBy(fields.FieldOf).Take(2)
             .Select(path => $"{fields.NameOf(path)} = {state.Describe(path, HolderLength)}");
-        return new Evidence($"ends with {string.Join(" and ", places)}", scene.End) { Node = node, Paths = holders };
+        return new Evidence($"ends with {string.Join(" and ", places)}", scene.FailureEvent) { Node = node, Paths = holders };
     }
 }

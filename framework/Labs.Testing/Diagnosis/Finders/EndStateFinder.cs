@@ -11,7 +11,7 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        var notes = scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.End.At).ToList();
+        var notes = scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.FailureEvent.At).ToList();
         var summary = notes.FindLast(note => note.Wait is null);
         var shown = scene.Chain?.State.Differences() ?? [];
         bool isAboutServers = scene.Operation is null && scene.Chain?.Run.Expected is not null;
@@ -24,7 +24,7 @@ internal sealed class EndStateFinder(FailureScene scene)
             yield return new Evidence(scene.Words.In(summary.Text), summary) { Relevance = relevance };
         if (shown.Count == 0)
             yield break;
-        yield return new Evidence(shown[0], scene.End)
+        yield return new Evidence(shown[0], scene.FailureEvent)
         {
             Details = [.. shown.Skip(1)],
             Relevance = summary is null ? Relevance.Supporting : Relevance.Aside,
@@ -49,7 +49,7 @@ internal sealed class EndStateFinder(FailureScene scene)
             clauses.Add($"no two of {scene.Words.Names(group)} are connected");
         else if (missing.Count > 0)
             clauses.Add($"in a group of {group.Count}, {string.Join("; ", missing)}");
-        return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.End) { IsCited = reached is not null };
+        return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.FailureEvent) { IsCited = reached is not null };
     }
 
     private string? WhyMissing(StalledRun run, string node, string late, string way) => run.AtEnd(node) switch
@@ -83,7 +83,7 @@ internal sealed class EndStateFinder(FailureScene scene)
         var values = paths.Select(path => $"{_fields.NameOf(path)} = {own.TextOf(path)}");
         var otherValues = paths.Select(theirs.TextOf);
         string text = $"ends with {string.Join(", ", values)} ({scene.Words.Name(other)}: {string.Join(", ", otherValues)})";
-        return new Evidence(text, scene.End) { Node = late, Paths = paths };
+        return new Evidence(text, scene.FailureEvent) { Node = late, Paths = paths };
     }
 
     // An object is a part of the server, such as its log. Its fields count like those of the server.

@@ -26,7 +26,7 @@ internal static class ExceptionFinder
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
             return [];
         // The code that has failed a check runs on to its next wait, and so does the suite's.
-        var events = scene.Index.Events.Where(happened => happened.Id <= scene.End.Id).ToList();
+        var events = scene.Index.Events.Where(happened => happened.Id <= scene.FailureEvent.Id).ToList();
         if (scene.IsStall && scene.Chain?.Run is { } run)
         {
             // An earlier exception counts only if the chain leads to it.

@@ -29,7 +29,7 @@ internal sealed class KeyFinder
         if (_scene.IsStall || !_scene.IsJudged || !_fields.IsWhole || _entries.Count == 0)
             return [];
         var execution = OfRefusedPut();
-        var changes = ChangesUpTo(_scene.Moment);
+        var changes = ChangesUpTo(_scene.FocusEvent);
         if (changes.Count == 0)
             return execution;
         List<Evidence> ofTransactions = [.. _scene.Index.Operations.SelectMany(operation => OfMissedWrite(operation, changes))];
@@ -43,7 +43,7 @@ internal sealed class KeyFinder
         if (put.End?.Operation is not { Kind: nameof(OperationKind.Put), Value: { } value, Result: not nameof(OperationResult.Ok) })
             return [];
         // A late copy of the put may be executed after the refusal.
-        var changes = ChangesUpTo(_scene.End);
+        var changes = ChangesUpTo(_scene.FailureEvent);
         return new WriteTrail(_fields, FirstInGroup(changes), put.Begin, value).FindStore() is { } store ? [Describe(store, changes)] : [];
     }
 
@@ -111,7 +111,7 @@ internal sealed class KeyFinder
     {
         var holders = changes.Select(change => change.Node).ToHashSet();
         var lost = _scene.Index.Calls
-            .Where(call => call.Target == _scene.Reply?.Node && holders.Contains(call.Caller) && call.Send.Id < _scene.Moment.Id)
+            .Where(call => call.Target == _scene.Reply?.Node && holders.Contains(call.Caller) && call.Send.Id < _scene.FocusEvent.Id)
             .GroupBy(call => (call.Caller, call.Send.Type))
             .LastOrDefault(calls => calls.All(call => call.Receive is null));
         return lost is null ? null : new CallTree(_scene.Index, _scene.Words).Row(lost) with { Kind = FactKind.LostRequest };
@@ -256,7 +256,7 @@ internal sealed class KeyFinder
             return null;
         string names = $"{string.Join(" and ", entries.Select(_fields.NameOf))} {(entries.Count == 1 ? "is" : "are")}";
         string text = $"{names} {string.Join("; ", clauses.Take(HoldersMax))}";
-        return new Evidence(text, _scene.Moment) { Node = "", Source = null, Paths = _entries, Origin = EvidenceOrigin.TestedLab };
+        return new Evidence(text, _scene.FocusEvent) { Node = "", Source = null, Paths = _entries, Origin = EvidenceOrigin.TestedLab };
     }
 
     private Evidence Describe(EntryChange change, List<EntryChange> changes)

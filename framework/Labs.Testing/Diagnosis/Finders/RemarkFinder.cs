@@ -9,7 +9,7 @@ internal static class RemarkFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        var notes = scene.Index.Events.Where(note => note.Variant == EventVariant.Remark && note.At == scene.End.At);
+        var notes = scene.Index.Events.Where(note => note.Variant == EventVariant.Remark && note.At == scene.FailureEvent.At);
         List<Evidence> rows = [.. notes.Select(note => Row(scene, note))];
         if (rows.Find(row => row.Event.Event == EventKind.Save) is { } save && LargestCollections(scene, save.Node) is { } largest)
             rows.Add(largest);
@@ -38,7 +38,7 @@ internal static class RemarkFinder
         if (largest.Count == 0 || !scene.IsUp(node))
             return null;
         string text = $"ends with {string.Join(", ", largest.Select(path => $"{fields.NameOf(path)} = {state.TextOf(path)}"))}";
-        return new Evidence(text, scene.End) { Node = node, Paths = largest, Origin = EvidenceOrigin.TestedLab };
+        return new Evidence(text, scene.FailureEvent) { Node = node, Paths = largest, Origin = EvidenceOrigin.TestedLab };
 
         IEnumerable<int> Outermost(int path) =>
             state.PartsOf(path).Exists(fields.IsItem) ? [path] : state.PartsOf(path).SelectMany(Outermost);

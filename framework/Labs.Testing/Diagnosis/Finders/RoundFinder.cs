@@ -14,7 +14,7 @@ internal sealed class RoundFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        if (!scene.IsJudged || scene.Operation is not null || scene.Breach is not { } breach)
+        if (!scene.IsJudged || scene.Operation is not null || scene.OffendingEvent is not { } breach)
             return [];
         // An event without a value is a decision, such as an election.
         var decision = scene.Citations.FirstOrDefault(citation => citation.Value is null)?.Event ?? breach;

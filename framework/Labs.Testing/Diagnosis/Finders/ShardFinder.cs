@@ -35,7 +35,7 @@ internal sealed class ShardFinder
             yield return DescribeOrder(moment);
 
         string client = _scene.Operation!.Begin.Node;
-        yield return new Evidence($"the key {FieldText.Quote(_scene.Key.Text)} is in shard {shard}", _scene.Moment)
+        yield return new Evidence($"the key {FieldText.Quote(_scene.Key.Text)} is in shard {shard}", _scene.FocusEvent)
         {
             Node = "",
             Source = null,
@@ -82,7 +82,7 @@ internal sealed class ShardFinder
     private bool IsEarlierCommand(int moment)
     {
         var step = _fields.Steps[moment];
-        return !step.IsStart && step.Applied > step.Restored && step.Event <= _scene.Moment.Id;
+        return !step.IsStart && step.Applied > step.Restored && step.Event <= _scene.FocusEvent.Id;
     }
 
     private Evidence DescribeOrder(int moment)

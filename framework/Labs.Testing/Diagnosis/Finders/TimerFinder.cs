@@ -21,8 +21,8 @@ internal static class TimerFinder
     }
 
     private static Evidence Summary(FailureScene scene, string[] servers) => servers is [var only]
-        ? new("has no timer or delay running", scene.End) { Node = only, Origin = EvidenceOrigin.Suite }
-        : new($"{scene.Words.Names(servers)} have no timer or delay running", scene.End) { Origin = EvidenceOrigin.Suite };
+        ? new("has no timer or delay running", scene.FailureEvent) { Node = only, Origin = EvidenceOrigin.Suite }
+        : new($"{scene.Words.Names(servers)} have no timer or delay running", scene.FailureEvent) { Origin = EvidenceOrigin.Suite };
 
     // Loops and timers often end rightly, with the role that needed them. A stop is deliberate, so its line comes first.
     private static IEnumerable<Evidence> Ends(StalledRun run, IGrouping<string, TraceEvent> server, int rank)

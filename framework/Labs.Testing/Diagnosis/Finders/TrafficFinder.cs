@@ -20,7 +20,7 @@ internal static class TrafficFinder
             var sum = row with { Count = alike.Sum(one => one.Count), Bytes = alike.Sum(one => one.Bytes) };
             if (!countsBytes && IsAmongCalls(scene, traffic, row))
                 continue;
-            var example = ExampleOf(scene.Index, traffic, row) ?? scene.End;
+            var example = ExampleOf(scene.Index, traffic, row) ?? scene.FailureEvent;
             var fact = new Evidence(Total(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
             bool isSmall = countsBytes && 4 * sum.Bytes < largest.Bytes;
             // The rows of an operation have the example already.

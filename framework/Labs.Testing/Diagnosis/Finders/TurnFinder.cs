@@ -31,7 +31,7 @@ internal sealed class TurnFinder(FailureScene scene)
         var reply = links.LastOrDefault(link => link.Event.Event == EventKind.Reply)?.Event;
         var call = reply is null ? null : scene.Index.CallOf(reply);
         if (call is not { IsWithinGroup: true, Receive: not null })
-            return scene.Nodes.Take(1).SelectMany(node => LastRequest(node, scene.Chain.Run).Concat(LastChange(node, scene.End)));
+            return scene.Nodes.Take(1).SelectMany(node => LastRequest(node, scene.Chain.Run).Concat(LastChange(node, scene.FailureEvent)));
 
         List<Evidence> found = [];
         if (call.Answer is { } answer && _text.HasChanges(scene.Turns.Of(answer)))

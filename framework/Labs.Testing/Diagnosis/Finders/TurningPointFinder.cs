@@ -10,7 +10,7 @@ internal static class TurningPointFinder
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
         // A budget has no failing event, so its nodes are only those that happened to run last.
-        if (scene is { Run.Failure.Kind: FailureKind.Budget, Breach: null })
+        if (scene is { Run.Failure.Kind: FailureKind.Budget, OffendingEvent: null })
             return [];
         // The row of a crash or a restart also names the other nodes that have it at the same instant.
         return OfNodes(scene).DistinctBy(point => (point.At, point.Event.Event, point.Event.Variant, TracedEvents.GroupOf(point.Node)));
@@ -30,7 +30,7 @@ internal static class TurningPointFinder
 
     private static IEnumerable<Evidence?> OfNode(FailureScene scene, string node)
     {
-        var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.Moment.Id).ToList();
+        var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.FocusEvent.Id).ToList();
         var points = conditions.Zip(conditions.Skip(1), (before, after) => Describe(scene, before, after)).OfType<Evidence>().ToList();
         yield return points.LastOrDefault();
         // A step-down doesn't bring back what a restart has lost.
@@ -64,7 +64,7 @@ internal static class TurningPointFinder
         // The last change may only have restored another link.
         var begin = changes.Where(change => change.Id <= cut.Begin.Id).Reverse().TakeWhile(change => others.All(change.CutOff!.Contains));
         cut = cut with { Begin = begin.Last() };
-        var messages = scene.Index.Events.Where(one => one.Id <= scene.Moment.Id && cut.Contains(one))
+        var messages = scene.Index.Events.Where(one => one.Id <= scene.FocusEvent.Id && cut.Contains(one))
             .Where(one => (one.Node == node && others.Contains(one.Peer)) || (one.Peer == node && others.Contains(one.Node)))
             .ToList();
         // Code feels a cut only by the messages that are lost.

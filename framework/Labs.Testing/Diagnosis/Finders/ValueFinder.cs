@@ -24,7 +24,7 @@ internal sealed class ValueFinder(FailureScene scene)
     private Evidence? LastLoss(ValueTrail trail, TraceEvent cited)
     {
         // A value that the failing turn has used is not lost. Other nodes were right to replace it.
-        if (cited == scene.Breach)
+        if (cited == scene.OffendingEvent)
             return null;
         var lacking = _fields.Nodes.Select(scene.StateOf).Where(state => !trail.IsIn(state));
         var losses = lacking.SelectMany(state => trail.MovesUpTo(state).TakeLast(1)).Where(moment => !IsCleanup(moment, cited)).ToList();
@@ -67,7 +67,7 @@ internal sealed class ValueFinder(FailureScene scene)
     // The failing node has gone on without the value, although this message had brought it.
     private Evidence? LastOffer(ValueTrail trail, TraceEvent cited)
     {
-        if (scene.Breach is not { } breach || breach == cited || trail.MovesUpTo(scene.StateOf(breach.Node)).Count > 0)
+        if (scene.OffendingEvent is not { } breach || breach == cited || trail.MovesUpTo(scene.StateOf(breach.Node)).Count > 0)
             return null;
         var offer = scene.Index.Events
             .Where(message => message.Node == breach.Node && message.Id <= breach.Id)
@@ -79,7 +79,7 @@ internal sealed class ValueFinder(FailureScene scene)
     private Evidence? LastPut(ValueTrail trail, TraceEvent cited)
     {
         var state = _fields.At(cited.Node, cited);
-        if (cited != scene.Breach || !trail.IsIn(state) || trail.MovesUpTo(state) is not [.., int put])
+        if (cited != scene.OffendingEvent || !trail.IsIn(state) || trail.MovesUpTo(state) is not [.., int put])
             return null;
         var after = _fields.After(put);
         int place = trail.PlacesIn(after)[0];

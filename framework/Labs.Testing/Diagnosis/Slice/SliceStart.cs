@@ -13,12 +13,12 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
             return From(SliceGoal.Losses, LastEventsOfStall(scene));
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
             return From(SliceGoal.Action, [scene.Throw]);
-        if (scene.Operation is { } operation && scene.Violation.Event != EventKind.Explanation)
-            return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.Moment, FirstRequest(scene, operation)]);
+        if (scene.Operation is { } operation && scene.FirstSymptom.Event != EventKind.Explanation)
+            return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.FocusEvent, FirstRequest(scene, operation)]);
         // The check has refused a whole task, and not its last turn.
         if (scene.Task is { } task)
             return From(SliceGoal.Guess, [task.End]);
-        if (scene.Breach is { } breach)
+        if (scene.OffendingEvent is { } breach)
             return From(GoalFor(breach, scene), [ActionBehind(breach, scene), .. scene.Citations.Select(citation => citation.Event)]);
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.Followed is null)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
@@ -41,7 +41,7 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
     private static SliceGoal GoalFor(TraceEvent breach, FailureScene scene)
     {
         bool isPlainArrival = breach is { Event: EventKind.Receive or EventKind.Answer, State: null };
-        return isPlainArrival && breach.At < scene.Violation.At ? SliceGoal.Guess : SliceGoal.Action;
+        return isPlainArrival && breach.At < scene.FirstSymptom.At ? SliceGoal.Guess : SliceGoal.Action;
     }
 
     // The end of the chain is nearest to the cause. Its calls repeat, so the last message of each node has read the final values.

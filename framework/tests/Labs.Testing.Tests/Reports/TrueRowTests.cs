@@ -184,7 +184,7 @@ public sealed class TrueRowTests
     public void A_long_report_leaves_out_only_its_background_and_says_so()
     {
         var report = ReportAfter("add a");
-        var restart = new Evidence("restarts", report.Diagnosis!.Scene.End) { Source = null };
+        var restart = new Evidence("restarts", report.Diagnosis!.Scene.FailureEvent) { Source = null };
         var withLine = restart with { Text = "votes", Source = new SourceLine("Subject.cs", 7) };
         var links = restart with { Text = "can't reach server 1" };
         var background = restart with { Text = string.Concat(Enumerable.Repeat("crashes ", 250)), Relevance = Relevance.Background };

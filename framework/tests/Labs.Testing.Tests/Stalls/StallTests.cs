@@ -282,7 +282,7 @@ public sealed class StallTests
     public void A_chain_that_throws_leaves_the_other_evidence()
     {
         var diagnosis = Diagnosis.Create(
-            Run("declines"), _ => throw new InvalidOperationException(), [scene => [new Evidence("another fact", scene.End)]]);
+            Run("declines"), _ => throw new InvalidOperationException(), [scene => [new Evidence("another fact", scene.FailureEvent)]]);
 
         var report = new FailureReport("A", "Numbers", "liveness", "timed out") { Diagnosis = diagnosis };
 

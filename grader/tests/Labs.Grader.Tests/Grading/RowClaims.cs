@@ -46,7 +46,7 @@ internal sealed class RowClaims(Diagnosis diagnosis)
 
     private readonly RunIndex _index = diagnosis.Scene.Index;
 
-    private TraceEvent End => diagnosis.Scene.End;
+    private TraceEvent End => diagnosis.Scene.FailureEvent;
 
     private bool HasGaps => _index.Events.Any(happened => happened.Variant == EventVariant.Gap);
 
