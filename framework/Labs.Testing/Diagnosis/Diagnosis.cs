@@ -26,6 +26,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         ExceptionFinder.Find,
         TrafficFinder.Find,
         ClockFinder.Find,
+        SleepFinder.Find,
         scene => new ReplicaFinder(scene).Find(),
         scene => new KeyFinder(scene).Find(),
         scene => new AnswerFinder(scene).Find(),

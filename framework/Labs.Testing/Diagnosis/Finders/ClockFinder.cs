@@ -2,14 +2,14 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the offsets and jumps of the time of day on nodes that read it, the drift of clocks, and a long, open sleep.</summary>
+/// <summary>Finds the offsets and jumps of the time of day on nodes that read it, and the drift of clocks.</summary>
 internal static class ClockFinder
 {
     private const int NodesMax = 3;
     private const int JumpsMax = 3;
     private const int ClocksMax = 5;
 
-    public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Offsets(scene), .. Jumps(scene), .. Sleep(scene)];
+    public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Offsets(scene), .. Jumps(scene)];
 
     // No event shows that the clocks begin at different times, but code that compares the times of two nodes fails for that reason.
     private static IEnumerable<Evidence> Offsets(FailureScene scene)
@@ -72,19 +72,5 @@ internal static class ClockFinder
             Relevance = Relevance.Background,
             Origin = EvidenceOrigin.Suite,
         };
-    }
-
-    private static IEnumerable<Evidence> Sleep(FailureScene scene)
-    {
-        if (!scene.IsStall || scene.Chain is not { } chain)
-            yield break;
-        var nodes = scene.Nodes.Count > 0 ? scene.Nodes : scene.Index.Nodes;
-        var sleeps = scene.Index.Events
-            .Where(wait => wait is { Event: EventKind.Waits, Variant: EventVariant.ForDelay, Wait.Lasted: null });
-        var longest = sleeps.Where(wait => nodes.Take(NodesMax).Contains(wait.Node) && chain.Run.IsCurrent(wait)).MinBy(wait => wait.At);
-        // The chain has the delays that a late operation waits for.
-        bool isKnown = chain.Links.Any(link => link.Event == longest) || longest?.Node == chain.Operation?.Begin.Node;
-        if (longest is not null && !isKnown && chain.Run.Expected is not null && !chain.Run.IsRecent(longest))
-            yield return new Evidence(scene.Words.Waits(longest), longest);
     }
 }

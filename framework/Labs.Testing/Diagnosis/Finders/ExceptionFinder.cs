@@ -30,7 +30,8 @@ internal static class ExceptionFinder
         if (scene.IsStall && scene.Chain?.Run is { } run)
         {
             // An earlier exception counts only if the chain leads to it.
-            var due = events.Where(happened => happened.At >= run.Begin && scene.Nodes.Contains(happened.Node) && run.IsCurrent(happened));
+            var due = events.Where(happened => happened.At >= run.Begin && scene.Nodes.Contains(happened.Node)
+                && run.InLiveIncarnation(happened));
             if (StallingIn(due) is { } stalling)
                 return stalling;
         }

@@ -47,7 +47,7 @@ internal sealed class TurnFinder(FailureScene scene)
     private IEnumerable<Evidence> LastRequest(string node, StalledRun run)
     {
         var answered = run.Calls.Where(call => call.IsWithinGroup && call.Target == node && call.Reply is not null);
-        if (answered.MaxBy(call => call.Receive?.Id) is not { Receive: { } arrival, Reply: { } reply } || !run.IsRecent(arrival))
+        if (answered.MaxBy(call => call.Receive?.Id) is not { Receive: { } arrival, Reply: { } reply } || !run.InSecondHalf(arrival))
             return [];
         var turn = scene.Turns.Of(arrival);
         if (_text.HasChanges(turn))

@@ -3,82 +3,111 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Follows the code of one activity to the line at which it waits.</summary>
-internal sealed class ActivityClues(StalledRun run, Wording words)
+/// <summary>Follows the code of one activity to the line at which it waits, and from there to what should end that wait.</summary>
+/// <remarks>This class and <see cref="Testing.CallClues"/> call each other: a wait leads to calls, and a call to the activity of its
+/// handler. A strategy returns null if it doesn't apply, so that the next one is tried. A <c>prefix</c> has the words before a row's
+/// first verb, such as <c>as leader, </c>, and is often empty.</remarks>
+/// <param name="lagging">The servers that lack what the scenario waits for; none if the chain begins elsewhere.</param>
+internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagging)
 {
     private readonly NodeClues _nodes = new(run, words);
 
-    // The activities on the chain. If it meets one again, they wait for each other.
+    // The activities on the chain. If it meets one again, they wait for each other, and the chain ends.
     private readonly HashSet<(string Node, int Activity)> _followed = [];
 
-    /// <summary>The clues of calls, which lead back to the activities of their handlers.</summary>
-    public CallClues CallClues => field ??= new CallClues(run, words, this);
+    public CallClues CallClues => field ??= new CallClues(run, words, this, lagging);
 
-    /// <summary>Tells what an activity has done, and what it waits for.</summary>
-    /// <param name="prefix">The words before the first verb, such as <c>as leader, </c>; often empty.</param>
+    /// <summary>Tells an activity's longest wait; or else the calls that it still makes; or else that it has become idle.</summary>
     /// <param name="begin">The event from which to follow the activity.</param>
     /// <param name="until">The event after which it no longer matters; null for the end of the run.</param>
-    public IEnumerable<Evidence> Activity(string prefix, TraceEvent begin, TraceEvent? until = null)
+    public IEnumerable<Evidence> Follow(string prefix, TraceEvent begin, TraceEvent? until = null)
     {
-        if (!_followed.Add((begin.Node, begin.Activity)))
+        bool isNew = _followed.Add((begin.Node, begin.Activity));
+        if (!isNew)
             return [];
         var events = EventsOf(begin, until);
-        var calls = run.CallsOf(events);
-        calls = calls.Any(run.IsDue) ? Array.FindAll(calls, run.IsDue) : calls;
-        var held = LongWaits(begin, until).OrderBy(run.LengthOf).LastOrDefault();
-        if (held is not null)
-            return Wait(prefix, held, begin, calls);
-        bool isCalling = calls is [.., var last] && (until is not null || last.End is null || run.IsRecent(last.End));
-        return isCalling ? CallClues.Calls(prefix, calls) : Stopped(prefix, begin, events, calls);
+        var allCalls = run.CallsOf(events);
+        var calls = allCalls.Any(run.OverlapsStall) ? Array.FindAll(allCalls, run.OverlapsStall) : allCalls;
+        if (LongWaits(begin, until).OrderBy(run.LengthOf).LastOrDefault() is { } longest)
+            return Wait(prefix, longest, begin, calls);
+        bool isCalling = calls is [.., var last] && (until is not null || last.End is null || run.InSecondHalf(last.End));
+        return isCalling ? CallClues.Calls(prefix, calls) : Idle(prefix, begin, events, calls);
     }
 
-    /// <summary>Lists the waits of an activity that have used a large part of its time.</summary>
+    /// <summary>Lists the waits of an activity that have used a large part of its time in the stall.</summary>
     public IEnumerable<TraceEvent> LongWaits(TraceEvent begin, TraceEvent? until)
     {
-        var length = (until?.At ?? run.End) - (begin.At > run.Begin ? begin.At : run.Begin);
+        var timeInStall = (until?.At ?? run.End) - (begin.At > run.Begin ? begin.At : run.Begin);
         // A wait for a single reply is told with its call. The holder of a lock no longer waits for that lock.
-        return EventsOf(begin, until).Where(wait => wait.Event == EventKind.Waits && wait.Variant != EventVariant.ForReply
-            && !IsOwnTurn(wait, begin) && wait.At + run.LengthOf(wait) >= run.Begin && run.LengthOf(wait) * 8 >= length);
+        return EventsOf(begin, until)
+            .Where(wait => wait.Event == EventKind.Waits && wait.Variant != EventVariant.ForReply && !QueuesAtLineOf(wait, begin))
+            .Where(wait => EndOf(wait) >= run.Begin && run.LengthOf(wait) * StalledRun.LongWaitDivisor >= timeInStall);
     }
 
+    /// <summary>Tells a wait, such as "waits from now on for a lock", and what should have ended it.</summary>
+    /// <param name="begin">The event from which the activity is followed.</param>
+    /// <param name="calls">The calls of that activity that may explain the wait.</param>
     public IEnumerable<Evidence> Wait(string prefix, TraceEvent wait, TraceEvent begin, TracedCall[] calls)
     {
-        string waited = prefix + words.Waits(wait);
-        if (wait.Variant == EventVariant.ForLock)
-            return Holder(wait).Prepend(new Evidence(waited, wait));
-
-        // The calls for which a task stands begin in the same step as the wait.
-        var batch = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
-        var missing = Array.FindAll(batch, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
-        if (wait.Variant != EventVariant.ForDelay && missing.Length > 0)
-            return [new(waited, wait), .. CallClues.Batch(batch, missing)];
-
-        var earlier = Array.FindAll(calls, call => call.Send.Id < wait.Id);
-        if (wait.Variant == EventVariant.ForDelay)
-            return earlier.Length == 0 ? [new(waited, wait)] : [.. Earlier(prefix, earlier), new(words.Waits(wait), wait)];
-        var clue = new Evidence(wait.Wait?.Lasted is null ? waited + Unfulfilled(wait) : waited, wait);
-        var obstacle = ExceptionFinder.StallingIn(run.ActivityOf(wait).Where(step => step.Id > wait.Id))
-            ?? _nodes.Obstacle(wait.Node, wait)
-            ?? Served(begin, wait);
-        if (obstacle is not null)
-            return [clue, .. obstacle];
-        var during = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < wait.At + run.LengthOf(wait));
-        if (during.Length > 0)
-            return [clue, .. CallClues.Calls("", during)];
-        return [clue, .. batch.Length > 0 ? CallClues.Batch(batch, batch) : Handed(begin, wait)];
+        var row = new Evidence(prefix + words.Waits(wait), wait);
+        return wait.Variant switch
+        {
+            EventVariant.ForLock => [row, .. LockHolder(wait)],
+            EventVariant.ForDelay => DelayAfterCalls(prefix, wait, calls) ?? [row],
+            _ => WaitForTask(row, begin, calls),
+        };
     }
 
-    private TraceEvent[] EventsOf(TraceEvent begin, TraceEvent? until) =>
-        [.. run.ActivityOf(begin).Where(happened => happened.Id >= begin.Id && happened.Id <= (until ?? happened).Id)];
+    /// <summary>Like <see cref="Wait"/>, for an activity whose calls have their rows already.</summary>
+    public IEnumerable<Evidence> WaitWithoutCalls(TraceEvent wait, TraceEvent begin) => Wait("", wait, begin, calls: []);
 
-    // An activity includes the tasks that it starts, and these may queue at the line at which one of them has got the lock.
-    private static bool IsOwnTurn(TraceEvent wait, TraceEvent taken) => wait.Variant == EventVariant.ForLock && wait.Source == taken.Source;
+    /// <summary>Tells why an activity, whose calls have their rows already, does nothing any more.</summary>
+    public IEnumerable<Evidence> IdleWithoutCalls(TraceEvent begin) => Idle("", begin, [.. run.ActivityOf(begin)], calls: []);
 
-    // These calls have ended, so the activity doesn't wait for them. But they have led it to where it is.
-    private IEnumerable<Evidence> Earlier(string prefix, TracedCall[] calls) => CallClues.Calls(prefix, calls).Take(2)
-        .Select((clue, i) => clue with { Relevance = i > 0 ? Relevance.Background : Relevance.Supporting });
+    // "takes the lock, and never releases it"; "while it holds the lock, waits from now on for a delay of 60 s"
+    private IEnumerable<Evidence> LockHolder(TraceEvent wait)
+    {
+        if (wait.Wait is not { } detail || run.Index.Find(detail.Event) is not { } taken)
+            return [];
+        string handler = run.ActivityOf(taken).First() is { Event: EventKind.Receive } receive ? $"in its handler of {receive.Type}, " : "";
+        string takes = $"{handler}takes the lock";
+        var ofHolder = run.ActivityOf(taken).Where(later => later.Id > taken.Id && !QueuesAtLineOf(later, taken) && later != wait).ToList();
+        if (IsOpen(wait) && !ofHolder.Exists(IsOpenWait))
+            return [new($"{takes}, and never releases it", taken), .. ExceptionFinder.StallingIn(ofHolder) ?? []];
+        bool isHeldMostlyByOthers = detail.Held * 2 < run.LengthOf(wait);
+        if (isHeldMostlyByOthers)
+            return [new("other callers hold the lock, one after the other", taken)];
+        // What the holder does after the wait has ended can't have prolonged it.
+        var until = IsOpen(wait) ? null : ofHolder.FindLast(later => later.At <= EndOf(wait)) ?? taken;
+        return Follow("while it holds the lock, ", taken, until).Prepend(new Evidence(takes, taken) { Relevance = Relevance.Aside });
+    }
 
-    private static string Unfulfilled(TraceEvent wait) => wait.Variant switch
+    // "sends Put(...) to server 0; ...", and then "waits from now on for a delay of 60 s"
+    private Evidence[]? DelayAfterCalls(string prefix, TraceEvent delay, TracedCall[] calls)
+    {
+        var earlier = Array.FindAll(calls, call => call.Send.Id < delay.Id);
+        return earlier.Length == 0 ? null : [.. PastCalls(prefix, earlier), new(words.Waits(delay), delay)];
+    }
+
+    // "waits from now on for Task.WhenAll", and then the calls that it waits for. If none of them is slow, the first other reason counts.
+    private Evidence[] WaitForTask(Evidence row, TraceEvent begin, TracedCall[] calls)
+    {
+        var wait = row.Event;
+        // The calls for which a task stands are sent at the same instant, before the wait begins.
+        var awaited = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
+        var slow = Array.FindAll(awaited, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
+        if (slow.Length > 0)
+            return [row, .. CallClues.Batch(awaited, slow)];
+
+        var reason = ExceptionFinder.StallingIn(run.ActivityOf(wait).Where(later => later.Id > wait.Id))
+            ?? _nodes.Obstacle(wait.Node, wait)
+            ?? ContractCall(begin, wait)
+            ?? CallsDuring(wait, calls)
+            ?? (awaited.Length > 0 ? CallClues.Batch(awaited, awaited) : HandedOverWork(begin, wait));
+        return [IsOpen(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
+    }
+
+    private static string WhyStillOpen(TraceEvent wait) => wait.Variant switch
     {
         _ when wait.Wait?.Timeout is { } time => $"; a delay that it has started is due only at {When(wait.At + time)}",
         EventVariant.ForAll => ", but not all of its tasks end in time",
@@ -87,56 +116,69 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
         _ => ", which no code completes in time",
     };
 
-    private IEnumerable<Evidence> Holder(TraceEvent wait)
+    private IEnumerable<Evidence>? CallsDuring(TraceEvent wait, TracedCall[] calls)
     {
-        if (run.Index.Find(wait.Wait?.Event ?? 0) is not { } taken)
-            return [];
-        string handler = run.ActivityOf(taken).First() is { Event: EventKind.Receive } receive ? $"in its handler of {receive.Type}, " : "";
-        var own = run.ActivityOf(taken).Where(step => step.Id > taken.Id && !IsOwnTurn(step, taken) && step != wait).ToList();
-        string asked = $"{handler}takes the lock";
-        if (wait.Wait?.Lasted is null && !own.Exists(step => step is { Event: EventKind.Waits, Wait.Lasted: null }))
-            return [new($"{asked}, and never releases it", taken), .. ExceptionFinder.StallingIn(own) ?? []];
-        if (wait.Wait?.Held * 2 < run.LengthOf(wait))
-            return [new("other callers hold the lock, one after the other", taken)];
-        var until = wait.Wait?.Lasted is { } time ? own.FindLast(step => step.At <= wait.At + time) ?? taken : null;
-        return Activity("while it holds the lock, ", taken, until).Prepend(new Evidence(asked, taken) { Relevance = Relevance.Aside });
+        var during = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < EndOf(wait));
+        return during.Length == 0 ? null : CallClues.Calls("", during);
     }
 
-    // The activity neither waits long nor calls any more. It looks again and again, or it has ended.
-    public IEnumerable<Evidence> Stopped(string prefix, TraceEvent begin, TraceEvent[] events, TracedCall[] calls)
+    // The activity neither waits long nor calls any more. It has thrown, or it polls, or it has ended without a result:
+    // "sends nothing, and waits for a delay of 0.01 s again and again"; "depends on a task that no code completes"
+    private IEnumerable<Evidence> Idle(string prefix, TraceEvent begin, TraceEvent[] events, TracedCall[] calls)
     {
-        var told = calls.Length > 0 ? Earlier(prefix, calls) : [];
-        string subject = calls.Length > 0 ? "" : prefix;
+        bool hasCalled = calls.Length > 0;
+        var past = hasCalled ? PastCalls(prefix, calls) : [];
+        string unusedPrefix = hasCalled ? "" : prefix;
         if (ExceptionFinder.StallingIn(events) is { } thrown)
-            return told.Concat(thrown);
-        if (Array.FindLast(events, wait => wait is { Event: EventKind.Waits, Wait.Lasted: null }) is { } poll)
+            return [.. past, .. thrown];
+        if (Array.FindLast(events, IsOpenWait) is { } poll)
         {
-            var looks = new Evidence($"{subject}sends nothing, and waits for {words.What(poll)} again and again", poll);
-            return told.Append(looks).Concat(calls.Length > 0 ? [] : Handed(begin, poll));
+            var polls = new Evidence($"{unusedPrefix}sends nothing, and waits for {words.What(poll)} again and again", poll);
+            return [.. past, polls, .. hasCalled ? [] : HandedOverWork(begin, poll)];
         }
 
-        if (begin.Event is not (EventKind.Pending or EventKind.Receive) || run.Index.CallOf(begin)?.Reply is not null)
-            return told;
-        return told.Append(new Evidence($"{subject}depends on a task that no code completes", begin)).Concat(Handed(begin, begin));
+        bool owesResult = begin.Event is EventKind.Pending or EventKind.Receive && run.Index.CallOf(begin)?.Reply is null;
+        if (!owesResult)
+            return past;
+        return [.. past, new($"{unusedPrefix}depends on a task that no code completes", begin), .. HandedOverWork(begin, begin)];
     }
 
+    // These calls have ended, so the activity doesn't wait for them. But they have led it to where it is, which is worth two rows.
+    private IEnumerable<Evidence> PastCalls(string prefix, TracedCall[] calls) => CallClues.Calls(prefix, calls).Take(2)
+        .Select((clue, i) => clue with { Relevance = i > 0 ? Relevance.Background : Relevance.Supporting });
+
     // An activity has handed its work to other code of its node, and waits for the result. What that code has done is among its effects.
-    private IEnumerable<Evidence> Handed(TraceEvent begin, TraceEvent wait)
+    private IEnumerable<Evidence> HandedOverWork(TraceEvent begin, TraceEvent wait)
     {
-        var calls = run.CallsOf(run.EffectsAtNode(begin)
-            .Where(effect => effect.Activity != begin.Activity && effect.At <= wait.At + run.LengthOf(wait)));
-        return ExceptionFinder.StallingIn(run.EffectsAtNode(begin)) ?? _nodes.Obstacle(wait.Node, wait) ?? Served(begin, wait)
+        var calls = run.CallsOf(run.EffectsAtNode(begin).Where(effect => effect.Activity != begin.Activity && effect.At <= EndOf(wait)));
+        return ExceptionFinder.StallingIn(run.EffectsAtNode(begin))
+            ?? _nodes.Obstacle(wait.Node, wait)
+            ?? ContractCall(begin, wait)
             ?? (calls.Length == 0 ? [] : CallClues.Calls("", calls));
     }
 
-    // If that work has led to a call of the lab's contract, such as the delivery of a command, only the last step is missing.
-    private Evidence[]? Served(TraceEvent begin, TraceEvent wait)
+    // If the work has led to a call of the lab's contract, such as the delivery of a command, only the last step is missing:
+    // "calls Apply(...), but that doesn't end the wait"
+    private Evidence[]? ContractCall(TraceEvent begin, TraceEvent wait)
     {
-        var served = run.EffectsAtNode(begin).FirstOrDefault(effect => effect.Event == EventKind.Call);
-        if (served is null || wait.Wait?.Lasted is not null)
+        var call = run.EffectsAtNode(begin).FirstOrDefault(effect => effect.Event == EventKind.Call);
+        if (call is null || !IsOpen(wait))
             return null;
-        bool isEarly = wait is { Event: EventKind.Waits, Variant: EventVariant.None } && served.Id < wait.Id;
+        bool isEarly = wait is { Event: EventKind.Waits, Variant: EventVariant.None } && call.Id < wait.Id;
         string remark = isEarly ? "before the wait begins" : "but that doesn't end the wait";
-        return [new($"calls {Message(served)}, {remark}", served)];
+        return [new($"calls {Message(call)}, {remark}", call)];
     }
+
+    private TraceEvent[] EventsOf(TraceEvent begin, TraceEvent? until) =>
+        [.. run.ActivityOf(begin).Where(happened => happened.Id >= begin.Id && (until is null || happened.Id <= until.Id))];
+
+    private TimeSpan EndOf(TraceEvent wait) => wait.At + run.LengthOf(wait);
+
+    private static bool IsOpen(TraceEvent wait) => wait.Wait?.Lasted is null;
+
+    private static bool IsOpenWait(TraceEvent happened) => happened is { Event: EventKind.Waits, Wait.Lasted: null };
+
+    // An activity includes the tasks that it starts, and these may queue at the line at which one of them has got the lock.
+    private static bool QueuesAtLineOf(TraceEvent wait, TraceEvent taken) =>
+        wait.Variant == EventVariant.ForLock && wait.Source == taken.Source;
 }

@@ -16,10 +16,7 @@ internal sealed class AwaitedState
     private readonly Dictionary<(string Node, string Name), (StateValue Value, TraceEvent Change)> _last = [];
 
     /// <summary>Collects the values with these names.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="finalValues">The whole values that its last events shorten.</param>
-    /// <param name="words">The names of its nodes.</param>
-    /// <param name="names">The names of the values.</param>
+    /// <param name="finalValues">The whole values that the run's last events shorten.</param>
     /// <param name="member">A server of the group to compare; null for the first group that shows one of the values.</param>
     public AwaitedState(StalledRun run, IEnumerable<FinalValue> finalValues, Wording words, IReadOnlyList<string> names, string? member)
     {

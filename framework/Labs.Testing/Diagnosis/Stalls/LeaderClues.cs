@@ -6,37 +6,38 @@ namespace Labs.Testing;
 /// <summary>Follows the end of a leadership back to the message that caused it, or that didn't come.</summary>
 internal sealed class LeaderClues(StalledRun run, Wording words)
 {
-    private const int UpsetsMin = 3;
+    private const int ChangesMin = 3;
 
     private static readonly TimeSpan SilenceMin = TimeSpan.FromMilliseconds(100);
 
     // A check has failed without a wait.
     public IEnumerable<Evidence> FromEndedLeadership()
     {
-        if (Upset.In(run) is not [.., var last])
+        if (LeaderChange.In(run) is not [.., var last])
             return [];
-        if (run.End - last.LastChange.At <= TimeSpan.FromSeconds(1))
+        if (run.End - last.LastTrigger.At <= TimeSpan.FromSeconds(1))
             return Describe(last);
         // A check that counts elections fails long after the last one, but so does a check that has seen something else.
         return run.Index.Operations.Count == 0 ? Describe(last).Select(StalledRun.AsCircumstance) : [];
     }
 
     // If no leader lasts, the calls of the last one say nothing.
-    public IEnumerable<Evidence>? Elections(string[] late)
+    public IEnumerable<Evidence>? Elections(string[] lagging)
     {
-        var upsets = Upset.In(run)
-            .FindAll(upset => upset.HasEnded && upset.LastChange.At >= run.Begin && run.GroupOf(late[0]).Contains(upset.Leader));
-        if (upsets.Count < UpsetsMin || !run.IsRecent(upsets[^1].LastChange))
+        var group = run.GroupOf(lagging[0]);
+        var changes = LeaderChange.In(run)
+            .FindAll(change => change.HasEnded && change.LastTrigger.At >= run.Begin && group.Contains(change.Leader));
+        if (changes.Count < ChangesMin || !run.InSecondHalf(changes[^1].LastTrigger))
             return null;
-        return Describe(upsets[^1], $"; a leadership has ended {words.Times(upsets.Count)}");
+        return Describe(changes[^1], $"; a leadership has ended {words.Times(changes.Count)}");
     }
 
-    private IEnumerable<Evidence> Describe(Upset upset, string remark = "")
+    private IEnumerable<Evidence> Describe(LeaderChange leaderChange, string remark = "")
     {
-        var (change, leader, _) = upset;
+        var (change, leader, _) = leaderChange;
         string does = change.Node == leader ? "stops leading" : $"begins an election while {words.Name(leader)} leads";
         var fact = new Evidence(does + remark, change) { Source = LineOf(change), Kind = FactKind.Circumstance };
-        if (Upset.InputOf(run, change) is { Peer: not null } news && run.Index.CauseOf(news) is { } sent)
+        if (LeaderChange.InputOf(run, change) is { Peer: not null } news && run.Index.CauseOf(news) is { } sent)
         {
             var message = new Evidence($"sends {Message(news)} to {words.Name(change.Node)}", sent) { Kind = FactKind.Circumstance };
             return [message, fact with { Text = $"gets that message, and {fact.Text}", Input = news }];

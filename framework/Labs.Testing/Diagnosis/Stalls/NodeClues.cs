@@ -9,11 +9,10 @@ internal sealed class NodeClues(StalledRun run, Wording words)
     private const int RoundsMin = 10;
 
     /// <summary>Describes how work was lost or held up between the activities of a node; null if nothing shows that.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="wait">The wait for that work, which is itself no finding.</param>
     public Evidence[]? Obstacle(string node, TraceEvent wait)
     {
-        var events = run.Events.Where(happened => happened.Node == node && run.IsCurrent(happened)).ToList();
+        var events = run.Events.Where(happened => happened.Node == node && run.InLiveIncarnation(happened)).ToList();
         var others = events.FindAll(happened => happened.Activity != wait.Activity);
         var clue = LostItem(events, wait) ?? Blocked(others, wait) ?? Paced(others);
         return clue is null ? null : [clue];
@@ -39,7 +38,7 @@ internal sealed class NodeClues(StalledRun run, Wording words)
     private Evidence? Blocked(List<TraceEvent> others, TraceEvent wait)
     {
         var blocked = others.Find(other => other is { Variant: EventVariant.ForRoom or EventVariant.ForLock, Wait.Lasted: null }
-            && other.Source != wait.Source && run.LengthOf(other) >= run.Long && !IsHeldByWaiter(other));
+            && other.Source != wait.Source && run.LengthOf(other) >= run.LongWaitThreshold && !IsHeldByWaiter(other));
         return blocked is null ? null : new Evidence($"in other code, {words.Waits(blocked)}", blocked);
 
         // Callers that queue behind the waiting code are a result of its wait.
@@ -51,7 +50,8 @@ internal sealed class NodeClues(StalledRun run, Wording words)
     {
         foreach (var pause in others.Where(other => other is { Variant: EventVariant.ForDelay, Wait.Lasted: null }))
         {
-            var calls = others.FindAll(other => other.Event == EventKind.Call && other.Activity == pause.Activity && run.IsRecent(other));
+            var calls = others.FindAll(other => other.Event == EventKind.Call && other.Activity == pause.Activity
+                && run.InSecondHalf(other));
             var gaps = calls.Zip(calls.Skip(1), (one, next) => next.At - one.At).Distinct().ToList();
             if (calls.Count < RoundsMin || gaps is not [{ Ticks: > 0 } gap] || calls[^1].At != pause.At)
                 continue;

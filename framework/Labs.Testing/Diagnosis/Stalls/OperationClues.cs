@@ -3,64 +3,78 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Tells the calls of an operation that doesn't return, and then the wait, handler or refusal that holds it up.</summary>
-internal sealed class OperationClues(StalledRun run, Wording words, ActivityClues activities)
+/// <remarks>For example: "begins its operation on "k", which doesn't return in time", "sends Put(Number=7) to server 0, 39 times in all",
+/// "answers the last Put with PutReply(Done=false)". The last row counts as nearest to the cause, so the order matters.</remarks>
+internal sealed class OperationClues(StalledRun run, Wording words)
 {
-    private const int RoundsMin = 3;
     private const int ExchangesMax = 2;
 
     private readonly OperationSteps _steps = new(run.Index);
+    private readonly CallChoice _choice = new(run, words, lagging: []);
+    private readonly ActivityClues _activities = new(run, words, lagging: []);
 
     /// <summary>Tells what an operation has done, and what it waits for.</summary>
-    /// <param name="operation">The operation.</param>
     /// <param name="pending">The scenario's call that performs it.</param>
     public IEnumerable<Evidence> Of(TracedOperation operation, TraceEvent pending)
     {
         var steps = _steps.Of(operation);
-        // A call that has only just been sent says nothing yet.
-        if (steps is [_, .., { Call.End: null } newest] && run.End - newest.Event.At < run.Long && newest.Event.At > steps[^2].Event.At)
+        if (EndsWithFreshCall(steps))
             steps.RemoveAt(steps.Count - 1);
         TracedCall[] calls = [.. steps.Select(step => step.Call).OfType<TracedCall>()];
-        Evidence[] chain = calls.Length == 0 ? [.. activities.Activity("", pending)] : [.. FromCalls(steps, calls, pending)];
+        Evidence[] chain = calls.Length == 0 ? [.. _activities.Follow("", pending)] : [.. FromCalls(steps, calls, pending)];
 
-        // The calls often come from a shared method. The pause between two of them shows the loop that doesn't end.
-        var pause = run.ActivityOf(pending).LastOrDefault(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null }
-            && run.IsRecent(wait) && wait.Id > (calls.LastOrDefault()?.Send.Id ?? 0) && chain.All(clue => clue.Source != wait.Source));
         string text = $"begins {words.Operation(operation)}, which doesn't return in time";
-        if (run.Expected is not null && run.Begin - operation.Begin.At > run.Long)
+        if (run.Expected is not null && run.Begin - operation.Begin.At > run.LongWaitThreshold)
             text += $"; the time limit counts from {Wording.When(run.Begin)}";
+        // The calls often come from a shared method. The pause between two of them shows the loop that doesn't end.
+        var pause = OpenPausesAfter(calls, pending).LastOrDefault(wait => chain.All(clue => clue.Source != wait.Source));
         return chain.Prepend(new Evidence(text, operation.Begin) { Source = pause?.Source, Caller = pause?.Caller });
     }
 
+    // A call that has only just been sent says nothing yet. It stays if it is the only step, or was sent together with the one before.
+    private bool EndsWithFreshCall(List<OperationStep> steps) => steps is [.., var previous, { Call.End: null } last]
+        && run.End - last.Event.At < run.LongWaitThreshold
+        && last.Event.At > previous.Event.At;
+
+    private IEnumerable<TraceEvent> OpenPausesAfter(TracedCall[] calls, TraceEvent pending) => run.ActivityOf(pending)
+        .Where(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null } && run.InSecondHalf(wait))
+        .Where(wait => calls.Length == 0 || wait.Id > calls[^1].Send.Id);
+
     private IEnumerable<Evidence> FromCalls(List<OperationStep> steps, TracedCall[] calls, TraceEvent pending)
     {
-        var recent = calls.Where(call => run.IsRecent(call.End ?? run.Failure)).Select(call => (call.Target, call.Send.Type)).ToHashSet();
-        var current = calls.Where(call => run.IsDue(call) && recent.Contains((call.Target, call.Send.Type)));
-        var link = activities.CallClues.MostTellingLink(current);
-        bool isHeldUp = link is not null && activities.CallClues.IsHeldUp(link[^1]);
-        var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == link![0].Target };
-        // The end of the chain is nearest to the cause, so the calls that the operation has got past must come first.
-        List<Evidence> rows = [.. activities.CallClues.NeverAsked(calls), .. Diagnosis.InOrderOfTime(tree.Rows(steps))];
+        // The targets and types of the calls that the operation has not got past.
+        var ongoing = calls.Where(call => run.InSecondHalf(call.End ?? run.Failure))
+            .Select(call => (call.Target, call.Send.Type)).ToHashSet();
+        var toBlocker = _choice.ToBlocker(calls.Where(call => run.OverlapsStall(call) && ongoing.Contains((call.Target, call.Send.Type))));
+        bool isHeldUp = toBlocker is not null && _choice.IsHeldUp(toBlocker[^1]);
+        var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == toBlocker![0].Target };
+        // In the order of time, the calls that the operation has got past come first.
+        List<Evidence> sent = [.. _activities.CallClues.NeverAsked(calls), .. Diagnosis.InOrderOfTime(tree.Rows(steps))];
 
-        List<Evidence> waits = [.. Waits(calls, pending)];
-        if (waits.Count == 0 && recent.Count == 0)
-            waits = [.. activities.Stopped("", pending, [.. run.ActivityOf(pending)], calls: [])];
-        if (link is null)
-            return [.. rows, .. waits];
-        // A caller that pauses too long is not waiting for the reply.
-        List<Evidence> callee = [.. activities.CallClues.Callee(link)];
-        return isHeldUp ? [.. rows, .. waits, .. callee] : [.. rows, .. Meanwhile(link, pending, tree), .. callee, .. waits];
+        var waits = Waits(calls, pending);
+        if (waits.Count == 0 && ongoing.Count == 0)
+            waits = [.. _activities.IdleWithoutCalls(pending)];
+        if (toBlocker is null)
+            return [.. sent, .. waits];
+
+        // A handler that holds up its reply is the cause, so it comes last. If the replies do come, a long wait of the caller is.
+        List<Evidence> blocker = [.. _activities.CallClues.InBlocker(toBlocker)];
+        if (isHeldUp)
+            return [.. sent, .. waits, .. blocker];
+        return [.. sent, .. Meanwhile(toBlocker[0].Target, pending, tree), .. blocker, .. waits];
     }
 
+    // Tells the longest delay that holds the operation up, and the longest such wait of any other kind.
     private List<Evidence> Waits(TracedCall[] calls, TraceEvent pending)
     {
-        var waits = activities.LongWaits(pending, until: null).Where(wait => HoldsUp(wait, calls)).OrderBy(run.LengthOf).ToList();
+        var waits = _activities.LongWaits(pending, until: null).Where(wait => HoldsUp(wait, calls)).OrderBy(run.LengthOf).ToList();
         var delay = waits.FindLast(wait => wait.Variant == EventVariant.ForDelay);
         var other = waits.FindLast(wait => wait.Variant != EventVariant.ForDelay);
-        List<Evidence> delayed = delay is null ? [] : [.. activities.Wait("", delay, pending, calls: [])];
+        List<Evidence> delayed = delay is null ? [] : [.. _activities.WaitWithoutCalls(delay, pending)];
         if (other is null)
             return delayed;
         // The trace doesn't show whether that task depends on the delay.
-        return [.. delayed.Select(StalledRun.AsCircumstance), .. activities.Wait("", other, pending, calls: [])];
+        return [.. delayed.Select(StalledRun.AsCircumstance), .. _activities.WaitWithoutCalls(other, pending)];
     }
 
     // An operation may start timers and tasks beside its calls. It waits for one of them only if its calls stop meanwhile.
@@ -69,9 +83,12 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
         if (IsAmongDroppedCalls(wait, calls))
             return false;
         var end = wait.At + run.LengthOf(wait);
-        if (wait.Variant == EventVariant.ForDelay)
-            return !calls.Any(call => call.Send.At < end && (call.End?.At ?? run.End) > wait.At);
-        return !calls.Any(call => call.Send.At > wait.At && call.Send.At < end && end - call.Send.At < run.Long);
+        return wait.Variant == EventVariant.ForDelay ? !calls.Any(IsUnderWayDuringWait) : !calls.Any(IsSentNearEndOfWait);
+
+        bool IsUnderWayDuringWait(TracedCall call) => call.Send.At < end && (call.End?.At ?? run.End) > wait.At;
+
+        bool IsSentNearEndOfWait(TracedCall call) =>
+            call.Send.At > wait.At && call.Send.At < end && end - call.Send.At < run.LongWaitThreshold;
     }
 
     // A full trace drops calls, but keeps waits. So it doesn't show whether the calls have stopped during such a wait.
@@ -81,15 +98,16 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
         return next > 0 && run.Index.HasGapBetween(calls[next - 1].Send, wait);
     }
 
+    // "meanwhile sends Push(...) to servers 1 and 2, 76 times in all"
     // A server that refuses may be waiting for something itself. An exchange with a peer that has begun late is most likely to be that.
-    private IEnumerable<Evidence> Meanwhile(TracedCall[] link, TraceEvent pending, CallTree tree)
+    private IEnumerable<Evidence> Meanwhile(string server, TraceEvent pending, CallTree tree)
     {
-        string server = link[0].Target;
         var handlers = run.Calls.Where(call => call.Caller == pending.Node).Select(call => call.Receive?.Activity).ToHashSet();
-        var own = run.Calls.Where(call => call.Caller == server && call.End is not null && !handlers.Contains(call.Send.Activity));
-        var exchanges = own.GroupBy(call => call.Send.Type).OrderByDescending(calls => (calls.Last().IsWithinGroup, calls.First().Send.Id))
-            .Select(calls => calls.Where(call => call.Send.Id > pending.Id && run.IsDue(call)).ToList())
-            .Where(calls => calls.Count >= RoundsMin && run.IsRecent(calls[^1].Send));
+        var ofServer = run.Calls.Where(call => call.Caller == server && call.End is not null && !handlers.Contains(call.Send.Activity));
+        var exchanges = ofServer.GroupBy(call => call.Send.Type)
+            .OrderByDescending(calls => (calls.Last().IsWithinGroup, calls.First().Send.Id))
+            .Select(calls => calls.Where(call => call.Send.Id > pending.Id && run.OverlapsStall(call)).ToList())
+            .Where(calls => calls.Count >= CallChoice.RoundsMin && run.InSecondHalf(calls[^1].Send));
         return exchanges.Take(ExchangesMax).Select((calls, rank) =>
         {
             var row = tree.Row(calls);

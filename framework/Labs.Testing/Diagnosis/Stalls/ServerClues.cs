@@ -2,22 +2,23 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Begins at the servers that lack what the scenario waits for, and finds the calls that should have brought it.</summary>
-internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues activities, AwaitedState state)
+/// <summary>Begins at the <i>lagging</i> servers, which lack what the scenario waits for, and finds who should have brought it.</summary>
+/// <remarks>A server gets what it lacks from its leader. Without a leader, it asks for it, or another server tells it. The strategies are
+/// tried in that order. One that doesn't apply returns null; one that applies ends the search, even if it has no row.</remarks>
+internal sealed class ServerClues(StalledRun run, Wording words, string[] lagging)
 {
-    private readonly CallClues _calls = activities.CallClues;
+    private readonly SenderClues _senders = new(run, words, lagging);
     private readonly CallTree _tree = new(run.Index, words);
-    private readonly NodeClues _nodes = new(run, words);
 
-    public Evidence[] FromServers(TraceEvent expected)
+    /// <summary>Returns the chain for the event at which the scenario began to wait.</summary>
+    public static IEnumerable<Evidence> Of(StalledRun run, Wording words, TraceEvent expected, AwaitedState state)
     {
-        string[] named = [.. (expected.Wait?.Nodes ?? []).Where(run.IsRunning)];
-        string[] late = LateAmong(named);
-        _calls.Late.UnionWith(late);
-        return late.Length == 0 ? [] : [.. new LeaderClues(run, words).Elections(late) ?? Servers(late)];
+        string[] lagging = LaggingAmong(run, [.. (expected.Wait?.Nodes ?? []).Where(run.IsRunning)], state);
+        return lagging.Length == 0 ? [] : new ServerClues(run, words, lagging).Follow(expected);
     }
 
-    private string[] LateAmong(string[] named)
+    // If the suite names no running node, all count. If it names a whole group without a leader, those with older values do.
+    private static string[] LaggingAmong(StalledRun run, string[] named, AwaitedState state)
     {
         if (named.Length == 0)
             return [.. run.Index.Nodes.Where(run.IsRunning)];
@@ -25,143 +26,101 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
         return isWholeGroup && run.LeaderOf(named[0]) is null ? state.Behind(named) : named;
     }
 
-    // A server gets what it lacks from its leader. Without a leader, it asks for it, or another server tells it.
-    private IEnumerable<Evidence> Servers(string[] late)
+    private IEnumerable<Evidence> Follow(TraceEvent expected) => new LeaderClues(run, words).Elections(lagging)
+        ?? ObstacleInModel(expected)
+        ?? CallsOfLeader()
+        ?? CallsOfLagging()
+        ?? CallsToLagging()
+        ?? Silence(expected);
+
+    // "TryWrite returns false: a channel is full or closed"
+    // The servers of a model exchange no messages, so the obstacle is in their own code.
+    private Evidence[]? ObstacleInModel(TraceEvent expected) => lagging.Where(server => !run.HasPeers(server))
+        .Select(server => new NodeClues(run, words).Obstacle(server, expected))
+        .FirstOrDefault(clues => clues is not null);
+
+    // "as leader, sends Push(...) to server 2, 38 times in all"
+    // The newest leader counts. If it lags itself, it needs the rest of its group.
+    private IEnumerable<Evidence>? CallsOfLeader()
     {
-        // The servers of a model exchange no messages, so the obstacle is in their own code.
-        var obstacles = late.Where(one => !run.HasPeers(one)).Select(one => _nodes.Obstacle(one, run.Expected!));
-        if (obstacles.FirstOrDefault(clues => clues is not null) is { } obstacle)
-            return obstacle;
-        var leaders = late.Where(run.HasPeers).Select(one => run.LeaderOf(one)).OfType<string>();
+        var leaders = lagging.Where(run.HasPeers).Select(server => run.LeaderOf(server)).OfType<string>();
         foreach (string leader in leaders.OrderByDescending(run.LeadsSince))
         {
-            var peers = (late.Contains(leader) ? run.GroupOf(leader) : late).Except([leader]);
+            var peers = (lagging.Contains(leader) ? run.GroupOf(leader) : lagging).Except([leader]);
             if (peers.Where(peer => run.AreConnected(leader, peer)).ToArray() is [_, ..] reached)
-                return Link($"as {run.AtEnd(leader)!.RoleName}, ", leader, reached);
+                return _senders.CallsTo($"as {run.AtEnd(leader)!.RoleName}, ", leader, reached);
         }
 
-        // A server whose peers disagree has come further than one that all of them refuse. So its obstacle is the one that counts.
-        var own = run.Calls.Where(call => late.Contains(call.Caller) && run.IsDue(call)).GroupBy(call => call.Caller)
-            .OrderBy(calls => calls.Where(call => call.Answer is not null && run.IsRecent(call.Send)).DistinctBy(_tree.FateOf).Count())
-            .ThenBy(calls => calls.Last().Send.Id).LastOrDefault();
-        if (own is not null && Own(own.Last()) is { } working)
-            return working;
-        var theirs = run.Calls.LastOrDefault(call => late.Contains(call.Target) && call.Receive is not null && run.IsCurrent(call.Send));
-        if (theirs is null || !run.Calls.Any(call => call.Caller == theirs.Caller && run.IsRecent(call.Send)))
-            return Silence(late);
-        var quiet = run.Calls.LastOrDefault(call => late.Contains(call.Caller));
-        Evidence[] since = quiet is null ? [] : [_tree.Row([quiet]).And("after that, it sends no request")];
-        var link = Link("", theirs.Caller, [theirs.Target]);
+        return null;
+    }
+
+    // "sends Prepare(...) to servers 1 and 2, 20 times in all"
+    // A server whose peers disagree has come further than one that all of them refuse. So its obstacle is the one that counts.
+    private IEnumerable<Evidence>? CallsOfLagging()
+    {
+        var ofFurthest = run.Calls.Where(call => lagging.Contains(call.Caller) && run.OverlapsStall(call)).GroupBy(call => call.Caller)
+            .OrderBy(KindsOfAnswer)
+            .ThenBy(calls => calls.Last().Send.Id)
+            .LastOrDefault();
+        if (ofFurthest?.Last() is not { } last)
+            return null;
+        // A node may begin a new activity for each round, so its calls count together unless one activity is held up.
+        return _senders.LongWaitAround("", [.. ofFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
+            ?? (run.InSecondHalf(last.Send) ? _senders.AllCallsOf(last.Caller) : null);
+
+        int KindsOfAnswer(IEnumerable<TracedCall> calls) =>
+            calls.Where(call => call.Answer is not null && run.InSecondHalf(call.Send)).DistinctBy(_tree.FateOf).Count();
+    }
+
+    // "sends Push(...) to server 2, 38 times in all", of the last node that has reached a lagging server, unless it has fallen silent.
+    private IEnumerable<Evidence>? CallsToLagging()
+    {
+        var incoming = run.Calls.LastOrDefault(call => ArrivesAtLagging(call) && run.InLiveIncarnation(call.Send));
+        if (incoming is null || !run.Calls.Any(call => call.Caller == incoming.Caller && run.InSecondHalf(call.Send)))
+            return null;
+        var outgoing = run.Calls.LastOrDefault(call => lagging.Contains(call.Caller));
+        Evidence[] ofLagging = outgoing is null ? [] : [_tree.Row([outgoing]).And("after that, it sends no request")];
+        var ofSender = _senders.CallsTo("", incoming.Caller, [incoming.Target]);
         // The scenario expects nothing from a server that it has cut off.
-        if (!run.AreConnected(theirs.Caller, theirs.Target))
-            link = link.Select(StalledRun.AsCircumstance);
-        return since.Select(StalledRun.AsCircumstance).Concat(link);
+        if (!run.AreConnected(incoming.Caller, incoming.Target))
+            ofSender = ofSender.Select(StalledRun.AsCircumstance);
+        return ofLagging.Select(StalledRun.AsCircumstance).Concat(ofSender);
     }
 
-    // A node may begin a new activity for each round, so its calls count together unless one activity is held up.
-    private IEnumerable<Evidence>? Own(TracedCall last)
+    // Nothing is under way for the lagging servers. The last call of their groups shows who acted last. If the rest of those groups
+    // doesn't matter or is still calling, only the calls of and to the lagging servers count, and the row says so.
+    private Evidence[] Silence(TraceEvent expected)
     {
-        TracedCall[] calls = [.. run.Calls.Where(call => call.Caller == last.Caller && run.IsDue(call))];
-        var activity = Array.FindAll(calls, call => call.Send.Activity == last.Send.Activity);
-        return WaitAround(activity, "") ?? (run.IsRecent(last.Send) ? Questions(calls) : null);
-    }
-
-    // Tells how a node calls some others. A peer that it no longer calls says more than those that it does call.
-    public IEnumerable<Evidence> Link(string prefix, string node, string[] peers)
-    {
-        TracedCall[] calls = [.. run.Calls.Where(call => call.Caller == node && peers.Contains(call.Target) && run.IsCurrent(call.Send))];
-        string[] silent = [.. peers.Except(calls.Where(call => run.IsRecent(call.Send)).Select(call => call.Target))];
-        if (silent.Length == 0)
-        {
-            calls = Array.FindAll(calls, run.IsDue);
-            return calls.Length == 0 ? [] : WaitAround(calls, prefix) ?? _calls.Calls(prefix, calls);
-        }
-
-        if (Array.FindLast(calls, call => silent.Contains(call.Target)) is not { } last)
-        {
-            string never = $"{prefix}never sends a request to {words.Names(silent)}{words.AsFarAsKept}";
-            return [new(never, run.AtEnd(node)!.Since) { Source = null }];
-        }
-
-        var outcome = _calls.Outcome([last]);
-        if (last.Answer is not null)
-            outcome = outcome.Select(clue => clue with { Relevance = Relevance.Background, Kind = FactKind.Circumstance });
-        return [_tree.Row([last]).And($"after that, it sends no request to {words.Names(silent)}"), .. outcome, .. After(last)];
-    }
-
-    // Finds a long wait for several of these calls, or a long delay after one of them.
-    private IEnumerable<Evidence>? WaitAround(TracedCall[] calls, string prefix)
-    {
-        var starts = calls.Select(call => (call.Send.Activity, call.Send.At)).ToHashSet();
-        var ends = calls.Where(call => call.End is not null).Select(call => (call.Send.Activity, call.End!.At)).ToHashSet();
-        var wait = run.Events.Where(one => one.Event == EventKind.Waits && one.Node == calls[0].Caller && run.LengthOf(one) >= run.Long
-            && one.Variant != EventVariant.ForReply
-            && (one.Variant == EventVariant.ForDelay ? ends : starts).Contains((one.Activity, one.At))).MaxBy(run.LengthOf);
-        return wait is null ? null : activities.Wait(prefix, wait, wait, run.CallsOf(run.ActivityOf(wait)));
-    }
-
-    // Tells what the caller's code did when its last call had ended.
-    private IEnumerable<Evidence> After(TracedCall last)
-    {
-        if (last.End is not { } end || !run.IsCurrent(end))
-            return [];
-        var steps = run.EffectsAtNode(end).Where(effect => effect.Activity == last.Send.Activity).ToList();
-        if (ExceptionFinder.StallingIn(steps) is { } thrown)
-            return thrown;
-        if (steps.Find(step => step is { Event: EventKind.Waits, Wait.Lasted: null } && run.LengthOf(step) >= run.Long) is not { } wait)
-            return [];
-        return [new($"after that call, {words.Waits(wait)}", wait)];
-    }
-
-    // Nothing is under way for the late servers. The last call of their groups shows who acted last.
-    private Evidence[] Silence(string[] late)
-    {
-        var groups = late.Select(TracedEvents.GroupOf).ToHashSet();
-        var calls = run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();
-        string others = calls.Exists(call => run.IsRecent(call.Send)) ? $" by {words.Names(late)}, or arrives there" : "";
+        var groups = lagging.Select(TracedEvents.GroupOf).ToHashSet();
+        var ofGroups = run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();
+        var aboutLagging = ofGroups.FindAll(call => lagging.Contains(call.Caller) || ArrivesAtLagging(call));
         // Nodes that don't call each other, such as workers, don't wait for the rest of their group.
-        if (!late.Any(run.HasPeers) && calls.Exists(call => !late.Contains(call.Caller)))
-            others = $" by {words.Names(late)}";
-        if (others.Length > 0)
-            calls = calls.FindAll(call => late.Contains(call.Caller) || (late.Contains(call.Target) && call.Receive is not null));
+        if (!lagging.Any(run.HasPeers) && ofGroups.Exists(call => !lagging.Contains(call.Caller)))
+            return LastRequests(aboutLagging, $" by {words.Names(lagging)}", expected);
+        if (ofGroups.Exists(call => run.InSecondHalf(call.Send)))
+            return LastRequests(aboutLagging, $" by {words.Names(lagging)}, or arrives there", expected);
+        return LastRequests(ofGroups, byWhom: "", expected);
+    }
+
+    // "sends Push(...) to server 1", with the detail "after that, no request is sent"
+    private Evidence[] LastRequests(List<TracedCall> calls, string byWhom, TraceEvent expected)
+    {
         if (calls is not [.., var last])
-        {
-            var events = run.Events.Where(happened => late.Contains(happened.Node) && run.IsCurrent(happened));
-            var thrown = ExceptionFinder.StallingIn(events) ?? [];
-            var none = new Evidence($"no request is ever sent{others}{words.AsFarAsKept}", run.Expected!);
-            // A single server has no peer to call, and only a model has a leader without any call.
-            return run.Index.Nodes.Count == 1 || late.SelectMany(run.GroupOf).Any(run.Leads) ? thrown : [none, .. thrown];
-        }
-
+            return NoRequest(byWhom, expected);
         var batch = calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
-        var row = _tree.Row(batch).And($"after that, no request is sent{others}");
-        var lastCalls = _calls.Outcome([.. batch]).Prepend(row).Select(StalledRun.AsCircumstance);
-        return [.. lastCalls, .. batch.Select(After).FirstOrDefault(after => after.Any()) ?? []];
+        var row = _tree.Row(batch).And($"after that, no request is sent{byWhom}");
+        var lastCalls = _senders.CallClues.InTarget([.. batch]).Prepend(row).Select(StalledRun.AsCircumstance);
+        return [.. lastCalls, .. batch.Select(_senders.AfterLastCall).FirstOrDefault(rows => rows.Length > 0) ?? []];
     }
 
-    // The scenario's calls return, but not with the result that it waits for, or too slowly.
-    public IEnumerable<Evidence> FromQuestions(TraceEvent expected, string asked)
+    private Evidence[] NoRequest(string byWhom, TraceEvent expected)
     {
-        TracedCall[] calls = [.. run.Calls.Where(call => call.Caller == asked && run.IsDue(call))];
-        return calls.Length == 0 ? FromServers(expected) : Questions(calls);
+        var events = run.Events.Where(happened => lagging.Contains(happened.Node) && run.InLiveIncarnation(happened));
+        var thrown = ExceptionFinder.StallingIn(events) ?? [];
+        // A single server has no peer to call, and only a model has a leader without any call.
+        bool needsNoCalls = run.Index.Nodes.Count == 1 || lagging.SelectMany(run.GroupOf).Any(run.Leads);
+        return needsNoCalls ? thrown : [new($"no request is ever sent{byWhom}{words.AsFarAsKept}", expected), .. thrown];
     }
 
-    private Evidence[] Questions(TracedCall[] calls)
-    {
-        Evidence[] chain = [.. _calls.Calls("", calls)];
-        if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
-            return chain;
-        var told = Informant(answer.Event.Node, calls[0].Caller);
-        return told is [.., var last] && last.Source == answer.Source ? [question, .. told] : [.. chain, .. told];
-    }
-
-    // A server's answer depends on what the others tell it. Of these, the one that has fallen silent matters, or else the one that leads.
-    private Evidence[] Informant(string server, string asked)
-    {
-        var last = run.Calls.Where(call => call.Target == server && call.Caller != asked && run.IsCurrent(call.Send)
-                && run.AtEnd(call.Caller)?.Role is not (null or StateRole.Plain) && run.AreConnected(call.Caller, server))
-            .GroupBy(call => call.Caller, (_, link) => link.Last()).ToList();
-        var chosen = last.Find(call => !run.IsRecent(call.Send)) ?? last.Find(call => run.AtEnd(call.Caller)!.Role == StateRole.Leads);
-        return chosen is null ? [] : [.. Link("", chosen.Caller, [server])];
-    }
+    private bool ArrivesAtLagging(TracedCall call) => lagging.Contains(call.Target) && call.Receive is not null;
 }

@@ -3,12 +3,17 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The facts of a stalled run: the time in which progress was due, its nodes at the end, and what their activities did.</summary>
+/// <remarks>Here, <i>the stall</i> is the time from <see cref="Begin"/> to <see cref="End"/>. The clues measure everything against it. In a
+/// stall from 2 s to 10 s, a wait of 1 s is long, and a node that has sent nothing since 6 s has fallen silent.</remarks>
 internal sealed class StalledRun
 {
-    private readonly HashSet<string> _talking;
+    /// <summary>A wait is long if this many of its length fill the time that is looked at.</summary>
+    public const int LongWaitDivisor = 8;
+
+    private readonly HashSet<string> _groupsWithPeers;
 
     // The groups that only make calls, such as workers. Their roles are just colours in the picture.
-    private readonly HashSet<string> _clients;
+    private readonly HashSet<string> _clientGroups;
 
     public StalledRun(RunIndex index)
     {
@@ -17,9 +22,9 @@ internal sealed class StalledRun
         Expected = index.Last(EventKind.Expects);
         var awaited = Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited);
         Begin = (Expected ?? awaited ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
-        _talking = [.. Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
-        _clients = [.. Calls.Select(call => TracedEvents.GroupOf(call.Caller))];
-        _clients.ExceptWith(Calls.Select(call => TracedEvents.GroupOf(call.Target)));
+        _groupsWithPeers = [.. Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
+        _clientGroups = [.. Calls.Select(call => TracedEvents.GroupOf(call.Caller))];
+        _clientGroups.ExceptWith(Calls.Select(call => TracedEvents.GroupOf(call.Target)));
     }
 
     public RunIndex Index { get; }
@@ -38,18 +43,18 @@ internal sealed class StalledRun
 
     public TimeSpan End => Failure.At;
 
-    /// <summary>The time from which a single wait has used a large part of the limit.</summary>
-    public TimeSpan Long => (End - Begin) / 8;
+    /// <summary>The length from which a single wait has used a large part of the stall.</summary>
+    public TimeSpan LongWaitThreshold => (End - Begin) / LongWaitDivisor;
 
     /// <summary>Takes back the claim that the late work waits for a link of the chain. An exception keeps its kind.</summary>
     public static Evidence AsCircumstance(Evidence link) =>
         link.Kind == FactKind.StallingException ? link : link with { Kind = FactKind.Circumstance };
 
-    /// <summary>Whether an event is in the second half of the time in which progress was due.</summary>
-    public bool IsRecent(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
+    /// <summary>Whether an event is in the second half of the stall.</summary>
+    public bool InSecondHalf(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
 
-    /// <summary>Whether a call was still under way when progress became due, or was sent later.</summary>
-    public bool IsDue(TracedCall call) => IsCurrent(call.Send) && (call.End?.At ?? End) >= Begin;
+    /// <summary>Whether the live incarnation of a node has made a call that was not over before the stall.</summary>
+    public bool OverlapsStall(TracedCall call) => InLiveIncarnation(call.Send) && (call.End?.At ?? End) >= Begin;
 
     /// <summary>Returns the last of a node's calls of one type that have no gap between them, so that their number is true from the time of
     /// the first. A gap is a call that was over before progress became due, or the election of the node.</summary>
@@ -57,9 +62,9 @@ internal sealed class StalledRun
     {
         var last = calls[^1];
         var given = calls.Select(call => call.Send.Id).ToHashSet();
-        var links = calls.Select(call => (call.Caller, call.Target, call.Send.Type)).ToHashSet();
-        var others = Calls.Where(call => links.Contains((call.Caller, call.Target, call.Send.Type)) && !given.Contains(call.Send.Id));
-        int gap = others.LastOrDefault(call => !IsDue(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
+        var routes = calls.Select(call => (call.Caller, call.Target, call.Send.Type)).ToHashSet();
+        var others = Calls.Where(call => routes.Contains((call.Caller, call.Target, call.Send.Type)) && !given.Contains(call.Send.Id));
+        int gap = others.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
         int election = last.IsWithinGroup && Leads(last.Caller) ? LeadsSince(last.Caller) : 0;
         int begin = election < last.Send.Id ? Math.Max(gap, election) : gap;
         return Array.FindAll(calls, call => call.Send.Id > begin);
@@ -84,7 +89,8 @@ internal sealed class StalledRun
     public bool IsRunning(string node) => AtEnd(node) is not ({ IsDown: true } or { IsPaused: true });
 
     /// <summary>Whether an event belongs to the incarnation that is running at the end.</summary>
-    public bool IsCurrent(TraceEvent happened) => IsRunning(happened.Node) && happened.Id >= (AtEnd(happened.Node)?.Start?.Id ?? 0);
+    public bool InLiveIncarnation(TraceEvent happened) =>
+        IsRunning(happened.Node) && happened.Id >= (AtEnd(happened.Node)?.Start?.Id ?? 0);
 
     /// <summary>Whether two nodes are running at the end, and messages get through in both directions.</summary>
     public bool AreConnected(string one, string other) => IsRunning(one) && IsRunning(other) && AtEnd(one)?.CutOff.Contains(other) != true;
@@ -104,18 +110,17 @@ internal sealed class StalledRun
         Index.Nodes.Where(other => TracedEvents.GroupOf(other) == TracedEvents.GroupOf(node)).Order(Wording.ByNumber);
 
     /// <summary>Whether the nodes of a node's group call each other. The servers of a model make no calls.</summary>
-    public bool HasPeers(string node) => _talking.Contains(TracedEvents.GroupOf(node));
+    public bool HasPeers(string node) => _groupsWithPeers.Contains(TracedEvents.GroupOf(node));
 
     /// <summary>Whether a running server believes at the end that it leads a group of several.</summary>
     public bool Leads(string node) => AtEnd(node)?.Role == StateRole.Leads && IsRunning(node)
-        && !_clients.Contains(TracedEvents.GroupOf(node)) && GroupOf(node).Count() > 1;
+        && !_clientGroups.Contains(TracedEvents.GroupOf(node)) && GroupOf(node).Count() > 1;
 
     /// <summary>Whether a node can't reach a majority of its group at the end.</summary>
     public bool IsInMinority(string node) => GroupOf(node).Count(other => AreConnected(node, other)) * 2 <= GroupOf(node).Count();
 
     /// <summary>Returns the newest leader of a node's group that can be reached; null if there is none.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="from">The node that must reach the leader; by default the first one.</param>
+    /// <param name="from">The node that must reach the leader; by default <paramref name="node"/>.</param>
     public string? LeaderOf(string node, string? from = null) => GroupOf(node)
         .Where(other => Leads(other) && AreConnected(from ?? node, other)).MaxBy(LeadsSince);
 

@@ -5,7 +5,8 @@ namespace Labs.Testing;
 /// <summary>Begins at what was late in a stalled run, and follows what it waits for: an operation waits for its calls, a call for its
 /// handler, and a handler for a task, a lock or more calls.</summary>
 /// <remarks>
-/// <para>Each step looks only at what the previous one waits for. So an oddity elsewhere in the run is never blamed.</para>
+/// <para>Each step looks only at what the previous one waits for. So an oddity elsewhere in the run is never blamed. The order of
+/// the links has a meaning: <see cref="Ranking"/> takes the last one of the kind <see cref="FactKind.Wait"/> as nearest to the bug.</para>
 /// <para>The chain contains only recorded events. A method that only changes state records none, so the chain stops at its caller. It
 /// wouldn't help to list the code that a stalled server no longer reaches, because healthy code skips most of its lines, too.</para>
 /// <para>The classes named <c>...Clues</c> each take one step, such as from a call to its handler. If a chain stops too early or takes a
@@ -17,24 +18,25 @@ namespace Labs.Testing;
 internal sealed class WaitChain
 {
     private readonly Wording _words;
-    private readonly TraceEvent? _pending;
-    private readonly ActivityClues _activities;
-    private readonly ServerClues _servers;
+
+    // The scenario's open call that the failure is about; null if there is none.
+    private readonly TraceEvent? _lateCall;
 
     private WaitChain(StalledRun run, IReadOnlyList<FinalValue> finalValues)
     {
         Run = run;
         _words = new Wording(run.Index);
-        var demand = run.Expected?.Wait;
-        // If the suite has not said what the servers lack, a call of one of them is the first thing to be late.
-        _pending = demand?.State is null && AwaitedCall() is { } call && demand?.Nodes?.Contains(call.Node) != false ? call : null;
-        var operation = _pending is null ? null : OperationOf(_pending);
-        string[] key = operation?.Begin.Type is { } name ? [name, $"\"{name}\""] : [];
+        var awaited = run.Expected?.Wait;
+        _lateCall = LateCall(awaited);
+        var operation = _lateCall is null ? null : OperationOf(_lateCall);
+
         // A call that has only just begun is one of many that are too slow together.
-        Operation = run.End - _pending?.At >= run.Long && demand?.Event is not > 0 ? operation : null;
-        State = new AwaitedState(run, finalValues, _words, demand?.State ?? key, demand?.Nodes is [var first, ..] ? first : null);
-        _activities = new ActivityClues(run, _words);
-        _servers = new ServerClues(run, _words, _activities, State);
+        bool isOpenForLong = run.End - _lateCall?.At >= run.LongWaitThreshold;
+        bool isAboutObligation = awaited is { Event: > 0 };
+        Operation = isOpenForLong && !isAboutObligation ? operation : null;
+
+        string[] namesOfKey = operation?.Begin.Type is { } key ? [key, $"\"{key}\""] : [];
+        State = new AwaitedState(run, finalValues, _words, awaited?.State ?? namesOfKey, awaited?.Nodes?.ElementAtOrDefault(0));
         Links = [.. Follow().Select(link => link.Kind == FactKind.Other ? link with { Kind = FactKind.Wait } : link)];
     }
 
@@ -56,25 +58,44 @@ internal sealed class WaitChain
         return hasStalled ? new WaitChain(new StalledRun(RunIndex.Of(run)), run.FinalValues) : null;
     }
 
+    // The first situation that applies decides where the chain begins.
     private IEnumerable<Evidence> Follow()
     {
-        // A full trace may have dropped the event that created the demand.
-        var demand = Run.Events.FirstOrDefault(happened => happened.Id == Run.Expected?.Wait?.Event);
-        if (demand is not null && Run.Expected?.Wait is { Event: > 0, Nodes: [var late] })
-            return FromDemand(demand, late);
+        // A liveness property obliges one server to follow an event. A full trace may have dropped that event.
+        if (Run.Expected?.Wait is { Event: > 0, Nodes: [var obliged] } awaited && Run.Index.Find(awaited.Event) is { } origin)
+            return FromObligation(origin, obliged);
+
+        // An operation doesn't return.
         if (Operation is not null)
-            return [.. new OperationClues(Run, _words, _activities).Of(Operation, _pending!), .. OutOfReach(_pending!.Node)];
+            return [.. new OperationClues(Run, _words).Of(Operation, _lateCall!), .. OutOfReach(_lateCall!.Node)];
+
+        // A check has failed without a wait.
         if (Run.Expected is not { } expected)
             return new LeaderClues(Run, _words).FromEndedLeadership();
-        if (expected.Wait is null && (_pending?.Node ?? LastAsked()) is { } asked)
-            return [.. _servers.FromQuestions(expected, asked), .. OutOfReach(asked)];
-        return _servers.FromServers(expected);
+
+        // The scenario's calls return, but not with the result that it waits for, or too slowly.
+        if (expected.Wait is null && (_lateCall?.Node ?? LastAsker()) is { } asker)
+            return [.. new SenderClues(Run, _words, lagging: []).AllCallsOf(asker) ?? FromServers(expected), .. OutOfReach(asker)];
+
+        // Some servers lack what the scenario waits for.
+        return FromServers(expected);
     }
 
-    // Any other open call may be right to wait. Of several late calls, the oldest is shown. A client that can reach no server is excused.
+    private IEnumerable<Evidence> FromServers(TraceEvent expected) => ServerClues.Of(Run, _words, expected, State);
+
+    // If the suite has said what the servers lack, that is what is late. If it has named nodes, only a call of one of them counts.
+    private TraceEvent? LateCall(WaitDetail? awaited)
+    {
+        if (awaited?.State is not null || AwaitedCall() is not { } call)
+            return null;
+        return awaited?.Nodes is null || awaited.Nodes.Contains(call.Node) ? call : null;
+    }
+
+    // Of the open calls that the scenario has waited for, it prefers one that has been open for long, then one that began during the stall,
+    // then one whose node can reach a server, and then the oldest. Any other open call may be right to wait.
     private TraceEvent? AwaitedCall() => Run.Events
         .Where(call => call is { Event: EventKind.Pending, Variant: EventVariant.Awaited } && Run.IsRunning(call.Node))
-        .OrderByDescending(call => Run.End - call.At >= Run.Long)
+        .OrderByDescending(call => Run.End - call.At >= Run.LongWaitThreshold)
         .ThenByDescending(call => call.At >= Run.Expected?.At)
         .ThenByDescending(call => Run.Calls.Any(any => any.Target != call.Node && Run.AreConnected(call.Node, any.Target)))
         .FirstOrDefault();
@@ -82,11 +103,12 @@ internal sealed class WaitChain
     private TracedOperation OperationOf(TraceEvent call) =>
         Run.Index.Operations.FirstOrDefault(operation => operation.Activity == call.Activity) ?? new TracedOperation(call);
 
-    private string? LastAsked() =>
-        Run.Index.CauseOf(Run.Failure) is { Event: EventKind.Answer or EventKind.Timeout or EventKind.Return } last && Run.IsRecent(last)
-            ? last.Node
-            : null;
+    // The node whose answer, timeout or return has led to the failure; null if there is none in the second half of the stall.
+    private string? LastAsker() =>
+        Run.Index.CauseOf(Run.Failure) is { Event: EventKind.Answer or EventKind.Timeout or EventKind.Return } last
+            && Run.InSecondHalf(last) ? last.Node : null;
 
+    // "can't reach server 2 (down)"
     // A client's calls may hide that it can't reach a server, for example if another one answers, or if it never tries that one.
     private IEnumerable<Evidence> OutOfReach(string caller)
     {
@@ -110,20 +132,32 @@ internal sealed class WaitChain
     private bool Reaches(string caller, string server) =>
         Run.AreConnected(caller, server) || (Run.IsRunning(server) && Run.HasCrossedCut(caller, server));
 
-    // The way of the demanded value has its own line in the report, so this tells only who has stopped or waits.
-    private IEnumerable<Evidence> FromDemand(TraceEvent demand, string late)
+    // Begins at the event that has created an obligation. The way of its value has its own line in the report, so this tells only who has
+    // stopped or waits.
+    private IEnumerable<Evidence> FromObligation(TraceEvent origin, string obliged)
     {
-        var made = new Evidence(demand.Text, demand);
-        if (Run.AtEnd(demand.Node) is { IsDown: true } stopped)
-            return [new("stops for good, but what it did before still counts", stopped.Since) { Source = null }, made];
-        if (demand.Node == late)
-            return Run.Index.CauseOf(demand) is { Event: EventKind.Pending } open ? [made, .. _activities.Activity("", open)] : [made];
-        // A running server was right to do this, so its line would mislead. If its link works, the last message is about something else.
-        made = made with { Source = null };
-        var last = Run.Calls.LastOrDefault(call => call.Caller == demand.Node && call.Target == late);
-        // In gossip, most servers never call each other. The picture then opens at the demand, and not at the server's start.
+        var row = new Evidence(origin.Text, origin);
+        if (Run.AtEnd(origin.Node) is { IsDown: true } stopped)
+            return [new("stops for good, but what it did before still counts", stopped.Since) { Source = null }, row];
+        if (origin.Node != obliged)
+        {
+            // A running server was right to do this, so its line would mislead.
+            return WithCallsTo(obliged, row with { Source = null });
+        }
+
+        if (Run.Index.CauseOf(origin) is not { Event: EventKind.Pending } openCall)
+            return [row];
+        return [row, .. new ActivityClues(Run, _words, lagging: []).Follow("", openCall)];
+    }
+
+    private IEnumerable<Evidence> WithCallsTo(string obliged, Evidence origin)
+    {
+        string sender = origin.Event.Node;
+        var last = Run.Calls.LastOrDefault(call => call.Caller == sender && call.Target == obliged);
+        // In gossip, most servers never call each other. The picture then opens at the origin, and not at the server's start.
         if (last is null)
-            return [made with { Text = $"{made.Text}, and never sends a request to {_words.Name(late)}{_words.AsFarAsKept}" }];
-        return last.Answer is null ? [made, .. _servers.Link("", demand.Node, [late])] : [made];
+            return [origin with { Text = $"{origin.Text}, and never sends a request to {_words.Name(obliged)}{_words.AsFarAsKept}" }];
+        // If the last call has got through, it is about something else.
+        return last.Answer is null ? [origin, .. new SenderClues(Run, _words, lagging: []).CallsTo("", sender, [obliged])] : [origin];
     }
 }
