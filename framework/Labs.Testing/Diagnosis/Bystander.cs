@@ -30,7 +30,7 @@ internal static class Bystander
     {
         if (fact.Node != operation.Begin.Node || fact.Kind != FactKind.Result)
             return false;
-        var steps = new OperationSteps(index).Of(operation).FindAll(step => step.Call is { IsWithinGroup: false });
+        var steps = new OperationActions(index).Of(operation).FindAll(step => step.Call is { IsWithinGroup: false });
         if (steps.FindLast(step => step.Fate == CallFate.Answered) is not { } last)
             return false;
         bool isResend = steps.Exists(step => step.Event.Type == last.Event.Type && step.Fate != CallFate.Answered);

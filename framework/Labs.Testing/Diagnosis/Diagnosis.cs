@@ -32,7 +32,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         scene => new AnswerFinder(scene).Find(),
         scene => new ValueFinder(scene).Find(),
         scene => new RoundFinder(scene).Find(),
-        scene => new TurnFinder(scene).Find(),
+        scene => new StallTurnFinder(scene).Find(),
         scene => new SliceFinder(scene).Find(),
         scene => new ShardFinder(scene).Find(),
         DeliveryFinder.Find,

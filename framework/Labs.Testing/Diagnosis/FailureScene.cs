@@ -27,13 +27,13 @@ internal sealed class FailureScene
         {
             FocusEvent = FailureEvent;
             Operation = Chain?.Operation is { Begin.Event: EventKind.Invoke } late ? late : null;
-            Followed = Chain?.Operation ?? FailedOperation.Timed(Index, FailureEvent);
+            Followed = Chain?.Operation ?? FailedOperation.AwaitedJustBefore(Index, FailureEvent);
             Nodes = [.. StalledNodes().Distinct()];
             return;
         }
 
         Task = FailedOperation.CitedTask(Index, FailureEvent);
-        Followed = Operation ?? Task ?? FailedOperation.UpTo(Index, Throw) ?? OverBudget();
+        Followed = Operation ?? Task ?? FailedOperation.UpToException(Index, Throw) ?? OverBudget();
         OffendingEvent = Task?.End ?? FindBreach();
         var wrong = Operation?.End ?? OffendingEvent ?? FailureEvent;
         var causes = Index.CausesOf(wrong).Prepend(wrong).Take(CausesMax).Where(TracedEvents.IsAtNode).ToList();
@@ -178,7 +178,7 @@ internal sealed class FailureScene
     {
         if (Run.Traffic is not null)
             return FailedOperation.OfMessage(Index, TrafficFinder.Example(this));
-        return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.Timed(Index, FailureEvent) : null;
+        return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.AwaitedJustBefore(Index, FailureEvent) : null;
     }
 
     private TracedOperation? OperationOf(TraceEvent step) => Index.Operations.FirstOrDefault(operation => operation.Begin.Id == step.Call);

@@ -1,3 +1,4 @@
+using Labs.Checking;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -22,4 +23,8 @@ public sealed record TracedOperation(TraceEvent Begin)
 
     /// <summary>The activity whose code performs it.</summary>
     internal int Activity { get; init; } = Begin.Activity;
+
+    internal bool IsRead => Begin.Operation?.Kind == nameof(OperationKind.Get);
+
+    internal bool IsWrite => Begin.Operation?.Kind is nameof(OperationKind.Put) or nameof(OperationKind.Append);
 }

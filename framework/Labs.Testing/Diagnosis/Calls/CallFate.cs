@@ -3,7 +3,7 @@ namespace Labs.Testing;
 /// <summary>What became of a call: its reply, or the reason why none came.</summary>
 internal enum CallFate
 {
-    /// <summary>The step is not a call, or another row tells its reply.</summary>
+    /// <summary>The action is not a call, or another row tells its reply.</summary>
     None,
 
     /// <summary>The caller has got the reply.</summary>

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Folds steps that repeat. It joins only neighbours, so the order stays.</summary>
+/// <summary>Folds actions that repeat. It joins only neighbours, so the order stays.</summary>
 internal sealed class Folding
 {
     private const int RoundLengthMax = 4;
@@ -12,40 +12,43 @@ internal sealed class Folding
 
     private readonly Dictionary<string, string> _forms = new(StringComparer.Ordinal);
 
-    /// <summary>Joins the steps with the same request, target and reply. Only their times are left out.</summary>
-    public List<Fold> Exactly(IEnumerable<OperationStep> steps) =>
-        Of(steps, step => (FateOf(step), step.Event.Peer ?? step.Event.Text, step.Event.Content, step.Reply?.Content));
+    /// <summary>Joins the actions with the same request, target and reply. Only their times are left out.</summary>
+    public List<Fold> Exactly(IEnumerable<OperationAction> actions) =>
+        Of(actions, action => (FateOf(action), action.Event.Peer ?? action.Event.Text, action.Event.Content, action.Reply?.Content));
 
-    /// <summary>Joins the steps with the same type of request, and the same fate.</summary>
-    public List<Fold> ByFate(IEnumerable<OperationStep> steps) => Of(steps, FateOf);
+    /// <summary>Joins the actions with the same type of request, and the same fate.</summary>
+    public List<Fold> ByFate(IEnumerable<OperationAction> actions) => Of(actions, FateOf);
 
-    /// <summary>Joins the steps with the same type of request.</summary>
-    public List<Fold> ByType(IEnumerable<OperationStep> steps) => Of(steps, TypeOf);
+    /// <summary>Joins the actions with the same type of request.</summary>
+    public List<Fold> ByType(IEnumerable<OperationAction> actions) => Of(actions, TypeOf);
 
-    /// <summary>Returns a value that is equal for steps that end alike. Their replies have one line and one form.</summary>
-    public object FateOf(OperationStep step) =>
-        (TypeOf(step), step.Fate, step.Result?.Type, step.Reply?.Source, step.Reply?.Caller, FormOf((step.Result ?? step.Reply)?.Value));
+    /// <summary>Returns a value that is equal for actions that end alike. Their replies have one line and one form.</summary>
+    public object FateOf(OperationAction action)
+    {
+        string form = FormOf((action.SuiteResult ?? action.Reply)?.Value);
+        return (TypeOf(action), action.Fate, action.SuiteResult?.Type, action.Reply?.Source, action.Reply?.Caller, form);
+    }
 
-    private static List<Fold> Of(IEnumerable<OperationStep> steps, Func<OperationStep, object> shapeOf)
+    private static List<Fold> Of(IEnumerable<OperationAction> actions, Func<OperationAction, object> shapeOf)
     {
         List<object> shapes = [];
-        List<List<OperationStep>> series = [];
-        foreach (var step in steps)
+        List<List<OperationAction>> series = [];
+        foreach (var action in actions)
         {
-            object shape = shapeOf(step);
+            object shape = shapeOf(action);
             if (!shape.Equals(shapes.LastOrDefault()))
             {
                 shapes.Add(shape);
                 series.Add([]);
             }
 
-            series[^1].Add(step);
+            series[^1].Add(action);
         }
 
         return [.. Rounds([.. shapes.Zip(series, (shape, alike) => (shape, alike.Count))], series)];
     }
 
-    private static IEnumerable<Fold> Rounds(List<(object Shape, int Count)> shapes, List<List<OperationStep>> series)
+    private static IEnumerable<Fold> Rounds(List<(object Shape, int Count)> shapes, List<List<OperationAction>> series)
     {
         int first = 0;
         while (first < series.Count)
@@ -53,7 +56,7 @@ internal sealed class Folding
             int length = Enumerable.Range(1, RoundLengthMax).MaxBy(length => Repeating(shapes, first, length));
             int count = Repeating(shapes, first, length);
             var lines = series.GetRange(first, count).Index().GroupBy(one => one.Index % length, one => one.Item);
-            yield return new Fold([.. lines.Select(line => line.SelectMany(steps => steps).ToList())]);
+            yield return new Fold([.. lines.Select(line => line.SelectMany(actions => actions).ToList())]);
             first += count;
         }
     }
@@ -67,8 +70,11 @@ internal sealed class Folding
         return end - first >= RoundsMin * length ? end - first : 1;
     }
 
-    private object TypeOf(OperationStep step) =>
-        (step.Event.Event, step.Event.Type, RequestOf(step.Event), step.Event.Variant, step.IsOfPart, step.Fate == CallFate.None);
+    private object TypeOf(OperationAction action)
+    {
+        var happened = action.Event;
+        return (happened.Event, happened.Type, RequestOf(happened), happened.Variant, action.IsOfPart, action.Fate == CallFate.None);
+    }
 
     // The arguments of a call of the suite have no names, by which a row could mark those that vary.
     private string? RequestOf(TraceEvent send) => send.Variant == EventVariant.FromSuite ? send.Value : FormOf(send.Value);
@@ -83,10 +89,10 @@ internal sealed class Folding
     }
 }
 
-/// <summary>Steps that follow each other, and share one row.</summary>
-/// <param name="Lines">For each place in a round, the steps of all rounds. Steps that are all alike have only one place.</param>
-internal sealed record Fold(IReadOnlyList<List<OperationStep>> Lines)
+/// <summary>Actions that follow each other, and share one row.</summary>
+/// <param name="Lines">For each place in a round, the actions of all rounds. Actions that are all alike have only one place.</param>
+internal sealed record Fold(IReadOnlyList<List<OperationAction>> Lines)
 {
-    /// <summary>All steps, in order.</summary>
-    public List<OperationStep> Steps { get; } = [.. Lines.SelectMany(line => line).OrderBy(step => step.Event.Id)];
+    /// <summary>All actions, in order.</summary>
+    public List<OperationAction> Actions { get; } = [.. Lines.SelectMany(line => line).OrderBy(action => action.Event.Id)];
 }

@@ -1,46 +1,32 @@
-using Labs.Checking;
 using Labs.Simulation;
 using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
 /// <summary>Finds where a wrong result came from: the line that returned it, the calls before it, and the server that answered.</summary>
+/// <remarks>For example, the rows <c>GetAsync returns ""</c> of a client, and <c>answers Get with GetReply(Value=""), without asking
+/// another server</c> of a server. If the failure is not about a result, it only lists the calls of the followed operation.</remarks>
 internal sealed class AnswerFinder(FailureScene scene)
 {
     private readonly RunIndex _index = scene.Index;
-    private readonly OperationSteps _steps = new(scene.Index);
+    private readonly OperationActions _actions = new(scene.Index);
     private readonly CallTree _tree = new(scene.Index, scene.Words);
     private readonly ReplyText _replies = new(scene);
 
     public IEnumerable<Evidence> Find()
     {
-        // The chain of a stall tells an operation that has not returned.
-        if (scene.Followed is not { } wrong || wrong == scene.Chain?.Operation)
+        // The chain of a stall already lists the calls of its operation.
+        if (scene.Followed is not { } operation || operation == scene.Chain?.Operation)
             return [];
-        if (!scene.IsJudged || scene.Operation?.End is null)
-            return [.. Title(wrong), .. _tree.Rows(_steps.Of(wrong))];
-        List<Evidence> own = [.. OfResult(wrong)];
-        if (wrong.Begin.Event == EventKind.Called)
-        {
-            bool isRead = _steps.EventsOf(wrong).FindLast(IsOwnExit)?.Value is not null;
-            return isRead ? [.. own, .. OfCallBefore(wrong.Begin, own)] : own;
-        }
+        bool hasWrongResult = scene.IsJudged && scene.Operation?.End is not null;
+        if (!hasWrongResult)
+            return [.. Title(operation), .. _tree.Rows(_actions.Of(operation))];
 
-        return EarlierWrite(scene) is { } write ? [.. own, .. OfEarlierWrite(write)] : own;
+        List<Evidence> ofResult = [.. OfResult(operation)];
+        // A client's operation has a history of reads and writes. A direct call of the scenario has only the calls before it.
+        bool isDirectCall = operation.Begin.Event == EventKind.Called;
+        return [.. ofResult, .. isDirectCall ? OfEarlierDirectCall(operation, ofResult) : OfEarlierWrite(operation)];
     }
-
-    /// <summary>Returns the write that the wrong result contradicts, or the last one before a wrong read; null if there is none.</summary>
-    public static TracedOperation? EarlierWrite(FailureScene scene)
-    {
-        var wrong = scene.Operation!;
-        var others = scene.Index.Operations.Where(other => other != wrong && other.End?.Id < wrong.End?.Id).ToList();
-        var marked = others.FindLast(other => other.IsWrong);
-        if (marked is not null || !IsRead(wrong))
-            return marked;
-        return others.FindLast(other => other.Begin.Type == wrong.Begin.Type && HasWritten(other, wrong));
-    }
-
-    public static bool IsRead(TracedOperation operation) => operation.Begin.Operation?.Kind == nameof(OperationKind.Get);
 
     private IEnumerable<Evidence> Title(TracedOperation operation)
     {
@@ -53,79 +39,80 @@ internal sealed class AnswerFinder(FailureScene scene)
 
     private IEnumerable<Evidence> OfResult(TracedOperation operation)
     {
-        var steps = _steps.Of(operation);
-        var last = LastAnswered(steps);
+        var actions = _actions.Of(operation);
+        var events = _actions.EventsOf(operation);
+        var lastCall = LastAnswered(actions);
         List<Evidence> rows = [];
-        var events = _steps.EventsOf(operation);
-        if (events.FindLast(IsOwnExit) is { } exit)
-        {
-            string returns = $"{exit.Type} {scene.Words.Returns(exit)}";
-            var result = new Evidence(returns, exit) { Kind = FactKind.Result, IsCited = !IsRead(operation) };
-            // A clerk only passes on the value that it reads.
-            rows.Add(IsRead(operation) && last is not null ? result with { Relevance = Relevance.Background, Source = null } : result);
-        }
-
-        if (steps.Count == 0)
-            return [.. rows, .. events.Where(IsSuiteExit).TakeLast(1).Select(OfSuiteExit)];
-        if (last is not null)
-        {
-            var reply = _replies.Of(last, last.Send.Type!);
-            // A server that has asked the others only passes on its state.
-            bool isSuspect = IsRead(operation) && !_replies.IsConfirmed(last);
-            rows.Add(isSuspect ? reply with { Kind = FactKind.Result } : reply with { IsCited = true });
-        }
-
-        return [.. rows, .. _tree.Rows(WithoutReplyOf(last, steps))];
+        if (events.FindLast(IsExitOfStudent) is { } exit)
+            rows.Add(OfReturn(operation, exit, hasReply: lastCall is not null));
+        if (actions.Count == 0)
+            return [.. rows, .. events.Where(IsExitOfSuite).TakeLast(1).Select(OfExitOfSuite)];
+        if (lastCall is not null)
+            rows.Add(OfReply(operation, lastCall));
+        return [.. rows, .. _tree.Rows(WithoutReplyOf(lastCall, actions))];
     }
 
-    // A write is of little interest if it was sent once, and its server waited for the others.
-    private IEnumerable<Evidence> OfEarlierWrite(TracedOperation write)
+    private Evidence OfReturn(TracedOperation operation, TraceEvent exit, bool hasReply)
     {
-        var steps = _steps.Of(write);
-        if (LastAnswered(steps) is not { } last)
+        var row = new Evidence($"{exit.Type} {scene.Words.Returns(exit)}", exit) { Kind = FactKind.Result, IsCited = !operation.IsRead };
+        // A clerk only passes on the value that it reads.
+        return operation.IsRead && hasReply ? row with { Relevance = Relevance.Background, Source = null } : row;
+    }
+
+    private Evidence OfReply(TracedOperation operation, TracedCall call)
+    {
+        var row = _replies.Of(call, call.Send.Type!);
+        // A server that has asked the others only passes on its state.
+        bool isSuspect = operation.IsRead && !_replies.IsConfirmed(call);
+        return isSuspect ? row with { Kind = FactKind.Result } : row with { IsCited = true };
+    }
+
+    private Evidence OfExitOfSuite(TraceEvent exit) => new($"its call of {exit.Type} {scene.Words.Returns(exit)}", exit);
+
+    // The reply to the write that the wrong result should have reflected, and that write's calls.
+    private IEnumerable<Evidence> OfEarlierWrite(TracedOperation wrong)
+    {
+        if (FailedOperation.WriteBefore(_index, wrong) is not { } write)
             return [];
-        int arrivals = steps.Where(step => step.Call?.Send == last.Send || step.Fate != CallFate.Answered)
-            .Sum(step => step.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
-        bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(last);
+        var actions = _actions.Of(write);
+        if (LastAnswered(actions) is not { } lastCall)
+            return [];
+        // A write is of little interest if it has arrived once, and its server waited for the others.
+        int arrivals = actions.Where(action => action.Call?.Send == lastCall.Send || action.Fate != CallFate.Answered)
+            .Sum(action => action.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
+        bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(lastCall);
         if (isOrdinary)
-            return [_replies.Of(last, $"an earlier {Message(last.Send)}") with { Relevance = Relevance.Background }];
-        var reply = _replies.Of(last, $"an earlier {last.Send.Type} of {scene.Words.Name(last.Caller)}");
-        return [reply, .. _tree.Rows(WithoutReplyOf(last, steps))];
+            return [_replies.Of(lastCall, $"an earlier {Message(lastCall.Send)}") with { Relevance = Relevance.Background }];
+        var reply = _replies.Of(lastCall, $"an earlier {lastCall.Send.Type} of {scene.Words.Name(lastCall.Caller)}");
+        return [reply, .. _tree.Rows(WithoutReplyOf(lastCall, actions))];
     }
 
-    // A call without a result can only have made a change, which the wrong call has then read.
-    private IEnumerable<Evidence> OfCallBefore(TraceEvent call, List<Evidence> told)
+    // A call with a result reads. The node's last call without a result can only have made a change, which the wrong call has then read.
+    private IEnumerable<Evidence> OfEarlierDirectCall(TracedOperation wrong, List<Evidence> shownRows)
     {
-        var exit = _index.Events.LastOrDefault(one => one.Id < call.Id && IsOwnExit(one) && one.Value is null && one.Node == call.Node);
-        if (exit is null)
+        bool hasResult = _actions.EventsOf(wrong).FindLast(IsExitOfStudent)?.Value is not null;
+        if (!hasResult)
+            return [];
+        var earlier = _index.Events.Where(happened => happened.Id < wrong.Begin.Id && happened.Node == wrong.Begin.Node);
+        if (earlier.LastOrDefault(happened => IsExitOfStudent(happened) && happened.Value is null) is not { } exit)
             return [];
         var change = new TracedOperation(_index.ActivityOf(exit.Activity, exit.Node).First()) { End = exit };
-        var rows = _tree.Rows(_steps.Of(change)).Where(row => told.TrueForAll(other => other.Event != row.Event));
+        var rows = _tree.Rows(_actions.Of(change)).Where(row => shownRows.TrueForAll(shown => shown.Event != row.Event));
         return rows.Prepend(new Evidence($"{exit.Type} returns", exit) { IsCited = true });
     }
 
-    // The student knows the suite's own servers only by the results of its methods.
-    private TracedCall? LastAnswered(List<OperationStep> steps)
+    // The call that was answered last. Null also if the suite has made it: the student knows only the result of the suite's method.
+    private TracedCall? LastAnswered(List<OperationAction> actions)
     {
-        var last = steps.Where(step => step.Fate == CallFate.Answered).MaxBy(step => step.Call!.Answer!.Id);
-        return last is { Result: null } ? last.Call!.AsAnswered(_index) : null;
+        var last = actions.Where(action => action.Fate == CallFate.Answered).MaxBy(action => action.Call!.Answer!.Id);
+        return last is { SuiteResult: null } ? last.Call!.AsAnswered(_index) : null;
     }
 
-    private static List<OperationStep> WithoutReplyOf(TracedCall? told, List<OperationStep> steps) =>
-        steps.ConvertAll(step => step.Event == told?.Send ? step with { Fate = CallFate.None } : step);
+    // The reply to this call has a row of its own, so the row of the call leaves it out.
+    private static List<OperationAction> WithoutReplyOf(TracedCall? call, List<OperationAction> actions) =>
+        actions.ConvertAll(action => action.Event == call?.Send ? action with { Fate = CallFate.None } : action);
 
-    private static bool IsOwnExit(TraceEvent happened) => happened is { Event: EventKind.Exit, Variant: EventVariant.None };
+    private static bool IsExitOfStudent(TraceEvent happened) => happened is { Event: EventKind.Exit, Variant: EventVariant.None };
 
-    private static bool IsSuiteExit(TraceEvent happened) => happened is { Event: EventKind.Exit, Variant: EventVariant.FromSuite };
-
-    private Evidence OfSuiteExit(TraceEvent exit) => new($"its call of {exit.Type} {scene.Words.Returns(exit)}", exit);
-
-    // A write with an unknown result need not have happened, unless the read has got its value.
-    private static bool HasWritten(TracedOperation operation, TracedOperation read)
-    {
-        if (operation.End?.Operation is not { Kind: nameof(OperationKind.Put) or nameof(OperationKind.Append) } write)
-            return false;
-        bool isSeen = write.Value is { } value && read.End?.Operation?.Value?.Contains(value, StringComparison.Ordinal) == true;
-        return write.Result == nameof(OperationResult.Ok) || (write.Result == nameof(OperationResult.Maybe) && isSeen);
-    }
+    private static bool IsExitOfSuite(TraceEvent happened) => happened is { Event: EventKind.Exit, Variant: EventVariant.FromSuite };
 }

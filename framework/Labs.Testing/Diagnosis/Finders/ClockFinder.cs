@@ -31,6 +31,7 @@ internal static class ClockFinder
         };
     }
 
+    // For example: its time of day jumps by -60000 ms
     // A time can be saved or sent, so a jump may take effect much later, and on another node.
     private static List<Evidence> Jumps(FailureScene scene)
     {

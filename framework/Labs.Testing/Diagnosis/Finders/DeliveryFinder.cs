@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds whether the value for which a protocol's server is late has reached that server, and where it is held.</summary>
+/// <remarks>For example: <c>no message with 7 has reached server 1; server 0 sent it 17 times, last at 28.509 s</c>.</remarks>
 internal static class DeliveryFinder
 {
     // A shorter value is found in messages by chance, for example as the number of a server.

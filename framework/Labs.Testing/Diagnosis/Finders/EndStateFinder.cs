@@ -2,88 +2,112 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds how the servers differ at the end of a stalled run: in their faults, their shown state and their numbers.</summary>
+/// <summary>Finds how the servers differ at the end of a stalled run.</summary>
+/// <remarks>
+/// <para>It makes up to four independent rows:</para>
+/// <list type="number">
+/// <item>The numbers in the student's fields: <c>ends with _highestSeen = 20 (server 1: 0)</c>.</item>
+/// <item>Who lags, and who can't help: <c>server 2 lags behind server 0; in a group of 3, server 1 is down</c>.</item>
+/// <item>The suite's own summary of all servers, which it has noted when its wait timed out.</item>
+/// <item>The states that the servers show to the suite: <c>servers 0 and 1: instance 3 "promised 20"</c>.</item>
+/// </list>
+/// </remarks>
 internal sealed class EndStateFinder(FailureScene scene)
 {
-    private const int DifferencesMax = 4;
+    private const int NumbersMax = 4;
 
     private readonly FieldHistory _fields = scene.Fields;
 
     public IEnumerable<Evidence> Find()
     {
-        var notes = scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.FailureEvent.At).ToList();
-        var summary = notes.FindLast(note => note.Wait is null);
-        var shown = scene.Chain?.State.Differences() ?? [];
+        // The rows matter more if the scenario has waited for a state of the servers, and not for a client's operation.
         bool isAboutServers = scene.Operation is null && scene.Chain?.Run.Expected is not null;
-        if (Difference() is { } difference)
-            yield return difference with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
-        if (isAboutServers && Situation(scene.Chain!.Run, notes.FindLast(note => note.Wait is not null)?.Wait?.Nodes) is { } situation)
-            yield return situation;
-        var relevance = isAboutServers ? Relevance.Supporting : Relevance.Background;
+        if (DifferentNumbers() is { } numbers)
+            yield return numbers with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
+        if (isAboutServers && LagAndFaults(scene.Chain!.Run) is { } lag)
+            yield return lag;
+        var summary = SummaryOfSuite();
         if (summary is not null)
-            yield return new Evidence(scene.Words.In(summary.Text), summary) { Relevance = relevance };
-        if (shown.Count == 0)
-            yield break;
-        yield return new Evidence(shown[0], scene.FailureEvent)
+            yield return summary with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Background };
+        if (DifferentShownStates() is { } states)
+            yield return states with { Relevance = summary is null ? Relevance.Supporting : Relevance.Aside };
+    }
+
+    // A wait that times out leaves up to two notes: a text about all servers, and the servers that were not late, in Wait.Nodes.
+    private IEnumerable<TraceEvent> NotesOfTimeout() =>
+        scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.FailureEvent.At);
+
+    private Evidence? SummaryOfSuite() =>
+        NotesOfTimeout().LastOrDefault(note => note.Wait is null) is { } text ? new Evidence(scene.Words.In(text.Text), text) : null;
+
+    private Evidence? DifferentShownStates()
+    {
+        var lines = scene.Chain?.State.Differences() ?? [];
+        return lines.Count == 0 ? null : new Evidence(lines[0], scene.FailureEvent) { Details = [.. lines.Skip(1)] };
+    }
+
+    private Evidence? LagAndFaults(StalledRun run)
+    {
+        if (run.Expected?.Wait?.Nodes is not [var firstLagging, ..] lagging)
+            return null;
+        var onTime = NotesOfTimeout().LastOrDefault(note => note.Wait is not null)?.Wait?.Nodes;
+        List<string> clauses = [];
+        if (onTime is not null)
+            clauses.Add($"{scene.Words.Names(lagging)} {(lagging.Count == 1 ? "lags" : "lag")} behind {scene.Words.Names(onTime)}");
+        if (FaultsInGroupOf(firstLagging, run) is { } faults)
+            clauses.Add(faults);
+        return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.FailureEvent) { IsCited = onTime is not null };
+    }
+
+    // Tells which servers of its group can't help a lagging one; null if all can.
+    private string? FaultsInGroupOf(string lagging, StalledRun run)
+    {
+        var group = run.GroupOf(lagging).ToList();
+        if (group.Count > 2 && group.TrueForAll(RunsAlone))
+            return $"no two of {scene.Words.Names(group)} are connected";
+
+        string direction = group.Exists(node => run.HasCrossedCut(node, lagging)) ? " in at least one direction" : "";
+        // The clause about a cut ends with a list of nodes, so no "and" may follow it.
+        var clauses = group.OrderBy(run.IsRunning).GroupBy(FaultOf).Where(nodes => nodes.Key is not null)
+            .Select(nodes => $"{scene.Words.Names(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
+            .ToList();
+        return clauses.Count == 0 ? null : $"in a group of {group.Count}, {string.Join("; ", clauses)}";
+
+        // Each running node is connected to itself.
+        bool RunsAlone(string node) => run.IsRunning(node) && group.Count(other => run.AreConnected(node, other)) == 1;
+
+        string? FaultOf(string node) => run.AtEnd(node) switch
         {
-            Details = [.. shown.Skip(1)],
-            Relevance = summary is null ? Relevance.Supporting : Relevance.Aside,
+            { IsDown: true } => "down",
+            { IsPaused: true } => "paused",
+            { CutOff: var cutOff } when cutOff.Contains(lagging) =>
+                $"cut off from {scene.Words.Names(group.Where(run.IsRunning).Intersect(cutOff).Append(lagging))}{direction}",
+            _ => null,
         };
     }
 
-    // Tells who has reached what the scenario waits for, and which servers of the group can't help the late ones.
-    private Evidence? Situation(StalledRun run, IReadOnlyList<string>? reached)
+    // Compares the first two running nodes of a stall, and shows the numbers and sizes that are furthest apart.
+    private Evidence? DifferentNumbers()
     {
-        if (run.Expected?.Wait?.Nodes is not [var first, ..] late)
+        if (!scene.IsStall || scene.Demand is not null)
             return null;
-        List<string> clauses = [];
-        if (reached is not null)
-            clauses.Add($"{scene.Words.Names(late)} {(late.Count == 1 ? "lags" : "lag")} behind {scene.Words.Names(reached)}");
-        var group = run.GroupOf(first).ToList();
-        string way = group.Exists(node => run.HasCrossedCut(node, first)) ? " in at least one direction" : "";
-        // The clause about a cut ends with a list of nodes, so no "and" may follow it.
-        var missing = group.OrderBy(run.IsRunning).GroupBy(node => WhyMissing(run, node, first, way)).Where(nodes => nodes.Key is not null)
-            .Select(nodes => $"{scene.Words.Names(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
-            .ToList();
-        if (group.Count > 2 && group.TrueForAll(node => run.IsRunning(node) && group.Count(other => run.AreConnected(node, other)) == 1))
-            clauses.Add($"no two of {scene.Words.Names(group)} are connected");
-        else if (missing.Count > 0)
-            clauses.Add($"in a group of {group.Count}, {string.Join("; ", missing)}");
-        return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.FailureEvent) { IsCited = reached is not null };
-    }
-
-    private string? WhyMissing(StalledRun run, string node, string late, string way) => run.AtEnd(node) switch
-    {
-        { IsDown: true } => "down",
-        { IsPaused: true } => "paused",
-        { } condition when condition.CutOff.Contains(late) => $"cut off from {OtherSide(run, condition, late)}{way}",
-        _ => null,
-    };
-
-    private string OtherSide(StalledRun run, NodeCondition condition, string late) =>
-        scene.Words.Names(run.GroupOf(late).Where(run.IsRunning).Intersect(condition.CutOff).Append(late));
-
-    private Evidence? Difference()
-    {
-        if (!scene.IsStall || scene.Demand is not null || scene.Nodes.Where(scene.IsUp).ToList() is not [var late, var other, ..])
-            return null;
-        if (TracedEvents.GroupOf(late) != TracedEvents.GroupOf(other))
+        if (scene.Nodes.Where(scene.IsUp).ToList() is not [var node, var peer, ..] || !TracedEvents.AreInSameGroup(node, peer))
             return null;
 
-        var own = scene.StateOf(late);
-        var theirs = scene.StateOf(other);
+        var state = scene.StateOf(node);
+        var peerState = scene.StateOf(peer);
         var paths = _fields.Fields.Where(_fields.IsOfTestedLab).SelectMany(Members)
-            .Where(path => IsVariable(path) && Distance(own, theirs, path) > 0)
-            .OrderByDescending(path => Distance(own, theirs, path))
-            .Take(DifferencesMax)
+            .Where(path => IsVariable(path) && Distance(state, peerState, path) > 0)
+            .OrderByDescending(path => Distance(state, peerState, path))
+            .Take(NumbersMax)
             .Order()
             .ToList();
         if (paths.Count == 0)
             return null;
-        var values = paths.Select(path => $"{_fields.NameOf(path)} = {own.TextOf(path)}");
-        var otherValues = paths.Select(theirs.TextOf);
-        string text = $"ends with {string.Join(", ", values)} ({scene.Words.Name(other)}: {string.Join(", ", otherValues)})";
-        return new Evidence(text, scene.FailureEvent) { Node = late, Paths = paths };
+        var values = paths.Select(path => $"{_fields.NameOf(path)} = {state.TextOf(path)}");
+        var peerValues = paths.Select(peerState.TextOf);
+        string text = $"ends with {string.Join(", ", values)} ({scene.Words.Name(peer)}: {string.Join(", ", peerValues)})";
+        return new Evidence(text, scene.FailureEvent) { Node = node, Paths = paths };
     }
 
     // An object is a part of the server, such as its log. Its fields count like those of the server.
@@ -102,5 +126,5 @@ internal sealed class EndStateFinder(FailureScene scene)
     // A field that only constructors set is a setting.
     private bool IsVariable(int path) =>
         !_fields.Paths[path].IsTime
-        && _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, path)).Any(at => !_fields.Steps[at].IsStart);
+        && _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, path)).Any(stepIndex => !_fields.Steps[stepIndex].IsStart);
 }

@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the last exception that a node has caught or never awaited.</summary>
+/// <remarks>For example: <c>throws KeyNotFoundException, which is caught or never awaited</c>.</remarks>
 internal static class ExceptionFinder
 {
     // Correct code catches these all the time.

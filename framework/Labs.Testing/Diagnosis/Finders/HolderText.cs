@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>Says which nodes hold which values in some entries. Nodes share a clause only if all parts of their values are equal.</summary>
-/// <param name="scene">The failure, whose moment counts.</param>
 /// <param name="entries">The paths of the entries.</param>
 internal sealed class HolderText(FailureScene scene, List<int> entries)
 {

@@ -6,21 +6,20 @@ namespace Labs.Testing;
 /// <summary>The states that the state machine of one incarnation has gone through, each as a hash.</summary>
 internal sealed class MachineLife
 {
-    private readonly Dictionary<ulong, int> _lastMoments = [];
+    private readonly Dictionary<ulong, int> _lastStepIndexes = [];
 
     /// <summary>Follows an incarnation's steps.</summary>
-    /// <param name="fields">The run's fields.</param>
-    /// <param name="moments">The moments of the incarnation's steps.</param>
+    /// <param name="stepIndexes">The indexes of the incarnation's steps.</param>
     /// <param name="compared">The paths that make up a state.</param>
-    public MachineLife(FieldHistory fields, IReadOnlyList<int> moments, IReadOnlySet<int> compared)
+    public MachineLife(FieldHistory fields, IReadOnlyList<int> stepIndexes, IReadOnlySet<int> compared)
     {
         // The first step has only the differences from the previous incarnation.
-        ulong hash = HashOf(fields.Before(moments[0]), compared);
-        foreach (int moment in moments)
+        ulong hash = HashOf(fields.Before(stepIndexes[0]), compared);
+        foreach (int stepIndex in stepIndexes)
         {
-            var step = fields.Steps[moment];
+            var step = fields.Steps[stepIndex];
             List<int> changed = [.. step.Changes.Keys.Where(compared.Contains)];
-            hash ^= HashOf(fields.Before(moment), changed) ^ HashOf(fields.After(moment), changed);
+            hash ^= HashOf(fields.Before(stepIndex), changed) ^ HashOf(fields.After(stepIndex), changed);
             var previous = States.LastOrDefault();
             if (previous?.Index == step.Applied && changed.Count == 0)
                 continue;
@@ -28,8 +27,8 @@ internal sealed class MachineLife
             IsQueued |= isLate && previous!.IsChange;
             IsDelayed |= isLate && previous!.At < step.At;
             bool isChange = changed.Count > 0 && !step.IsStart;
-            States.Add(new MachineState(this, moment, step.At, step.Applied, hash) { IsChange = isChange });
-            _lastMoments[hash] = moment;
+            States.Add(new MachineState(this, stepIndex, step.At, step.Applied, hash) { IsChange = isChange });
+            _lastStepIndexes[hash] = stepIndex;
         }
     }
 
@@ -42,8 +41,8 @@ internal sealed class MachineLife
     /// <summary>Whether the machine has ever changed some time after it got its index.</summary>
     public bool IsDelayed { get; }
 
-    /// <summary>Whether the machine has a state at some time after a moment.</summary>
-    public bool Reaches(ulong hash, int after = -1) => _lastMoments.GetValueOrDefault(hash, -1) > after;
+    /// <summary>Whether the machine has a state at some time after a step.</summary>
+    public bool Reaches(ulong hash, int after = -1) => _lastStepIndexes.GetValueOrDefault(hash, -1) > after;
 
     /// <summary>Lists the last state at each index. If commands are queued, only the last index of a batch has its final state.</summary>
     public IEnumerable<MachineState> SettledStates(bool isQueued)
@@ -70,8 +69,8 @@ internal sealed class MachineLife
     }
 }
 
-/// <summary>The state of a machine from one moment on.</summary>
-internal sealed record MachineState(MachineLife Life, int Moment, TimeSpan At, int Index, ulong Hash)
+/// <summary>The state of a machine from one step on.</summary>
+internal sealed record MachineState(MachineLife Life, int StepIndex, TimeSpan At, int Index, ulong Hash)
 {
     /// <summary>Whether its fields differ from those of the state before it.</summary>
     public bool IsChange { get; init; }

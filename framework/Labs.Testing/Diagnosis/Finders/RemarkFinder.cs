@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the rows that the failed check has written itself, such as the saves of a disk that is too full.</summary>
+/// <remarks>For example: <c>has no snapshot on its disk, or only an empty one</c>.</remarks>
 internal static class RemarkFinder
 {
     private const int CollectionsMax = 3;

@@ -1,6 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>Finds where two state machines of a group first differ at the same index. That includes all that a snapshot lacks.</summary>
+/// <remarks>For example: <c>_used[3] is false, but at the same index it was true on server 0</c>.</remarks>
 internal sealed class ReplicaFinder(FailureScene scene)
 {
     private const int FactsMax = 2;
@@ -18,8 +19,8 @@ internal sealed class ReplicaFinder(FailureScene scene)
         {
             if (FirstParting(fields) is not { } parting)
                 yield break;
-            var later = _fields.After(parting.Later.Moment);
-            var earlier = _fields.After(parting.Earlier.Moment);
+            var later = _fields.After(parting.Later.StepIndex);
+            var earlier = _fields.After(parting.Earlier.StepIndex);
             List<int> paths = [.. fields.SelectMany(field => later.Differences(field, earlier)).OrderByDescending(IsAboutFailure)];
             if (paths.Count == 0)
                 yield break;
@@ -35,7 +36,8 @@ internal sealed class ReplicaFinder(FailureScene scene)
             return false;
         if (_fields.TreeOf(field).Any(path => _fields.Paths[path].IsWait))
             return false;
-        var steps = _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, field)).Select(moment => _fields.Steps[moment]).ToList();
+        var steps = _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, field)).Select(stepIndex => _fields.Steps[stepIndex])
+            .ToList();
         steps.RemoveAll(step => step.Applied == 0 || step.IsStart);
         return 3 * steps.Count(step => step.Method is not null) > 2 * steps.Count;
     }
@@ -46,7 +48,7 @@ internal sealed class ReplicaFinder(FailureScene scene)
         return _fields.Nodes.GroupBy(TracedEvents.GroupOf)
             .Select(servers => new ReplicaGroup(scene, servers, compared).FirstParting())
             .OfType<Parting>()
-            .MinBy(parting => parting.Later.Moment);
+            .MinBy(parting => parting.Later.StepIndex);
     }
 
     private bool IsAboutFailure(int path) =>

@@ -13,8 +13,8 @@ internal sealed class ReplicaGroup
         _fields = scene.Fields;
         foreach (string server in servers)
         {
-            var moments = _fields.MomentsOf(server).Where(moment => !_fields.Steps[moment].IsSummary);
-            foreach (var life in moments.GroupBy(moment => _fields.Steps[moment].Incarnation))
+            var stepIndexes = _fields.MomentsOf(server).Where(stepIndex => !_fields.Steps[stepIndex].IsSummary);
+            foreach (var life in stepIndexes.GroupBy(stepIndex => _fields.Steps[stepIndex].Incarnation))
                 _lives.Add(new MachineLife(_fields, [.. life], compared));
         }
     }
@@ -24,7 +24,7 @@ internal sealed class ReplicaGroup
     {
         bool isQueued = _lives.Exists(life => life.IsQueued);
         Dictionary<int, List<MachineState>> earlier = [];
-        foreach (var state in _lives.SelectMany(life => life.SettledStates(isQueued)).OrderBy(state => state.Moment))
+        foreach (var state in _lives.SelectMany(life => life.SettledStates(isQueued)).OrderBy(state => state.StepIndex))
         {
             earlier.TryAdd(state.Index, []);
             var others = earlier[state.Index];
@@ -43,21 +43,22 @@ internal sealed class ReplicaGroup
             return true;
         if (!_lives.Exists(life => life.IsDelayed))
             return false;
-        if (slow.Life.Reaches(fast.Hash, after: slow.Moment))
+        if (slow.Life.Reaches(fast.Hash, after: slow.StepIndex))
             return true;
         // It may crash, or get a snapshot, before it has caught up.
         var others = _lives.FindAll(life => life != slow.Life);
-        var fromNowOn = slow.Life.States.SkipWhile(state => state.Moment < slow.Moment);
-        bool isOlder = FirstMomentOf(slow.Hash) < FirstMomentOf(fast.Hash);
+        var fromNowOn = slow.Life.States.SkipWhile(state => state.StepIndex < slow.StepIndex);
+        bool isOlder = FirstStepIndexOf(slow.Hash) < FirstStepIndexOf(fast.Hash);
         return isOlder && fromNowOn.All(state => others.Exists(life => life.Reaches(state.Hash)));
     }
 
-    private int FirstMomentOf(ulong hash) => _lives.Min(life => life.States.Find(state => state.Hash == hash)?.Moment ?? int.MaxValue);
+    private int FirstStepIndexOf(ulong hash) =>
+        _lives.Min(life => life.States.Find(state => state.Hash == hash)?.StepIndex ?? int.MaxValue);
 
     // Whether the server or the recording stopped at that instant, perhaps before the command was executed.
     private bool IsInterrupted(MachineState state)
     {
-        var step = _fields.Steps[state.Moment];
+        var step = _fields.Steps[state.StepIndex];
         bool isAtEnd = step.At == (_fields.Log.FullAt ?? _index.Events[^1].At) && !state.IsChange;
         var halts = _index.ConditionsOf(step.Node).Where(condition => condition.IsDown || condition.IsPaused);
         return isAtEnd || halts.Any(halt => halt.Since.At == step.At && halt.Since.Id >= step.Event);

@@ -9,7 +9,6 @@ internal sealed class ReplyText(FailureScene scene)
     private readonly RunIndex _index = scene.Index;
 
     /// <summary>Describes the reply of a call that has one.</summary>
-    /// <param name="call">The call.</param>
     /// <param name="request">The words for its request.</param>
     public Evidence Of(TracedCall call, string request) =>
         Row(_index, call, $"answers {request} with {Message(call.Reply!)}{Handling(call)}") with { Details = [.. Standing(call.Reply!)] };
@@ -35,7 +34,7 @@ internal sealed class ReplyText(FailureScene scene)
             return !HasReplica(call.Reply);
         if (LastExitIn(_index, call) is { } exit)
             return exit.Value != ValueText.Null;
-        return new OperationSteps(_index).OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
+        return new OperationActions(_index).OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
     }
 
     // The handler's own calls have their rows. If a method of a contract has done the asking, only its null says something.
@@ -47,7 +46,7 @@ internal sealed class ReplyText(FailureScene scene)
         return isAlone ? ", without asking another server" : "";
     }
 
-    private bool HasAsked(TracedCall call) => new OperationSteps(_index).OfHandlers(call).Any();
+    private bool HasAsked(TracedCall call) => new OperationActions(_index).OfHandlers(call).Any();
 
     // A role is only the server's own belief, so a later term or view of another leader says most.
     private IEnumerable<string> Standing(TraceEvent reply)
@@ -68,7 +67,7 @@ internal sealed class ReplyText(FailureScene scene)
 
     // Returns the conditions of the other servers of the group that are up at an event.
     private IEnumerable<NodeCondition> PeersAt(TraceEvent happened) => _index.Nodes
-        .Where(node => node != happened.Node && TracedEvents.GroupOf(node) == TracedEvents.GroupOf(happened.Node))
+        .Where(node => node != happened.Node && TracedEvents.AreInSameGroup(node, happened.Node))
         .Select(node => _index.ConditionAt(node, happened.Id))
         .OfType<NodeCondition>()
         .Where(condition => !condition.IsDown);

@@ -2,45 +2,41 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>If a round of replies has led to the failure, finds the peer that knew better, and what it did with the request.</summary>
-/// <remarks>That is a peer that held the cited value, or that had given the same reply to the node of another cited event.</remarks>
+/// <summary>If a quorum's votes have led to the failure, finds a peer that should not have voted so, and the turn in which it
+/// did.</summary>
+/// <remarks>
+/// <para>A <i>round</i> is a request that a node sends to several peers at once, and a <i>vote</i> is one of the equal replies after which
+/// it decides. A row is, for example, <c>gets RequestVote(Term=2, ...) from server 1; answers VoteGranted=true</c>.</para>
+/// <para>The check's other citations tell which vote is suspect. One without a value is a rival decision, such as a second leader of the
+/// term: then a peer has voted twice. One with a value, such as a command that the new leader lacks, points at a voter that held it.</para>
+/// </remarks>
 internal sealed class RoundFinder(FailureScene scene)
 {
-    // A field that changes more often between two requests doesn't hold a consent. It may count the ticks of a timer.
-    private const int ResetsMax = 3;
+    // A field that changes more often between two requests doesn't hold a vote. It may count the ticks of a timer.
+    private const int ChangesOfVoteMax = 3;
 
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
 
     public IEnumerable<Evidence> Find()
     {
-        if (!scene.IsJudged || scene.Operation is not null || scene.OffendingEvent is not { } breach)
+        if (!scene.IsJudged || scene.Operation is not null || scene.OffendingEvent is not { } offending)
             return [];
-        // An event without a value is a decision, such as an election.
-        var decision = scene.Citations.FirstOrDefault(citation => citation.Value is null)?.Event ?? breach;
+        var decision = scene.Citations.FirstOrDefault(citation => citation.Value is null)?.Event ?? offending;
         var round = RoundBefore(decision);
         if (round.Count == 0)
             return [];
 
-        var others = scene.Citations.Where(citation => citation.Event != decision).ToList();
-        var found = others.SelectMany(citation => Contradiction(round, decision, citation));
-        // A late reply can't be understood without its request.
-        var last = round[^1];
-        var relevance = last.Answer!.Variant == EventVariant.Delayed ? Relevance.Supporting : Relevance.Background;
-        return found.DefaultIfEmpty(Handling(last) with { Relevance = relevance });
+        var suspectVotes = scene.Citations.Where(citation => citation.Event != decision).SelectMany(other => other.Value is { } value
+            ? VoteOfHolder(ElectionBefore(decision) ?? round, value)
+            : DoubleVote(round, rivalDecision: other.Event));
+        // Without a suspect vote, the last one is shown. A late reply can't be understood without its request.
+        var lastVote = round[^1];
+        var relevance = lastVote.Answer!.Variant == EventVariant.Delayed ? Relevance.Supporting : Relevance.Background;
+        return suspectVotes.DefaultIfEmpty(RowOf(lastVote) with { Relevance = relevance });
     }
 
-    private IEnumerable<Evidence> Contradiction(List<TracedCall> round, TraceEvent decision, Citation other)
-    {
-        if (other.Value is null)
-            return Twice(round, other.Event);
-        // A leader that lacks a value was not given its role in this round, but in an earlier one.
-        var conditions = scene.Index.ConditionsOf(decision.Node).Where(condition => condition.Since.Id <= decision.Id);
-        var election = conditions.Reverse().TakeWhile(condition => condition.Role == StateRole.Leads).LastOrDefault()?.Since;
-        return Holder(election is null ? round : RoundBefore(election), other.Value);
-    }
-
-    // The calls that were sent together with the last one that was answered, and that got the same reply.
+    // The votes that have led to an event, in the order of their arrival; none if the node's last input before it was not a reply.
     private List<TracedCall> RoundBefore(TraceEvent happened)
     {
         var input = scene.Turns.Of(happened).Input
@@ -52,75 +48,95 @@ internal sealed class RoundFinder(FailureScene scene)
         return [.. answered.Where(call => call.Answer!.Id <= input.Id && call.Content == last.Content).OrderBy(call => call.Answer!.Id)];
     }
 
-    private IEnumerable<Evidence> Holder(List<TracedCall> round, string value)
+    // A leader that lacks a value may have got its role in an earlier round. Returns that round; null if the node doesn't lead.
+    private List<TracedCall>? ElectionBefore(TraceEvent decision)
+    {
+        var conditions = scene.Index.ConditionsOf(decision.Node).Where(condition => condition.Since.Id <= decision.Id);
+        var elected = conditions.Reverse().TakeWhile(condition => condition.Role == StateRole.Leads).LastOrDefault()?.Since;
+        return elected is null ? null : RoundBefore(elected);
+    }
+
+    // The vote of a peer that held the value when it voted, or else of one that had held it before.
+    private IEnumerable<Evidence> VoteOfHolder(List<TracedCall> round, string value)
     {
         var trail = new ValueTrail(_fields, value);
-        var call = round.Find(call => trail.IsIn(_fields.At(call.Target, call.Reply!)))
-            ?? round.Find(call => trail.MovesUpTo(_fields.At(call.Target, call.Reply!)).Count > 0);
-        // If the caller held the value, too, then its peer knew no better.
-        if (call is null || trail.IsIn(_fields.At(call.Caller, call.Send)))
-            yield break;
-        var state = _fields.At(call.Target, call.Reply!);
-        var handling = Handling(call);
-        if (trail.PlacesIn(state) is [int place, ..])
-        {
-            string held = $"still holds {_fields.NameOf(place)} = {state.Describe(place)}";
-            yield return handling with { Details = [.. handling.Details, held], Kind = FactKind.Consent };
-            yield break;
-        }
+        var vote = round.Find(call => trail.IsIn(StateOfVoter(call)))
+            ?? round.Find(call => trail.GainsAndLossesUpTo(StateOfVoter(call)).Count > 0);
+        // If the caller held the value, too, then the vote is not suspect.
+        if (vote is null || trail.IsIn(_fields.At(vote.Caller, vote.Send)))
+            return [];
+        var voter = StateOfVoter(vote);
+        if (trail.PlacesIn(voter) is [int place, ..])
+            return [SuspectRowOf(vote).And($"still holds {_fields.NameOf(place)} = {voter.Describe(place)}")];
 
-        int loss = trail.MovesUpTo(state)[^1];
-        string gone = $"it held {trail.Name} until {Wording.When(_fields.Steps[loss].At)}";
-        string method = _fields.Steps[loss].Method is { } name ? $", when it ran {name}" : "";
-        yield return handling with { Details = [.. handling.Details, gone + method] };
+        var loss = _fields.Steps[trail.GainsAndLossesUpTo(voter)[^1]];
+        string method = loss.Method is { } name ? $", when it ran {name}" : "";
+        return [RowOf(vote).And($"it held {trail.Name} until {Wording.When(loss.At)}{method}")];
     }
 
-    private IEnumerable<Evidence> Twice(List<TracedCall> round, TraceEvent rival)
+    private NodeState StateOfVoter(TracedCall vote) => _fields.At(vote.Target, vote.Reply!);
+
+    // The first voter of the round that has also supported the rival, with the turn that made it forget the earlier of its votes.
+    private IEnumerable<Evidence> DoubleVote(List<TracedCall> round, TraceEvent rivalDecision)
     {
-        var rivalRound = RoundBefore(rival).FindAll(call => call.Caller != round[0].Caller && call.Content.Reply == round[0].Content.Reply);
-        foreach (var call in round)
+        string candidate = round[0].Caller;
+        var rivalRound = RoundBefore(rivalDecision)
+            .FindAll(call => call.Caller != candidate && call.Content.Reply == round[0].Content.Reply);
+        if (rivalRound.Count == 0)
+            return [];
+        foreach (var vote in round)
         {
-            var other = rivalRound.Find(other => other.Target == call.Target);
-            if (other is null && (call.Target != rival.Node || rivalRound.Count == 0))
-                continue;
-            List<TracedCall> both = [.. new[] { call, other }.OfType<TracedCall>().OrderByDescending(one => one.Receive!.Id)];
-            var since = both.Count == 2 ? both[1].Reply! : rivalRound[0].Send;
-            var handlings = both.Select(one => Handling(one) with { Kind = FactKind.Consent });
-            return [.. Reset(both[0].Receive!, since), .. handlings];
+            if (rivalRound.Find(other => other.Target == vote.Target) is { } forRival)
+            {
+                var (first, second) = forRival.Receive!.Id > vote.Receive!.Id ? (vote, forRival) : (forRival, vote);
+                return [.. Forgetting(firstVote: first.Reply!, second.Receive!), SuspectRowOf(second), SuspectRowOf(first)];
+            }
+
+            // The rival has voted for itself when it sent its requests.
+            if (vote.Target == rivalDecision.Node)
+                return [.. Forgetting(firstVote: rivalRound[0].Send, vote.Receive!), SuspectRowOf(vote)];
         }
 
-        // The failing node may itself have supported its rival.
-        return rivalRound.Where(call => call.Target == round[0].Caller).Select(Handling);
+        // The candidate may itself have supported its rival.
+        return rivalRound.Where(call => call.Target == candidate).Select(RowOf);
     }
 
-    // Of the turns between two requests, the one that has changed most of the fields which the second request changes again.
-    // That is a guess, so a restart wins a tie, and is shown in any case.
-    private IEnumerable<Evidence> Reset(TraceEvent second, TraceEvent since)
+    // Of the voter's turns between its votes, the one that has changed most of the fields which may hold a vote, or else a restart.
+    // That is a guess, so a restart also wins a tie, and is shown in any case.
+    private IEnumerable<Evidence> Forgetting(TraceEvent firstVote, TraceEvent secondRequest)
     {
-        var changed = FieldChange.In(scene.Turns.Of(second), _fields)
-            .Where(change => (change.IsBoolean || !change.IsFlag) && IsSteady(change.Path)).Select(change => change.Path).ToList();
-        var between = scene.Turns.Before(second.Node, second).TakeWhile(turn => turn.Event.Id > since.Id).ToList();
-        var reset = between.Where(turn => IsRestart(turn) || ChangesIn(turn).Count > 0)
-            .MaxBy(turn => (ChangesIn(turn).Count, IsRestart(turn)));
+        var voteFields = FieldsOfVote(firstVote, secondRequest);
+        var between = scene.Turns.Before(secondRequest.Node, secondRequest).TakeWhile(turn => turn.Event.Id > firstVote.Id).ToList();
+        var reset = between.Where(turn => IsRestart(turn) || ChangesOfVote(turn).Count > 0)
+            .MaxBy(turn => (ChangesOfVote(turn).Count, IsRestart(turn)));
         if (reset is null)
             yield break;
-        var row = ChangesIn(reset) is [_, ..] changes ? _text.Of(reset, changes) : _text.Of(reset);
+        var row = ChangesOfVote(reset) is [_, ..] changes ? _text.Of(reset, changes) : _text.Of(reset);
         yield return row with { Kind = FactKind.Reset };
         if (!IsRestart(reset) && between.Find(IsRestart) is { } restart)
             yield return _text.Of(restart);
 
-        List<FieldChange> ChangesIn(Turn turn) => FieldChange.In(turn, _fields).FindAll(change => changed.Contains(change.Path));
-
-        bool IsSteady(int path) => _fields.ChangesOf(second.Node, path).Select(moment => _fields.Steps[moment].At)
-            .Count(time => time > since.At && time < second.At) <= ResetsMax;
+        List<FieldChange> ChangesOfVote(Turn turn) => FieldChange.In(turn, _fields).FindAll(change => voteFields.Contains(change.Path));
 
         static bool IsRestart(Turn turn) => turn.Input?.Event == EventKind.Start;
     }
 
-    private Evidence Handling(TracedCall call)
+    // The fields that may hold a vote, such as _votedFor: the second request changes them, and they have rarely changed since the first.
+    private List<int> FieldsOfVote(TraceEvent firstVote, TraceEvent secondRequest)
     {
-        var turn = _text.Of(scene.Turns.Of(call.Receive!));
-        string flags = RecordText.Flags(call.Reply!.Value ?? "");
+        var changes = FieldChange.In(scene.Turns.Of(secondRequest), _fields).Where(change => change.IsBoolean || !change.IsFlag);
+        return [.. changes.Select(change => change.Path).Where(path => CountChangesBetween(path) <= ChangesOfVoteMax)];
+
+        int CountChangesBetween(int path) => _fields.ChangesOf(secondRequest.Node, path).Select(stepIndex => _fields.Steps[stepIndex].At)
+            .Count(time => time > firstVote.At && time < secondRequest.At);
+    }
+
+    private Evidence SuspectRowOf(TracedCall vote) => RowOf(vote) with { Kind = FactKind.Consent };
+
+    private Evidence RowOf(TracedCall vote)
+    {
+        var turn = _text.Of(scene.Turns.Of(vote.Receive!));
+        string flags = RecordText.Flags(vote.Reply!.Value ?? "");
         return flags.Length == 0 ? turn : turn with { Sequel = $"; answers {flags}" };
     }
 }

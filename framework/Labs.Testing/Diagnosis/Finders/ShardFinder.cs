@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds what the groups and the client hold for the shard of the failure's key, and the commands that last changed it.</summary>
+/// <remarks>For example: <c>the key "k" is in shard 3</c>.</remarks>
 internal sealed class ShardFinder
 {
     private const int GroupsMax = 3;
@@ -31,8 +32,8 @@ internal sealed class ShardFinder
             .ThenByDescending(server => LastOrder(server) ?? -1)
             .Take(GroupsMax)
             .ToList();
-        foreach (int moment in servers.Select(LastOrder).OfType<int>().Take(OrdersMax))
-            yield return DescribeOrder(moment);
+        foreach (int stepIndex in servers.Select(LastOrder).OfType<int>().Take(OrdersMax))
+            yield return DescribeOrder(stepIndex);
 
         string client = _scene.Operation!.Begin.Node;
         yield return new Evidence($"the key {FieldText.Quote(_scene.Key.Text)} is in shard {shard}", _scene.FocusEvent)
@@ -73,22 +74,22 @@ internal sealed class ShardFinder
     // The last command of a server's group that has changed these settings. A snapshot or a restart only repeats such a change.
     private int? LastOrder(string server)
     {
-        var group = _fields.Nodes.Where(node => TracedEvents.GroupOf(node) == TracedEvents.GroupOf(server));
-        var moments = group.SelectMany(node => Settings().SelectMany(path => _fields.ChangesOf(node, path))).Order();
-        var commands = moments.Where(IsEarlierCommand).ToList();
-        return commands.Count == 0 ? null : commands.MaxBy(moment => _fields.Steps[moment].Applied);
+        var group = _fields.Nodes.Where(node => TracedEvents.AreInSameGroup(node, server));
+        var stepIndexes = group.SelectMany(node => Settings().SelectMany(path => _fields.ChangesOf(node, path))).Order();
+        var commands = stepIndexes.Where(IsEarlierCommand).ToList();
+        return commands.Count == 0 ? null : commands.MaxBy(stepIndex => _fields.Steps[stepIndex].Applied);
     }
 
-    private bool IsEarlierCommand(int moment)
+    private bool IsEarlierCommand(int stepIndex)
     {
-        var step = _fields.Steps[moment];
+        var step = _fields.Steps[stepIndex];
         return !step.IsStart && step.Applied > step.Restored && step.Event <= _scene.FocusEvent.Id;
     }
 
-    private Evidence DescribeOrder(int moment)
+    private Evidence DescribeOrder(int stepIndex)
     {
-        List<int> paths = [.. Settings().Where(_fields.Steps[moment].Changes.ContainsKey).Take(EntriesMax)];
-        var changes = paths.ConvertAll(path => new FieldChange(path, _fields.Before(moment), _fields.After(moment)));
-        return new TurnText(_scene).OfStep(moment, [FieldChange.Describe(changes)], paths);
+        List<int> paths = [.. Settings().Where(_fields.Steps[stepIndex].Changes.ContainsKey).Take(EntriesMax)];
+        var changes = paths.ConvertAll(path => new FieldChange(path, _fields.Before(stepIndex), _fields.After(stepIndex)));
+        return new TurnText(_scene).OfStep(stepIndex, [FieldChange.Describe(changes)], paths);
     }
 }

@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the late servers that have no timer or delay running, and the lines at which their last ones have ended.</summary>
+/// <remarks>For example: <c>has no timer or delay running</c>.</remarks>
 internal static class TimerFinder
 {
     private const int ServersMax = 2;

@@ -4,6 +4,7 @@ using static Labs.Testing.Wording;
 namespace Labs.Testing;
 
 /// <summary>Finds the largest senders of the messages that have broken a budget.</summary>
+/// <remarks>For example: <c>sends GetView 100 times in all from 22.530 s to 22.693 s</c>.</remarks>
 internal static class TrafficFinder
 {
     private const int SendersMax = 4;

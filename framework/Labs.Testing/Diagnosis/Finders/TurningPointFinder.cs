@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the last crash, restart, step-down, pause and cut of the nodes that a failure is about.</summary>
+/// <remarks>For example: <c>restarts after its crash at 19.644 s</c>.</remarks>
 internal static class TurningPointFinder
 {
     private const int NodesMax = 2;
@@ -70,7 +71,7 @@ internal static class TurningPointFinder
         // Code feels a cut only by the messages that are lost.
         if (!messages.Exists(message => message.Variant == EventVariant.AtCut))
             return null;
-        var peers = others.Where(other => TracedEvents.GroupOf(other) == TracedEvents.GroupOf(node)).ToList();
+        var peers = others.Where(other => TracedEvents.AreInSameGroup(other, node)).ToList();
         var named = peers.Count > 0 ? peers : others;
         bool isCrossed = messages.Exists(message => message.Event == EventKind.Receive && message.Cause > cut.Begin.Id);
         string way = isCrossed ? " in at least one direction" : "";

@@ -2,7 +2,9 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the last loss and the last put of each command or value that the failure names, and the nodes that held it.</summary>
+/// <summary>Follows each command or value that the failure names through the fields of the nodes.</summary>
+/// <remarks>A row is, for example, <c>"c3" is held by servers 0, 2 and 3 (3 of 5)</c>. If the offending event itself has used the value,
+/// the question is how it got there. If another event is cited for it, the value is missing, and the question is where it went.</remarks>
 internal sealed class ValueFinder(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
@@ -11,50 +13,53 @@ internal sealed class ValueFinder(FailureScene scene)
     public IEnumerable<Evidence> Find()
     {
         var citations = scene.Demand is { } demand ? [new Citation(demand, demand.Type)] : scene.Citations;
-        foreach (var citation in citations.Where(citation => citation.Value is not null))
+        foreach (var (cited, value) in citations.Where(citation => citation.Value is not null))
         {
-            var trail = new ValueTrail(_fields, citation.Value!);
-            var cited = citation.Event;
-            Evidence?[] found = [LastLoss(trail, cited), Holders(trail, cited), LastPut(trail, cited), LastOffer(trail, cited)];
-            foreach (var evidence in found.OfType<Evidence>())
-                yield return evidence;
+            var trail = new ValueTrail(_fields, value!);
+            // A value that the offending event has used is not lost. Other nodes were right to replace it.
+            Evidence?[] rows = cited == scene.OffendingEvent
+                ? [Holders(trail, cited), LastGain(trail, cited)]
+                : [FirstLastingLoss(trail, cited), Holders(trail, cited), IgnoredMessage(trail)];
+            foreach (var row in rows.OfType<Evidence>())
+                yield return row;
         }
     }
 
-    private Evidence? LastLoss(ValueTrail trail, TraceEvent cited)
+    // Takes the last loss of each node that lacks the value, and returns the earliest: that node makes the others replace it, too.
+    // A loss that can have influenced the failure is preferred.
+    private Evidence? FirstLastingLoss(ValueTrail trail, TraceEvent cited)
     {
-        // A value that the failing turn has used is not lost. Other nodes were right to replace it.
-        if (cited == scene.OffendingEvent)
-            return null;
         var lacking = _fields.Nodes.Select(scene.StateOf).Where(state => !trail.IsIn(state));
-        var losses = lacking.SelectMany(state => trail.MovesUpTo(state).TakeLast(1)).Where(moment => !IsCleanup(moment, cited)).ToList();
+        var lastLosses = lacking.SelectMany(state => trail.GainsAndLossesUpTo(state).TakeLast(1));
+        var losses = lastLosses.Where(stepIndex => !IsCleanup(stepIndex, cited)).ToList();
         if (losses.Count == 0)
             return null;
 
-        // Once one node has lost a value, it makes others replace it, too.
-        int loss = losses.Where(IsInPast).DefaultIfEmpty(losses.Min()).Min();
-        var change = new FieldChange(trail.PlacesIn(_fields.Before(loss))[0], _fields.Before(loss), _fields.After(loss));
-        string detail = $"loses {trail.Name}: {change}";
-        return _text.OfStep(loss, [detail], [change.Path]) with { Kind = FactKind.Loss };
+        int lossIndex = losses.Where(CanHaveInfluence).DefaultIfEmpty(losses.Min()).Min();
+        var before = _fields.Before(lossIndex);
+        var change = new FieldChange(trail.PlacesIn(before)[0], before, _fields.After(lossIndex));
+        return _text.OfStep(lossIndex, [$"loses {trail.Name}: {change}"], [change.Path]) with { Kind = FactKind.Loss };
     }
 
-    private bool IsInPast(int moment) => scene.Past.Has(_fields.Steps[moment].Node, _fields.Steps[moment].At);
+    private bool CanHaveInfluence(int stepIndex) => scene.Past.Has(_fields.Steps[stepIndex].Node, _fields.Steps[stepIndex].At);
 
-    // A node may forget a value in a call of the suite, such as a compaction, or in the turn that delivers it.
-    private bool IsCleanup(int moment, TraceEvent cited)
+    // A node that has delivered a value may forget it: at any time in a declared protocol, and otherwise in a call of one of its
+    // contract's methods, such as a compaction. A restart is never a cleanup.
+    private bool IsCleanup(int stepIndex, TraceEvent cited)
     {
-        var step = _fields.Steps[moment];
-        var own = scene.Index.Events.Where(call => call.Event == EventKind.Call && call.Node == step.Node && call.At <= step.At);
-        bool hasDelivered = own.Any(call => call.Value == cited.Value && call.Type == cited.Type);
-        bool isCalled = scene.Turns.At(moment).Input?.Event == EventKind.Enter || step.Method is not null;
-        return !step.IsStart && hasDelivered && (isCalled || cited.Variant == EventVariant.Declared);
+        var step = _fields.Steps[stepIndex];
+        var deliveries = scene.Index.Events.Where(call => call.Event == EventKind.Call && call.Node == step.Node && call.At <= step.At);
+        bool hasDelivered = deliveries.Any(call => call.Value == cited.Value && call.Type == cited.Type);
+        bool isInContractMethod = scene.Turns.At(stepIndex).Input?.Event == EventKind.Enter || step.Method is not null;
+        return !step.IsStart && hasDelivered && (isInContractMethod || cited.Variant == EventVariant.Declared);
     }
 
+    // The row of the cited event, with the servers of its group that held the value at that time.
     private Evidence? Holders(ValueTrail trail, TraceEvent cited)
     {
-        if (cited.Variant == EventVariant.Declared || TurnFinder.OutputOf(cited) is not { } output)
+        if (cited.Variant == EventVariant.Declared || OutputText.Of(cited) is not { } output)
             return null;
-        var group = _fields.Nodes.Where(node => TracedEvents.GroupOf(node) == TracedEvents.GroupOf(cited.Node)).ToList();
+        var group = _fields.Nodes.Where(node => TracedEvents.AreInSameGroup(node, cited.Node)).ToList();
         var holders = group.FindAll(node => trail.IsIn(_fields.At(node, cited)));
         if (holders.Count == 0)
             return null;
@@ -64,29 +69,27 @@ internal sealed class ValueFinder(FailureScene scene)
         return output with { Details = [held] };
     }
 
-    // The failing node has gone on without the value, although this message had brought it.
-    private Evidence? LastOffer(ValueTrail trail, TraceEvent cited)
+    // If the offending node has never held the value: the last message that has brought it there.
+    private Evidence? IgnoredMessage(ValueTrail trail)
     {
-        if (scene.OffendingEvent is not { } breach || breach == cited || trail.MovesUpTo(scene.StateOf(breach.Node)).Count > 0)
+        if (scene.OffendingEvent is not { } offending || trail.GainsAndLossesUpTo(scene.StateOf(offending.Node)).Count > 0)
             return null;
-        var offer = scene.Index.Events
-            .Where(message => message.Node == breach.Node && message.Id <= breach.Id)
+        var arrival = scene.Index.Events
+            .Where(message => message.Node == offending.Node && message.Id <= offending.Id)
             .Where(message => message.Event is EventKind.Receive or EventKind.Answer)
             .LastOrDefault(trail.IsIn);
-        return offer is null ? null : _text.Of(scene.Turns.Of(offer)) with { Kind = FactKind.Delivery };
+        return arrival is null ? null : _text.Of(scene.Turns.Of(arrival)) with { Kind = FactKind.Delivery };
     }
 
-    private Evidence? LastPut(ValueTrail trail, TraceEvent cited)
+    // The step in which the offending node has got the value. It matters most if it has brought back a value that was gone.
+    private Evidence? LastGain(ValueTrail trail, TraceEvent offending)
     {
-        var state = _fields.At(cited.Node, cited);
-        if (cited != scene.OffendingEvent || !trail.IsIn(state) || trail.MovesUpTo(state) is not [.., int put])
+        var state = _fields.At(offending.Node, offending);
+        if (!trail.IsIn(state) || trail.GainsAndLossesUpTo(state) is not [.. var earlier, int gainIndex])
             return null;
-        var after = _fields.After(put);
-        int place = trail.PlacesIn(after)[0];
-        string detail = new FieldChange(place, _fields.Before(put), after).ToString();
-        // It matters most if it has brought back a value that was gone.
-        bool hasReturned = trail.MovesUpTo(state).Count > 1;
-        var step = _text.OfStep(put, [detail], [place]);
-        return hasReturned ? step with { Kind = FactKind.Revival } : step with { Relevance = Relevance.Background };
+        var after = _fields.After(gainIndex);
+        var change = new FieldChange(trail.PlacesIn(after)[0], _fields.Before(gainIndex), after);
+        var row = _text.OfStep(gainIndex, [change.ToString()], [change.Path]);
+        return earlier.Count > 0 ? row with { Kind = FactKind.Revival } : row with { Relevance = Relevance.Background };
     }
 }

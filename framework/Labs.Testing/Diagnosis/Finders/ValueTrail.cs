@@ -48,11 +48,12 @@ internal sealed class ValueTrail
     /// <summary>Whether a message shows the value as a text.</summary>
     public bool IsIn(TraceEvent message) => Name is ['"', _, _, ..] && message.Value?.Contains(Name, StringComparison.Ordinal) == true;
 
-    /// <summary>Lists the moments, up to a state, at which the node has gained or lost the value.</summary>
-    public List<int> MovesUpTo(NodeState state)
+    /// <summary>Lists the indexes of the steps, up to a state, in which the node has gained or lost the value.</summary>
+    public List<int> GainsAndLossesUpTo(NodeState state)
     {
-        var moments = _paths.SelectMany(path => _fields.ChangesOf(state.Node, path)).Distinct().Order();
-        return [.. moments.Where(moment => moment <= state.Moment && IsIn(_fields.Before(moment)) != IsIn(_fields.After(moment)))];
+        var stepIndexes = _paths.SelectMany(path => _fields.ChangesOf(state.Node, path)).Distinct().Order();
+        var upToState = stepIndexes.Where(stepIndex => stepIndex <= state.Moment);
+        return [.. upToState.Where(stepIndex => IsIn(_fields.Before(stepIndex)) != IsIn(_fields.After(stepIndex)))];
     }
 
     // A member of an item is shown with its neighbours, such as a term. The description of an object further out would leave it out.

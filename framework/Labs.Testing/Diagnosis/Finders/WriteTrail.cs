@@ -7,21 +7,17 @@ internal sealed class WriteTrail
 {
     private const int ChangesAtEachEnd = 2;
 
-    private readonly FieldHistory _fields;
     private readonly List<int> _paths;
     private readonly List<EntryChange> _changes;
     private readonly string _text;
 
     /// <summary>Creates the trail of a write.</summary>
-    /// <param name="fields">The run's fields.</param>
     /// <param name="changes">The changes of the key's entries, in the order of the run.</param>
     /// <param name="call">The event with which the write began.</param>
-    /// <param name="value">The value that it writes.</param>
     public WriteTrail(FieldHistory fields, List<EntryChange> changes, TraceEvent call, string value)
     {
-        _fields = fields;
         _paths = [.. changes.Select(change => change.Entry).Distinct().SelectMany(fields.TreeOf)];
-        _changes = changes.FindAll(change => change.Node != call.Node && fields.Steps[change.Moment].Event >= call.Id);
+        _changes = changes.FindAll(change => change.Node != call.Node && change.Step.Event >= call.Id);
         _text = FieldText.Quote(value);
     }
 
@@ -34,16 +30,17 @@ internal sealed class WriteTrail
     {
         if (_changes.FindLast(change => !HoldsBefore(change) && HoldsAfter(change)) is not { } arrival)
             return null;
-        var later = _changes.FindAll(change => change.Moment > arrival.Moment && HoldsBefore(change) && !HoldsAfter(change));
-        return later.Find(change => TracedEvents.GroupOf(change.Node) == TracedEvents.GroupOf(arrival.Node));
+        var later = _changes.FindAll(change => change.StepIndex > arrival.StepIndex && HoldsBefore(change) && !HoldsAfter(change));
+        return later.Find(change => TracedEvents.AreInSameGroup(change.Node, arrival.Node));
     }
 
     /// <summary>Lists the first and the last changes since the write began.</summary>
-    public IEnumerable<EntryChange> Ends() => _changes.Take(ChangesAtEachEnd).Union(_changes.TakeLast(ChangesAtEachEnd));
+    public IEnumerable<EntryChange> FirstAndLastChanges() =>
+        _changes.Take(ChangesAtEachEnd).Union(_changes.TakeLast(ChangesAtEachEnd));
 
-    private bool HoldsBefore(EntryChange change) => Holds(_fields.Before(change.Moment));
+    private bool HoldsBefore(EntryChange change) => Holds(change.Before);
 
-    private bool HoldsAfter(EntryChange change) => Holds(_fields.After(change.Moment));
+    private bool HoldsAfter(EntryChange change) => Holds(change.After);
 
     private bool Holds(NodeState state) => _paths.Exists(path => state.TextOf(path)?.Contains(_text, StringComparison.Ordinal) == true);
 }

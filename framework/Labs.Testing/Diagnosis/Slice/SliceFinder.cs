@@ -35,7 +35,7 @@ internal sealed class SliceFinder(FailureScene scene)
     {
         if (scene.Followed is not { } operation || scene.Task is not null || scene.Throw is not null)
             return [];
-        var own = new OperationSteps(scene.Index).EventsOf(operation);
+        var own = new OperationActions(scene.Index).EventsOf(operation);
         if (own.Find(step => step.Event == EventKind.Send && scene.Index.CallOf(step) is { IsWithinGroup: false }) is not { } send)
             return [];
         var exits = own.Where(step => step is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
@@ -120,7 +120,7 @@ internal sealed class SliceFinder(FailureScene scene)
         if (start.Goal == SliceGoal.Answer)
             return row.Lines.Count > 0 ? [row] : [];
 
-        var outputs = start.Actions.Select(TurnFinder.OutputOf).OfType<Evidence>();
+        var outputs = start.Actions.Select(OutputText.Of).OfType<Evidence>();
         var cited = start.Actions.Skip(1).Where(IsOfCode).Select(scene.Turns.Of).Select(_text.Of);
         return IsOfCode(failing) ? [.. outputs, row, .. cited] : [.. outputs, .. cited];
     }
@@ -176,7 +176,7 @@ internal sealed class SliceFinder(FailureScene scene)
             SliceGoal.Action => turn.Input is null,
             // A store that has never held the key was last changed for another key. Of several calls, any may be the wrong one.
             SliceGoal.Answer => !_text.HasChanges(turn) && scene.Operation!.Begin.Operation?.Kind is null
-                && new OperationSteps(scene.Index).Of(scene.Operation).Count <= 1,
+                && new OperationActions(scene.Index).Of(scene.Operation).Count <= 1,
             _ => false,
         };
     }

@@ -68,7 +68,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             return CutOffTarget(last) ?? SlowHandler(toBlocker);
 
         // A handler may only pass on the refusal of another server.
-        var ofHandler = new OperationSteps(run.Index).OfHandlers(last).Select(step => step.Call).OfType<TracedCall>();
+        var ofHandler = new OperationActions(run.Index).OfHandlers(last).Select(step => step.Call).OfType<TracedCall>();
         var toNext = _choice.ToBlocker(ofHandler.Where(call => call.Answer?.Id < last.Reply!.Id));
         return [AnswerRow(last, "the last "), .. NullFromLeader(last), .. toNext is null ? [] : InBlocker(toNext)];
     }

@@ -9,7 +9,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
 {
     private const int ExchangesMax = 2;
 
-    private readonly OperationSteps _steps = new(run.Index);
+    private readonly OperationActions _steps = new(run.Index);
     private readonly CallChoice _choice = new(run, words, lagging: []);
     private readonly ActivityClues _activities = new(run, words, lagging: []);
 
@@ -32,7 +32,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
     }
 
     // A call that has only just been sent says nothing yet. It stays if it is the only step, or was sent together with the one before.
-    private bool EndsWithFreshCall(List<OperationStep> steps) => steps is [.., var previous, { Call.End: null } last]
+    private bool EndsWithFreshCall(List<OperationAction> steps) => steps is [.., var previous, { Call.End: null } last]
         && run.End - last.Event.At < run.LongWaitThreshold
         && last.Event.At > previous.Event.At;
 
@@ -40,7 +40,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         .Where(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null } && run.InSecondHalf(wait))
         .Where(wait => calls.Length == 0 || wait.Id > calls[^1].Send.Id);
 
-    private IEnumerable<Evidence> FromCalls(List<OperationStep> steps, TracedCall[] calls, TraceEvent pending)
+    private IEnumerable<Evidence> FromCalls(List<OperationAction> steps, TracedCall[] calls, TraceEvent pending)
     {
         // The targets and types of the calls that the operation has not got past.
         var ongoing = calls.Where(call => run.InSecondHalf(call.End ?? run.Failure))

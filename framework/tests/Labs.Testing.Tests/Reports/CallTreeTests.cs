@@ -165,9 +165,9 @@ public sealed class CallTreeTests
         });
         var scene = Diagnosis.Of(run)!.Scene;
         var folding = new Folding();
-        var broadcast = folding.ByType(new OperationSteps(scene.Index).Of(scene.Followed!)).Single();
+        var broadcast = folding.ByType(new OperationActions(scene.Index).Of(scene.Followed!)).Single();
 
-        var row = new StepText(scene.Words, folding).Of(broadcast);
+        var row = new ActionText(scene.Words, folding).Of(broadcast);
 
         Assert.That(row.Details, Has.Some.Contains("- to servers 0 and 2: gets Told").And.None.Contains("twice"));
     }
@@ -354,9 +354,9 @@ public sealed class CallTreeTests
                 await folder.ReadAsync(name);
             }
         }));
-        var reads = run.Trace.Where(read => read.Event == EventKind.Read).Select(read => new OperationStep(read)).ToList();
+        var reads = run.Trace.Where(read => read.Event == EventKind.Read).Select(read => new OperationAction(read)).ToList();
         var listings = reads.FindAll(read => read.Event.Variant == EventVariant.Listing);
-        var text = new StepText(new Wording(RunIndex.Of(run)), new Folding());
+        var text = new ActionText(new Wording(RunIndex.Of(run)), new Folding());
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(text.Summary(reads).Text, Does.StartWith("reads 4 lists of names, 4 missing files, 4 files"));

@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>A call that an operation or a handler makes, or one of its reads, writes and renames of a file.</summary>
 /// <param name="Event">The event that sends the request, or that uses the file.</param>
-internal sealed record OperationStep(TraceEvent Event)
+internal sealed record OperationAction(TraceEvent Event)
 {
     /// <summary>The call; null for a file.</summary>
     public TracedCall? Call { get; init; }
@@ -15,9 +15,9 @@ internal sealed record OperationStep(TraceEvent Event)
     public TraceEvent? Reply { get; init; }
 
     /// <summary>The result of the suite's method that has made the call for the student's code; null if that code has made it.</summary>
-    public TraceEvent? Result { get; init; }
+    public TraceEvent? SuiteResult { get; init; }
 
-    /// <summary>The time from the end of the call to the next step; null if there is none, or if another call is open.</summary>
+    /// <summary>The time from the end of the call to the next action; null if there is none, or if another call is open.</summary>
     public TimeSpan? Pause { get; init; }
 
     /// <summary>The time at which that pause begins.</summary>
@@ -37,5 +37,5 @@ internal sealed record OperationStep(TraceEvent Event)
     public bool IsDoubtful => IsOfPart || Call is { Receive.Variant: EventVariant.Delayed } or { Receive: not null, Answer: null };
 
     /// <summary>The line of the student's code.</summary>
-    public SourceLine? Source => Event.Source ?? Result?.Source;
+    public SourceLine? Source => Event.Source ?? SuiteResult?.Source;
 }

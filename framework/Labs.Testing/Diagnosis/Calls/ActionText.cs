@@ -1,0 +1,206 @@
+using Labs.Simulation;
+using static Labs.Testing.Wording;
+
+namespace Labs.Testing;
+
+/// <summary>Writes the rows of folded actions.</summary>
+/// <remarks>
+/// <para>A row of calls has the request, its targets, their fate, a late arrival, and the pauses between the calls. For example:
+/// <c>sends Get(Key="k") to server 0, 5 times in all, until 1.200 s; no reply after 100 ms: the target is down; pauses 200 ms</c>.
+/// A method for an optional part returns it with its leading punctuation, or else an empty text.</para>
+/// <para>A request that the previous row has written becomes <c>the same Get</c>. So an instance serves one operation, in order.</para>
+/// </remarks>
+internal sealed class ActionText(Wording words, Folding folding)
+{
+    private const int FatesMax = 6;
+    private const int FilesMax = 3;
+    private static readonly TimeSpan NoticeablePause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan SlowReply = TimeSpan.FromMilliseconds(100);
+
+    // The request that the last row has written in full; null if there is none, or if its calls had different requests.
+    private TraceEvent? _lastRequest;
+
+    /// <summary>Returns the row of a fold. It has the time of the first action, and the line of the last.</summary>
+    public Evidence Of(Fold fold)
+    {
+        var last = fold.Actions[^1];
+        List<string> texts = fold.Lines is [var only]
+            ? LinesOf(only, Until(only), FatesMax)
+            : [$"repeats this round until {When(last.Event)}:", .. fold.Lines.SelectMany(line => LinesOf(line, until: "", FatesMax / 2))];
+        return new Evidence(texts[0], fold.Actions[0].Event)
+        {
+            Details = texts[1..],
+            Source = last.Source,
+            Caller = last.Event.Caller,
+            Outer = last.Event.Outer,
+        };
+    }
+
+    /// <summary>Makes the next row write its request in full.</summary>
+    public void ForgetLastRequest() => _lastRequest = null;
+
+    /// <summary>Returns a row that only counts some actions, such as <c>sends Get twice in all; no reply to 2 of them</c>.</summary>
+    public Evidence Summary(List<OperationAction> actions)
+    {
+        var kinds = actions.GroupBy(action => action.IsOfSuite ? "call" : action.Event.Kind)
+            .Select(alike => $"{alike.Key}s {CountsByType([.. alike])}");
+        int unanswered = actions.Count(action => action is { Call.Answer: null });
+        string remark = unanswered == 0 ? "" : $"; no reply to {unanswered} of them";
+        return new Evidence($"{TraceText.List([.. kinds])}{words.InAll}{Until(actions)}{remark}", actions[0].Event);
+    }
+
+    private static string Until(List<OperationAction> actions) =>
+        When(actions[^1].Event) == When(actions[0].Event) ? "" : $", until {When(actions[^1].Event)}";
+
+    private static string PluralOf(OperationAction action) => (action.Event.Event, action.Event.Variant) switch
+    {
+        (EventKind.Read, EventVariant.Listing) => "lists of names",
+        (EventKind.Read, EventVariant.Incomplete) => "missing files",
+        (EventKind.Write, EventVariant.Incomplete) => "parts of files",
+        _ => "files",
+    };
+
+    private string FileUses(List<OperationAction> actions)
+    {
+        List<string> names = [.. actions.Select(action => action.Event.Text).Distinct()];
+        string files = names.Count > FilesMax
+            ? $"{names.Count} {PluralOf(actions[0])}: {names[0]}, ..., {names[^1]}"
+            : TraceText.List(names);
+        string times = names.Count == actions.Count ? "" : $", {words.Times(actions.Count)}{words.InAll}";
+        string part = actions[0].IsOfPart ? ", with only a part of the text" : "";
+        return $"{actions[0].Event.Kind}s {files}{times}{part}";
+    }
+
+    private string Pauses(List<OperationAction> actions)
+    {
+        List<TimeSpan> pauses = [.. actions.Select(action => action.Pause).OfType<TimeSpan>()];
+        if (!pauses.Exists(pause => pause >= NoticeablePause))
+            return "";
+        var longest = actions.MaxBy(action => action.Pause)!;
+        return $"; pauses {Durations(pauses)}{words.PauseIn(longest.Event.Node, longest.IdleFrom, pauses.Max())}";
+    }
+
+    // For example: "100 ms", "about 100 ms" or "up to 100 ms"
+    private static string Durations(List<TimeSpan> times)
+    {
+        var (least, most) = (times.Min(), times.Max());
+        if (Span(least) == Span(most))
+            return Span(most);
+        bool isWithinATenth = 10 * least > 9 * most;
+        return isWithinATenth ? $"about {Span(most)}" : $"up to {Span(most)}";
+    }
+
+    // A request that arrives late, or twice, may be executed after its caller has gone on.
+    private static string LateArrival(List<OperationAction> actions)
+    {
+        var unusual =
+            from action in actions
+            from arrival in action.Call!.Events
+            where arrival.Event == EventKind.Receive
+            let isCopy = arrival != action.Call!.Receive
+            let isAfterCallsEnd = arrival.Variant == EventVariant.Delayed && arrival.Id > action.Call!.End?.Id
+            where isCopy || isAfterCallsEnd
+            select (Arrival: arrival, IsCopy: isCopy);
+        if (unusual.ToList() is not [.., var last])
+            return "";
+        if (last.IsCopy)
+            return $"; a copy arrives at {When(last.Arrival)}";
+        return $"; {(actions.Count == 1 ? "it" : "one")} arrives only at {When(last.Arrival)}";
+    }
+
+    // For example: " after 100 ms", or " yet (timeout: 100 ms)" if all calls are still open
+    private string TimeWaited(List<OperationAction> actions)
+    {
+        List<TimeSpan> times = [.. actions.Where(action => action.Call!.End is not null).Select(action => action.Call!.Duration)];
+        var longest = actions.Select(action => action.Call!).MaxBy(call => call.Duration)!;
+        if (times.Count > 0)
+            return $" after {Durations(times)}{words.PauseIn(longest.Caller, longest.Send.At, longest.Duration)}";
+        return actions[0].Event.Wait?.Timeout is { } timeout ? $" yet (timeout: {Span(timeout)})" : " yet";
+    }
+
+    // One line if all calls end alike. Otherwise a heading, and a line for each fate.
+    private List<string> LinesOf(List<OperationAction> actions, string until, int fatesMax)
+    {
+        if (actions[0].Call is null)
+            return [FileUses(actions)];
+        bool isOncePerTarget = actions.Count == actions.DistinctBy(action => action.Event.Peer).Count();
+        string times = isOncePerTarget ? "" : $", {words.Times(actions.Count)}{words.InAll}{until}";
+        string request = WriteRequest(actions);
+        string sent = actions[0].IsOfSuite
+            ? $"calls {request} on {Targets(actions)}{times}"
+            : $"sends {request} to {Targets(actions)}{times}";
+        var byFate = actions.GroupBy(folding.FateOf, (_, alike) => alike.ToList()).ToList();
+        if (byFate.Count == 1)
+        {
+            string fate = actions[0].Fate == CallFate.None ? "" : $"; {Fate(actions)}";
+            return [$"{sent}{fate}{LateArrival(actions)}{Pauses(actions)}"];
+        }
+
+        var latest = byFate.OrderBy(alike => alike[^1].Event.Id).TakeLast(fatesMax).ToList();
+        int leftOut = actions.Count - latest.Sum(alike => alike.Count);
+        List<string> lines = [$"{sent}{Pauses(actions)}:"];
+        if (leftOut > 0)
+            lines.Add($"- {words.Times(leftOut)} with other results");
+        return [.. lines, .. latest.Select(alike => LineOfFate(alike, isOncePerTarget))];
+    }
+
+    // For example: "- twice to server 1: no reply after 100 ms: the request is lost"
+    private string LineOfFate(List<OperationAction> actions, bool isOncePerTarget)
+    {
+        // Before several targets, a plain count would read as that of each.
+        string inAll = actions.Exists(action => action.Event.Peer != actions[0].Event.Peer) ? words.InAll : "";
+        string times = isOncePerTarget ? "" : $"{words.Times(actions.Count)}{inAll} ";
+        return $"- {times}to {Targets(actions)}: {Fate(actions)}{LateArrival(actions)}";
+    }
+
+    // For example: "ConfirmTerm twice, AppendEntries twice", or "4 missing files, 4 files"
+    private string CountsByType(List<OperationAction> actions)
+    {
+        if (actions[0].Call is not null)
+            return string.Join(", ", actions.CountBy(action => action.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"));
+        var kinds = actions.DistinctBy(action => action.Event.Text).GroupBy(PluralOf);
+        return string.Join(", ", kinds.Select(alike => alike.Count() == 1 ? alike.First().Event.Text : $"{alike.Count()} {alike.Key}"));
+    }
+
+    private static string Replies(List<OperationAction> actions) => MessageSeries.Text(actions.Select(action => action.Reply!));
+
+    // Remembers the request for the next row, so each row calls it only once.
+    private string WriteRequest(List<OperationAction> actions)
+    {
+        var first = actions[0].Event;
+        bool isConstant = actions.TrueForAll(action => action.Event.Content == first.Content);
+        if (isConstant && _lastRequest is not null && _lastRequest.Type == first.Type && _lastRequest.Content == first.Content)
+            return $"the same {first.Type}";
+        _lastRequest = isConstant ? first : null;
+        return MessageSeries.Text(actions.Select(action => action.Event));
+    }
+
+    private string Targets(List<OperationAction> actions) => words.NamesInOrder(actions.Select(action => action.Event.Peer!));
+
+    private string Fate(List<OperationAction> actions)
+    {
+        if (actions[0].SuiteResult is { } result)
+            return $"{result.Type} returns {MessageSeries.Text(actions.Select(action => action.SuiteResult!))}".TrimEnd();
+        if (actions[0].Fate == CallFate.NotAwaited)
+            return "goes on before a reply comes";
+        if (actions[0].Fate != CallFate.Answered)
+            return $"no reply{TimeWaited(actions)}: {WhyUnanswered(actions)}";
+        bool isSlow = actions.Exists(action => action.Call!.Duration >= SlowReply);
+        return $"gets {Replies(actions)}{(isSlow ? TimeWaited(actions) : "")}";
+    }
+
+    private static string WhyUnanswered(List<OperationAction> actions) => actions[0].Fate switch
+    {
+        CallFate.Lost => "the request is lost",
+        CallFate.Cut => "the link is cut",
+        CallFate.Down => "the target is down",
+        CallFate.Crashed => "the target crashes before it answers",
+        CallFate.ReplyLost => $"{Replies(actions)} is lost",
+        CallFate.ReplyCut => $"{Replies(actions)} is lost, because the link back is cut",
+        CallFate.Late when actions.TrueForAll(action => action.Call!.Late is not null) =>
+            $"{Replies(actions)} arrives after {Durations(actions.ConvertAll(action => action.Call!.Late!.At - action.Event.At))}",
+        CallFate.Late => $"{Replies(actions)} is too late",
+        CallFate.Unanswered => "the handler doesn't answer",
+        _ => actions[^1].Reply is null ? "the request has not arrived" : $"{Replies(actions)} is still on its way",
+    };
+}
