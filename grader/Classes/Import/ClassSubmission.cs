@@ -17,7 +17,7 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersi
     /// <summary>The names of the submission's files and folders at the top of the download.</summary>
     public IEnumerable<string> Entries => Candidates.SelectMany(version => version.Entries).Distinct();
 
-    /// <summary>The answer that has chosen an attempt or a folder, so that only this is a candidate; null for most.</summary>
+    /// <summary>The decision that chooses an attempt or a folder; null for most. Only the chosen versions are then candidates.</summary>
     public Decision? Choice { get; init; }
 
     /// <summary>The versions that would be candidates without that answer.</summary>

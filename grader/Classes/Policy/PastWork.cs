@@ -60,8 +60,8 @@ internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Whether a version with the same sources may be this work. Only the log can show that it was uploaded again.</summary>
     public bool MayBeSameAttemptAs(SubmittedVersion version) => !IsLogged || Attempt.MayBeSameAttemptAs(version);
 
-    /// <summary>Returns a stand-in for its lost sources. Unless its stored result can be used, it has the reason why it can't be
-    /// opened.</summary>
+    /// <summary>Returns a stand-in for the work's lost sources. If the work needs a new grade and is not chosen, the stand-in has a refusal
+    /// that says why it can't get one.</summary>
     /// <param name="isChosen">Whether the instructor has chosen it. Only then does an outdated result count.</param>
     public Inspection WithoutSources(bool isChosen)
     {

@@ -17,7 +17,8 @@ namespace Labs.Grader.Classes;
 /// export.csv         Team        a column that the batch has passed over, which may change
 /// export.csv  e3...  *           always last: what a batch would read in all other columns
 /// </code>
-/// <para>A record without the last row is from a release before 1.18.0 (see <see cref="FormerGradeFileCells"/>).</para>
+/// <para>If a record has columns of a grade file, but no row '*', it is from a release before 1.18.0 (see
+/// <see cref="FormerGradeFileCells"/>).</para>
 /// </remarks>
 internal static class BatchInputs
 {

@@ -51,8 +51,8 @@ internal sealed class ExtensionColumns
         string target = hasUsedColumn ? $"the column '{used}'" : "a new column 'extension'";
         string editing = $"move each extension to {target}, and clear each cell that has none";
 
-        // To ignore the doubtful column, the option names the used one. If there is none, its heading is empty, and such an option
-        // switches off the grade file's extensions, too.
+        // To ignore the doubtful column, the option names the column that is in use. If none is in use, the option gets an empty heading,
+        // which also switches off the grade file's extensions.
         bool wouldSwitchOffGradeFile = !hasUsedColumn && _options.GradeFileHasExtensions;
         if (!isOnlyDoubtfulColumn || _options.IsGradeFileBesideRoster || wouldSwitchOffGradeFile) return editing;
 

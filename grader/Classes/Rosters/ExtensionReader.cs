@@ -117,8 +117,9 @@ internal sealed class ExtensionReader
             return letters.Length == 1 && hasOtherHeading ? null : letters;
         }
 
-        // Under 'Unit', an unknown unit such as 'months' or 'working days' is returned, too. So the parser refuses it, and doesn't assume
-        // days.
+        // Under the heading 'Unit', an unknown unit is returned too, so that the parser refuses it and doesn't assume days. That holds for
+        // any single word right after the number, such as 'months', and in any column for a text that contains a known unit, such as
+        // 'working days'. Other texts are ignored, because 'Unit' may also mean a course.
         bool isLikeUnit = (followsNumber && cell.All(char.IsLetter)) || Names.Words(cell).Any(word => TimeUnit.Of(word) is not null);
         return isHeadedUnit && isLikeUnit && row.HasValue(column) ? cell : null;
     }

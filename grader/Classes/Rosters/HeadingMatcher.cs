@@ -6,11 +6,11 @@ namespace Labs.Grader.Classes;
 /// <summary>Matches the headings of a roster with the known ones in <see cref="RosterWords.Headings"/>.</summary>
 /// <remarks>A heading may say more than a known one. So it is read in four ways, each of which suits only some fields:
 /// <code>
-/// heading                  reading        matches    for
-/// Student number           as it is       the same   any field
-/// Submitted raft (UTC)     no lab, zone   submitted  a field that may differ between labs
-/// Extension in hours       no unit, too   extension  extensions
-/// E-mail (university)      no remark      email      any field but a time or an extension, whose meaning a remark may change
+/// heading                  reading            matches    for
+/// Student number           as it is           the same   any field
+/// Submitted raft (UTC)     no lab or zone     submitted  a field that may differ between labs
+/// Extension in hours       also no unit       extension  extensions
+/// E-mail (university)      no parenthesis     email      any field but a time or an extension, whose meaning a remark may change
 /// </code>
 /// If several columns match a field, those of the best <see cref="Rank"/> win.</remarks>
 internal sealed partial class HeadingMatcher
@@ -49,7 +49,8 @@ internal sealed partial class HeadingMatcher
     public int[] BestColumnsFor(RosterField field)
     {
         var best = ReadingsFor(field).GroupBy(reading => reading.Rank).MinBy(rank => rank.Key)?.ToList() ?? [];
-        // All of a student's names and ids are used. Any other field has only one heading, so 'Team' hides 'Group'.
+        // For names and ids, all columns of the best rank are used, even under different headings. Any other field uses only its preferred
+        // heading, so 'Group' is ignored beside 'Team'.
         var used = NamesAndIds.Contains(field) ? best : best.Where(reading => reading.Letters == best[0].Letters);
         return [.. used.Select(reading => reading.Column).Distinct()];
     }

@@ -5,7 +5,8 @@ namespace Labs.Grader.Classes;
 /// <para><see cref="RosterFile"/> reads them from a table, such as a registrar's list or the grade file of a learning platform.
 /// <see cref="RosterColumns"/> finds out what each column means, and <see cref="StudentReader"/> reads the rows. <c>People</c> finds a
 /// student by id or name, and <c>Sheets</c> has each platform's grade file. To add a platform there, derive from <see cref="GradeSheet"/>,
-/// and add the class to its <c>Of</c> and <c>FileNames</c>. Then describe its file in <c>grader/reference/classes.md</c>.</para>
+/// call the new class in its <c>Of</c>, and add the name of the platform's import file to its <c>FileNames</c>. Then describe its file in
+/// <c>grader/reference/classes.md</c>.</para>
 /// <para>A change must preserve this: the instructor can check how a file was understood. So a roster also says how it was read
 /// (<see cref="Facts"/>), which rows were skipped (<see cref="LeftOut"/>), and what is doubtful (<see cref="Notes"/>).</para>
 /// </remarks>

@@ -135,8 +135,8 @@ internal sealed class RosterColumns
             _columns[field] = Options.Columns.TryGetValue(field, out string? named) ? [.. Called(named)] : matcher.BestColumnsFor(field);
     }
 
-    // A platform's file has its columns in the same places in all languages. Its id is added to other ids; any other column only fills a
-    // gap.
+    // A platform's file has its columns in the same places in all languages. The platform's id column is used beside any other ids. Any
+    // other column is used only if no heading has matched its field.
     private void AssignByPlaceInSheet(int[] ofOtherWork)
     {
         foreach (var (field, place) in Sheet?.Fields ?? [])

@@ -5,7 +5,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Finds the header of a roster, which may be below some rows with a title.</summary>
 internal static class RosterHeader
 {
-    // "Nearly all" teams lie within a section if there are this many for each student who is alone in a team's part of a section.
+    // A stray is a student who is the only member of a team in some section. A column is taken for the sections only if there are at least
+    // this many teams for each stray.
     private const int TeamsPerStrayMin = 5;
 
     /// <summary>Finds the header, and the meaning of its columns.</summary>

@@ -12,7 +12,7 @@ internal sealed record RosterOptions
     /// <summary>The encoding of a text that is not Unicode; null to guess it.</summary>
     public Encoding? Encoding { get; init; }
 
-    /// <summary>The name of a workbook's sheet; null for the first.</summary>
+    /// <summary>The name of a workbook's sheet; null for the first, or for the only one with a roster's header.</summary>
     public string? Sheet { get; init; }
 
     /// <summary>The deadline, which settles the order of day and month; null if there is none.</summary>

@@ -93,8 +93,8 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     private bool HasTotals(string[] cells, string[] ids) =>
         cells.Any(RosterWords.IsTotal) && ids.Append(FullName()).All(text => !text.Any(char.IsLetter) || RosterWords.IsTotal(text));
 
-    // A remark is a row's only cell, and has several words. So may a login in a roster with only one column, where a remark must begin
-    // with '#', and so may a platform's id, such as 'Participant 70'.
+    // A remark is a row with only one cell, which has several words. But a platform's id such as 'Participant 70' is no remark. And if the
+    // roster has only one column, such a cell may be a login, so there a remark must begin with '#'.
     private bool IsRemark(string[] cells)
     {
         if (cells is not [var only] || !only.Contains(' ') || this[RosterField.Id].Length > 0) return false;

@@ -20,10 +20,11 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>The cells that may have the time of the submission, but were not read as that.</summary>
     public IReadOnlyList<UnreadCell<Moment>> UnreadTimes { get; init; } = [];
 
-    /// <summary>Moodle's words for how late the submission is; empty if it is on time, and null if the row is not Moodle's.</summary>
+    /// <summary>Moodle's words for how late the submission is; empty if it is on time, and null unless the row is Moodle's and has a
+    /// readable time.</summary>
     public string? LateMark { get; init; }
 
-    /// <summary>Whether the row is from a worksheet of Moodle.</summary>
+    /// <summary>Whether the row is from a worksheet of Moodle, and has a readable time.</summary>
     public bool IsFromMoodle => LateMark is not null;
 
     /// <summary>Whether Moodle has the student's files only as a draft.</summary>

@@ -4,8 +4,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>The parts of a lab that a batch grades. A gradebook may have a column for each, so this tells which columns fit.</summary>
 /// <remarks>
-/// <para>A column fits unless its name mentions other parts (see <see cref="PartMentions"/>). For a lab 'raft' with the parts A to
-/// C:</para>
+/// <para>A column fits if its name mentions no part (see <see cref="PartMentions"/>). If it mentions parts, they must include the last
+/// graded part, and no part that is not graded. The last two rows show the exceptions. For a lab 'raft' with the parts A to C:</para>
 /// <code>
 /// graded  column                 fits  why
 /// B       Raft                   yes   It mentions no part.
@@ -82,8 +82,9 @@ internal sealed record GradedParts(IReadOnlyList<LabPart> All, IReadOnlyList<str
         return mentioned.Contains(lastGraded) && !hasUngraded;
     }
 
-    // Reads a single part as an ordinal: B as the lab's second assignment. The first assignment begins with the first part, and each
-    // assignment before the graded one has at least one part.
+    // Whether a single mention may number the assignment, as B or 2 would for the lab's second one. The first assignment must begin with
+    // the first part. The n-th needs at least n - 1 parts before the graded ones, because each earlier assignment has at least one part. So
+    // if only B is graded, B fits, but neither A nor C does.
     private bool MayNumberThisAssignment(string[] mentioned)
     {
         if (mentioned is not [var only]) return false;

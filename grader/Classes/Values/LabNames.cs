@@ -25,7 +25,7 @@ internal sealed record LabNames(string Own, IReadOnlyList<string> All)
     /// <summary>Whether a heading names the lab, but only parts that are not graded.</summary>
     public bool NamesOtherParts(string heading) => PartsIn(heading) is [_, ..] parts && !parts.Intersect(Parts.Graded).Any();
 
-    /// <summary>Returns the words of a heading without the name of the lab that is graded.</summary>
+    /// <summary>Returns the words of a heading without the name of the lab that is graded. Other spellings of that name stay.</summary>
     public string[] WordsBesideOwn(string heading) => Names.Words(Marked(heading).Replace(Marked(Own), "-", StringComparison.Ordinal));
 
     private static string Marked(string text) => $"-{Names.Slug(text)}-";

@@ -22,7 +22,8 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
     public SubmittedVersion VersionOf(Snapshot snapshot, SubmittedVersion checkedOut, Inspection? sources = null)
     {
         var commit = snapshot.First;
-        // An override of an upload's time applies to all commits, like that time. Otherwise, only its target gets the clone's override.
+        // If the clone was uploaded, its upload time applies to all its commits, and so does an override of that time. Otherwise, the
+        // clone's override goes only to the commit that CommitDecisions.TargetOf picks.
         bool getsOverride = checkedOut.IsTimedByDownload || decisions.TargetOf(checkedOut.TimeOverride) == snapshot;
         return new SubmittedVersion($"commit {commit.ShortId}", copyPrefix.Change(path => $"{path}~{commit.ShortId}"), sources)
         {

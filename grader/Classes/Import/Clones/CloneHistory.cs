@@ -10,6 +10,7 @@ namespace Labs.Grader.Classes;
 internal sealed class CloneHistory
 {
     // The checked-out commit is first, then its history, and then the other branches. In each part, a commit comes before its parents.
+    // Only GitCommit.Missing, which counts as part of the checked-out history, comes last.
     private readonly List<GitCommit> _commits;
     private readonly Dictionary<string, GitCommit> _byId;
     private readonly ILookup<string, GitCommit> _byFingerprint;
@@ -36,7 +37,8 @@ internal sealed class CloneHistory
     public IEnumerable<Snapshot> SnapshotsOfLab => _commits.Where(commit => commit.HasLab)
         .SelectMany(commit => ParentsOf(commit).Prepend(commit)).Select(SnapshotOf).Distinct();
 
-    /// <summary>The sources at which the history of a shallow clone ends; none for a whole history.</summary>
+    /// <summary>The sources of the oldest commits that were read, if the clone is shallow or its history is too long to read; otherwise
+    /// none.</summary>
     public IEnumerable<Snapshot> OldestIfShallow => _commits.Where(commit => commit.IsCut).Select(SnapshotOf);
 
     private IEnumerable<GitCommit> CommitsOfOtherBranches => _commits.Where(commit => !commit.IsInHeadHistory);
@@ -52,8 +54,9 @@ internal sealed class CloneHistory
     public IEnumerable<Snapshot> Before(Snapshot later) => _byFingerprint[later.Fingerprint]
         .Where(commit => commit.IsInHeadHistory && commit.HasLab).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
 
-    /// <summary>Lists the sources with which a line of work ended a period, such as a late day, and the tips of other branches.</summary>
-    /// <remarks>A commit ends a period if one of its children is in another period.</remarks>
+    /// <summary>Lists the last sources of each period, such as a late day, and the latest sources of each unmerged branch.</summary>
+    /// <remarks>A commit is the last of its period if one of its children is in another period. So of two commits before the deadline and
+    /// one after it, the second is listed. The checked-out history and the other branches are examined separately.</remarks>
     /// <param name="periodOf">Returns the period of a time.</param>
     /// <param name="timeOf">Returns the time that counts for some sources, which the instructor may have overridden.</param>
     public IEnumerable<Snapshot> LastOfEachPeriod<TPeriod>(Func<DateTimeOffset, TPeriod> periodOf, Func<Snapshot, DateTimeOffset> timeOf)
@@ -133,8 +136,8 @@ internal sealed class CloneHistory
 
     private bool ChangesLab(GitCommit commit) => commit.HasLab && IsChange(commit);
 
-    // Whether the checked-out history has a branch's sources, as after a squash, which leaves the branch behind. It is enough that it once
-    // had them: if the squash is undone, the branch only looks newer than the restored sources.
+    // Whether the checked-out history contains a branch's sources, as after a squash merge. This holds even if the student has reverted the
+    // squash since. The restored sources then have their old date, so the branch would wrongly look like later work.
     private bool IsTakenOver(GitCommit ofBranch) =>
         SnapshotOf(ofBranch) == Head
         || _byFingerprint[ofBranch.Fingerprint].Any(commit => commit.IsInHeadHistory && commit.At > ofBranch.At);

@@ -34,8 +34,10 @@ internal sealed class CommitDecisions
     /// <summary>Whether a decision is one of these.</summary>
     public bool Contains(Decision decision) => _bySnapshot.Any(rows => rows.Contains(decision));
 
-    /// <summary>Finds the target of a time override for the whole clone; null if there is no override, or no row claims it.</summary>
-    /// <remarks>A snapshot whose row repeats the time comes before one whose row says 'counts'. Of several, the nearest wins.</remarks>
+    /// <summary>Finds the snapshot that a time override for the whole clone is meant for; null if there is no override, or if no commit's
+    /// row shows it.</summary>
+    /// <remarks>A snapshot whose row repeats the time comes before one whose row says 'counts'. If there are several, the one whose date is
+    /// closest to the override's time wins.</remarks>
     public Snapshot? TargetOf(Moment? timeOverride)
     {
         if (timeOverride is null) return null;

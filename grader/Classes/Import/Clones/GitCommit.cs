@@ -28,7 +28,7 @@ internal sealed record GitCommit(
     /// <summary>The fingerprint of the lab's own files; null if the lab's folder has none.</summary>
     public string? LabFingerprint { get; init; }
 
-    /// <summary>Whether the lab's folder has any files.</summary>
+    /// <summary>Whether the commit has any graded C# files in the lab's folder.</summary>
     public bool HasLab => LabFingerprint is not null;
 
     /// <summary>Whether the clone lacks a commit that it builds on.</summary>

@@ -3,10 +3,11 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Opens what a student has handed in, and finds all sets of sources that may be the work. It compiles nothing.</summary>
+/// <summary>Opens what a student has handed in, and finds the sets of sources that may be the work. It compiles nothing.</summary>
 /// <remarks>There are two searches. <see cref="SubmissionLocator"/> finds the <i>default</i> sources, which every command reads. But the
 /// work may be elsewhere: Ana has left the skeleton in <c>raft/src</c>, and has put her solution into <c>final</c>. So
-/// <see cref="SourceFolders"/> finds all other folders that may have work, and each of them is a version, too.</remarks>
+/// <see cref="SourceFolders"/> finds all folders that may have work. The first ten are read, and each one that differs from the skeleton
+/// and from the other versions becomes a version, too.</remarks>
 /// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
 internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
 {

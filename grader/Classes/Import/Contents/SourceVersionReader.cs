@@ -19,7 +19,8 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
     public IReadOnlySet<string> SkeletonKeys =>
         field ??= Skeleton.Select(FormerSkeletons.KeyOf).Concat(FormerSkeletons.KeysOf(catalog, lab.Name)).ToHashSet();
 
-    /// <summary>Makes the version of some files of the lab. It is refused unless each lower lab is found in exactly one form.</summary>
+    /// <summary>Makes the version of some files of the lab. The version is refused if a lower lab is missing, or has several different
+    /// versions.</summary>
     /// <param name="name">The submission's name, for messages.</param>
     /// <param name="searched">The files among which the lower labs are looked for.</param>
     public SourceVersion Read(SubmissionSources sources, string name, HandedInFiles searched)

@@ -13,10 +13,11 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
     /// <summary>Returns the folder of an attempt's copy.</summary>
     public UserPath PathOf(string submission, string hash) => folder.Combine(SubmittedVersion.NameWithHash(submission, hash));
 
-    /// <summary>Returns the sources of an attempt; null if its copy is missing, or was changed. They are read only once.</summary>
+    /// <summary>Returns the sources of an attempt; null if its copy is missing, or was changed. They are read only once. Their hash may
+    /// differ from the given one if the batch's lab or models have changed.</summary>
     public Inspection? Read(string submission, string hash) => _read.GetOrAdd((submission, hash), key => Find(key.Submission, key.Hash));
 
-    /// <summary>Copies the current attempts, and those that were found in another place than their own.</summary>
+    /// <summary>Copies the current attempts, and those that earlier calls of <see cref="Read"/> have found with the right hash.</summary>
     /// <exception cref="GraderException">A copy can't be written.</exception>
     public void Write(IEnumerable<(string Submission, Inspection Sources)> current, CancellationToken cancel)
     {

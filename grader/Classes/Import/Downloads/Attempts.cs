@@ -1,8 +1,9 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Groups the uploads of one student or group into attempts. An attempt has the uploads that were handed in together.</summary>
-/// <remarks>Where a platform gives times, uploads with the same time are one attempt. Canvas gives none, so there the uploads that have
-/// been replaced equally often are one: <c>lab.zip</c> is an earlier attempt than the <c>lab-1.zip</c> that has replaced it.</remarks>
+/// <remarks>Where a platform gives times, uploads with the same time are one attempt. Canvas gives no times, so uploads are grouped by how
+/// many later uploads replace them. For example, if <c>lab-1.zip</c> has replaced <c>lab.zip</c>, then <c>lab-1.zip</c> is in the latest
+/// attempt, and <c>lab.zip</c> is in the one before.</remarks>
 internal static class Attempts
 {
     /// <summary>Returns the attempts, the latest first; none if the instructor has left out all work.</summary>

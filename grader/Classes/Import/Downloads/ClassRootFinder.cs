@@ -87,8 +87,9 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         };
     }
 
-    // A folder is a part if it has an export, or is named after a section and has a known author; otherwise this returns null.
-    // The name of any other folder, such as 'late', may mean something.
+    // Lists a folder if it holds a part of the class; otherwise returns null. It does if it is named after a section and has a known
+    // author, or if it has an export. But an only folder must be named after a section; rule 2 handles the others. Other folders are not
+    // joined, because that would lose a name such as 'late', which may matter.
     private EntryListing? ListPart(ClassEntry folder, bool isAlone)
     {
         bool isSection = Roster.IsSection(folder.Name);
@@ -105,7 +106,8 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         return IsExport(part, canvasAuthorsMin: 2) || (isSection && CountKnownAuthors(part) > 0) ? part : null;
     }
 
-    // Rule 2; null if it doesn't apply. An export may be alone in its download folder, or in the folder that Windows adds to it.
+    // Rule 2; null if it doesn't apply. An export may be the only archive in a folder, or be inside the extra folder that Windows makes
+    // when it unpacks an archive.
     private EntryListing? Unwrap(EntryListing outer, ClassEntry[] containers)
     {
         if (containers is not [{ IsLink: false } wrapper] || IsExport(outer, canvasAuthorsMin: 1)) return null;
@@ -156,7 +158,8 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         bool IsKnown(Person author) => Roster.Index.Find(author).IsCertain || Roster.Group(author.Label).Count > 0;
     }
 
-    // One name in Canvas's form proves little, because a student's own file can have it. So it keeps a level, but two are needed to enter.
+    // One name in Canvas's form proves little, because a student's own file can have such a name. So one author is enough to stay at the
+    // current level, but two are needed to take an inner folder or archive for the class.
     private bool IsExport(EntryListing listing, int canvasAuthorsMin) => Platform.Of(listing.Entries, settings) switch
     {
         FolderPlatform => false,

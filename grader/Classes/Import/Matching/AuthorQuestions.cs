@@ -1,6 +1,6 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Words the open questions about whose work a submission is.</summary>
+/// <summary>Writes the open questions about whose work a submission is.</summary>
 internal static class AuthorQuestions
 {
     /// <summary>The advice about a student with several submissions.</summary>

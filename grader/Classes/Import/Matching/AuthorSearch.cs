@@ -7,7 +7,9 @@ namespace Labs.Grader.Classes;
 /// <item>a group's name, such as 'team7', which stands for all its members;</item>
 /// <item>parts of the name, as in '4006831_Ana Rivera_final';</item>
 /// <item>a similar name, such as 'Ana María Rivera' for 'Ana Rivera', which gives only a guess.</item>
-/// </list></remarks>
+/// </list>
+/// There are two exceptions. If a platform writes a group's name beside one member's id, the submission counts for the group. If a folder's
+/// name fits both a group and a student outside that group, all these students are only guesses.</remarks>
 /// <param name="submissions">All submissions, which show the order of the words in their names.</param>
 internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions decisions)
 {

@@ -2,9 +2,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Decides for which students of the roster each submission counts.</summary>
 /// <remarks>A <see cref="Claim"/> ties a submission to a student. <see cref="AuthorSearch"/> makes the <i>direct</i> claims, of the
-/// students whom a submission names, and <see cref="Teams"/> adds those of their teammates. A student gets points only if exactly one
-/// submission has the strongest claim, and that claim is certain (<see cref="ClaimContest"/>). Any doubt becomes an open
-/// question.</remarks>
+/// students whom a submission names, and <see cref="Teams"/> adds those of their teammates. <see cref="ClaimContest"/> then weighs each
+/// student's claims. The student gets points if one claim is left, and that claim is certain. If several claims are left, or only an
+/// uncertain one, the instructor is asked.</remarks>
 internal sealed class Authorship
 {
     // A key "by submission" is the submission's name.
@@ -53,7 +53,8 @@ internal sealed class Authorship
         HasUnmatchedWork = unmatched.Count > 0;
         _workOfStranger = unmatched.Find(submission => !_directClaimsBySubmission.Contains(submission.Name));
 
-        // 5. Ask about the students without any claim, unless the unmatched work may be theirs.
+        // 5. Ask about students without any claim if they may be in an unlisted team, or if the roster has a time for them. Skip this while
+        // there is unmatched work, which may be theirs.
         var absent = contests.Where(contest => contest is { Finalists: [], Member.IsEnrolled: true })
             .Select(contest => contest.Member).ToList();
         var aboutAbsent = HasUnmatchedWork ? null : teams.QuestionAboutUnlistedTeams(absent) ?? AuthorQuestions.AboutMissingFiles(absent);
@@ -94,7 +95,8 @@ internal sealed class Authorship
     public IReadOnlyList<RosterStudent> StudentsOf(ClassSubmission submission) =>
         [.. WinningClaimsOf(submission).Select(claim => claim.Member)];
 
-    /// <summary>Returns the names of the replaced and the shared submissions that name a student. One of them may count.</summary>
+    /// <summary>Returns the names of the submissions that name a student, and that are replaced or have several authors. The list may
+    /// include the submission that counts for the student. A student's report and <see cref="StoredWork"/> look at these.</summary>
     public IEnumerable<string> OtherSubmissionsOf(RosterStudent member) => _otherSubmissionsByLogin[member.Login].Distinct();
 
     /// <summary>Returns another submission that may have the work of a submission's students; null if there is none.</summary>

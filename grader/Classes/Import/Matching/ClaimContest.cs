@@ -1,8 +1,9 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Weighs the claims of all submissions that may count for one student.</summary>
-/// <remarks>The strongest <see cref="ClaimKind"/> wins: Ana's own upload counts before one that only may be hers. If two claims are equally
-/// strong, as those of two different uploads by Ana are, there is no winner, and the instructor must choose.</remarks>
+/// <remarks>The strongest <see cref="ClaimKind"/> usually wins: Ana's own upload counts before one that is only guessed to be hers.
+/// <see cref="Competes"/> lists the cases in which a weaker claim still raises a question. If two claims are equally strong, as those of
+/// two different uploads by Ana are, there is no winner, and the instructor must choose.</remarks>
 internal sealed class ClaimContest
 {
     private readonly bool _teamHasOneScore;

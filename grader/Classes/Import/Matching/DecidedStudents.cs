@@ -10,7 +10,8 @@ internal static class DecidedStudents
     public static IEnumerable<RosterStudent> Of(Decision decision, Roster roster) =>
         NamesIn(decision.StudentCell, roster).SelectMany(name => StudentsCalled(name, roster, decision.Place)).Distinct();
 
-    // A full name has spaces or a comma itself. So these separate names only if the cell is not one name, and has no semicolon.
+    // A full name contains spaces or a comma. So a cell that the roster knows is not split, and a cell with a semicolon is split only at
+    // semicolons. Any other cell is split at spaces and commas.
     private static string[] NamesIn(string cell, Roster roster)
     {
         if (roster.Knows(cell)) return [cell];
@@ -24,7 +25,8 @@ internal static class DecidedStudents
         if (roster.Members.Count == 0) return [new RosterStudent(name, name, Email: "", Section: "", Group: "")];
 
         var withId = StudentsWithId(name, roster);
-        // A login is often made of a name that other students have, too. So only a name with the same spelling competes with an id.
+        // A login is often made from a name that other students have, too. So if the text is somebody's id, it is also read as a name only
+        // if a student's name is spelled exactly like it.
         var withName = roster.Index.Find(new Person(name, [])).Rows.Where(member => withId.Count == 0 || member.Name == name);
         (string, IReadOnlyList<RosterStudent>)[] meanings =
         [

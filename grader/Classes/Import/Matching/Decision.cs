@@ -14,7 +14,7 @@ internal sealed record Decision(string Place, string Submission, string StudentC
     /// <summary>The round of <see cref="SeenWork"/> that the decision is about.</summary>
     public int Round { get; init; }
 
-    /// <summary>Whether it has only a time, in a row that the grader added for a question.</summary>
+    /// <summary>Whether its first row has only a time, and was added by the grader for a question.</summary>
     public bool AnswersWithTime { get; init; }
 
     /// <summary>Whether the cell is 'ignore', so that the submission or the entry is not graded.</summary>
@@ -26,8 +26,9 @@ internal sealed record Decision(string Place, string Submission, string StudentC
     /// <summary>Whether the cell has students, and so says whose submission it is.</summary>
     public bool NamesStudents => IsChoice && StudentCell.ToLowerInvariant() is not "counts";
 
-    /// <summary>Whether a choice picks this version among others. A single row with a login only says whose work it is; a second row
-    /// confirms the version.</summary>
+    /// <summary>Whether a choice also rejects other work of its students: a submission that was chosen earlier, or an upload that has been
+    /// replaced. 'counts' does that. A single row with a login doesn't, because it may only say whose work this is. A second row confirms
+    /// the choice.</summary>
     public bool IsAboutVersion => !NamesStudents || ChoiceRows > 1;
 
     /// <summary>Adds a later row with the same name, as 'counts' after 'ana'; returns null if the two contradict each other.</summary>

@@ -5,7 +5,8 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>The table in the results in which the instructor answers open questions.</summary>
-/// <remarks>The grader adds a row for each open question. It never changes a row that the instructor has filled in, such as these:
+/// <remarks>The grader adds a row for each name that an open question needs an answer about. It never changes a row that the instructor has
+/// filled in, such as these:
 /// <code>
 /// submission,student,submitted,question
 /// final-version,alice,,final-version is not on the roster
@@ -31,7 +32,7 @@ internal sealed class Decisions
     /// <summary>The decisions of a class that has none.</summary>
     public static Decisions None { get; } = new(new NamedColumns(new Table([], Form: ""), new TableRow(1, Header)));
 
-    /// <summary>The rows that the instructor has filled in.</summary>
+    /// <summary>The instructor's decisions. Several rows with the same name are merged into one.</summary>
     public IEnumerable<Decision> All => _decisionsByName.Values;
 
     /// <summary>The sentence that says how ambiguous dates were read; none if there are none.</summary>

@@ -56,7 +56,8 @@ internal sealed class GroupJudge
         return group.Count <= TeamSizeMax && !isTutorial;
     }
 
-    /// <summary>Returns why a group that <see cref="MayBeTeam"/> may also be none, as a clause; null if it is a team.</summary>
+    /// <summary>For a group that passes <see cref="MayBeTeam"/>, returns the reason to doubt that it is a team, as a clause; null if there
+    /// is no doubt.</summary>
     public string? DoubtAbout(IReadOnlyList<RosterStudent> group)
     {
         string name = group[0].Group;

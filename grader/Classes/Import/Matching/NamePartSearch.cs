@@ -1,9 +1,10 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds the student in a name of which the roster knows only some parts, such as '4006831_Ana Rivera_final'.</summary>
-/// <remarks>All known parts must fit the same student. The match is then certain if the name begins with the student's address, has a long
-/// number, or has the student's name beside an id or a group. Anything less is a guess: 'raft-li-wei' need not be from the student with the
-/// login 'wei'.</remarks>
+/// <remarks>All known parts must fit the same student. The match can then be certain in three cases: the name begins with the student's
+/// e-mail address; it contains the student's number, and no other person's name; or it contains the student's name beside an id or a group.
+/// A name that a platform wrote must not be rejected by <see cref="PlatformRulesOut"/>. Anything less is a guess: 'raft-li-wei' need not be
+/// from the student with the login 'wei'.</remarks>
 internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmission> submissions)
 {
     // Words that students add to the name of a folder, and that are nobody's name.

@@ -2,8 +2,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Extends the claims of a submission's authors to their teammates.</summary>
 /// <remarks>For example, Bo hands in, and the roster has Bo and Cleo in 'Team 7'. If <see cref="GroupJudge"/> takes that group for a team,
-/// Cleo gets a certain claim on Bo's submission. If it has doubts, her claim can only raise a question. If it is no team, she gets
-/// none.</remarks>
+/// Cleo gets a certain claim on Bo's submission, unless their sections speak against it. If the group is doubtful, her claim can only raise
+/// a question. If the group is not a team, she gets no claim.</remarks>
 internal sealed class Teams
 {
     private const string SeveralSections = "it has students of several sections";

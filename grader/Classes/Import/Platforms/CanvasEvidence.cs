@@ -4,7 +4,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Decides whether the names in a download are Canvas's, or only look like them.</summary>
 /// <remarks>Canvas writes <c>NAME_USER_NUMBER_FILE</c>, as in <c>riveraana_11_2210_lab.zip</c>. But names that people choose may have two
-/// numbers, too. So such names count as Canvas's if any has a feature that only Canvas has, or else if nothing speaks against it.</remarks>
+/// numbers, too. So such names count as Canvas's only if other folders and archives don't outnumber them. Then it is enough that one name
+/// has a feature that only Canvas has, or that nothing suggests that people chose the names.</remarks>
 internal static partial class CanvasEvidence
 {
     private const int ArchivesOfOneUserMax = 2;
@@ -23,7 +24,8 @@ internal static partial class CanvasEvidence
         return files.Exists(HasFeatureOfCanvas) || !AreLookalikes(files, roster) ? files.Count : 0;
     }
 
-    // A folder of students' archives has no loose sources, no texts or links (whose number is 0), no late marks and no anonymous names.
+    // These features occur in Canvas's downloads, but not in a folder of students' archives: a C# file outside any archive, a text or a
+    // link (whose number is 0), a late mark, or an anonymous name.
     private static bool HasFeatureOfCanvas(NamedFile file)
     {
         bool isLooseWork = !file.Entry.IsContainer && (file.Name.Number == 0 || ClassEntry.IsCode(file.Entry.Name));
@@ -48,7 +50,8 @@ internal static partial class CanvasEvidence
         return files.Count(file => file.Entry.IsContainer) > ArchivesOfOneUserMax || (files.Count > 1 && isYear);
     }
 
-    // Canvas writes the student's name and two ids of its own. A date, a student number or a login in their place has another source.
+    // Canvas writes the student's name and two ids of its own. If a date, a student number or a login stands in their place, Canvas did not
+    // write the name.
     private static bool IsNamedByHand(CanvasDownload name, Roster roster)
     {
         if (Date().IsMatch($"{name.Number}") || roster.HasOwnId($"{name.Number}")) return true;

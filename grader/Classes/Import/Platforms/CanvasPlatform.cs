@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Canvas's <i>Download Submissions</i>: the files of each student's latest attempt, all in one folder.</summary>
 /// <remarks>In <c>riveraana_11_2210_lab.zip</c>, 11 is the student's id in Canvas, and 2210 is the file's number. Some names have two
-/// <i>readings</i>: <c>team_1_123_456_lab.zip</c> is from <c>team</c> with the id 1, or from <c>team_1</c> with the id 123. The other
-/// files or the roster then decide, or else the instructor is asked.</remarks>
+/// <i>readings</i>: <c>team_1_123_456_lab.zip</c> is from <c>team</c> with the id 1, or from <c>team_1</c> with the id 123. The other files
+/// or the roster then decide. If they can't, the instructor is asked. But without a roster, the first reading is taken.</remarks>
 internal sealed partial record CanvasPlatform() : Platform("canvas", "a download from Canvas", "riveraana_11_2210_lab.zip")
 {
     /// <inheritdoc/>
@@ -52,8 +52,8 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
         // Without a roster, only the name of the submission's folder depends on the choice.
         if (roster.Members.Count == 0) return first;
 
-        // An id alone can only confirm the second reading: a group's small number may be some user's id by chance, but a file's number
-        // hardly is.
+        // An id without a matching name can confirm only the second reading. In team_1_123_456_lab.zip, the first reading's id, 1, may be
+        // the group's number, and equal some user's id by chance. If 123 were a file's number, it would hardly equal a user's id.
         return roster.Index.Find(first.Person).Rows.Count == 0 && roster.Index.Find(second.Person).IsCertain ? second : null;
     }
 
@@ -67,7 +67,8 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
     // Whether one of a student's files is from a later attempt than another. Canvas's file numbers grow with time.
     private static bool Replaces(Upload later, Upload earlier)
     {
-        // An archive is one download, whose files are all from one attempt. Only a folder may have several downloads.
+        // If the class is in one archive, that is a single download, which has only one attempt of each student. Only a folder on the disk
+        // can mix several downloads.
         if (earlier.Entry.IsInArchive) return false;
         if (later.Canvas is not { } newer || earlier.Canvas is not { } older) return false;
 

@@ -20,7 +20,7 @@ internal sealed record FolderPlatform(string Name, string Title, string Example)
             where !entry.IsContainer && settings.Roster.Index.Find(Person.Called(author)).Rows is [var known] && !authors.Contains(known)
             select UploadOf(entry, entry.BareName, author));
 
-        // No platform's key has a slash, so each entry is a separate submission.
+        // The key is the path, so each entry is a separate submission. The slash keeps it apart from a platform's keys.
         static Upload UploadOf(ClassEntry entry, string name, string author) =>
             new(entry, name, [Person.Called(author)]) { Key = entry.Path + "/" + entry.IsFolder };
     }

@@ -1,9 +1,11 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The versions of a submission that the instructor has chosen, by writing 'counts' in <c>decisions.csv</c>.</summary>
+/// <summary>The versions of a submission that the instructor has chosen, by writing 'counts' or a login beside them in
+/// <c>decisions.csv</c>.</summary>
 /// <remarks>
 /// <para>A row may name a whole attempt, as <c>lab.zip</c> does, or a single version, as <c>lab.zip/old</c> and <c>lab.zip~3f2a91c</c> do.
-/// If several rows say 'counts', these rules narrow them down, in this order:</para>
+/// Each run that finds new versions begins a <i>round</i> (see <see cref="SeenWork"/>). If several rows choose a version, these rules
+/// narrow them down, in this order:</para>
 /// <list type="number">
 /// <item>Only the attempts with an answer of the latest round stay. So a later answer replaces one about another attempt.</item>
 /// <item>A row for a single version comes before one for a whole attempt, even if it is older.</item>

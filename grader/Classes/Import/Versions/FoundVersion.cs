@@ -1,6 +1,7 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A set of sources in an attempt, before it is known whether it may count, and so needs a copy.</summary>
+/// <summary>A set of sources that was found in an attempt. It has no path yet, because copies are planned only for the versions that may
+/// count.</summary>
 /// <param name="Label">The name for messages and decisions.</param>
 /// <param name="Uploads">The attempt.</param>
 /// <param name="AttemptsAgo">The number of later attempts.</param>

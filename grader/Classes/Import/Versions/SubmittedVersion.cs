@@ -9,9 +9,9 @@ namespace Labs.Grader.Classes;
 /// download. <see cref="CloneCommits"/> makes one for a commit that is not checked out (<see cref="IsOtherCommit"/>). And
 /// <see cref="StoredWork"/> supplies the work that an earlier run has seen (<see cref="Recorded"/>). The facts about the sources are
 /// inherited from <see cref="Inspection"/>.</para>
-/// <para>A version only carries times, and <see cref="VersionTimes"/> weighs them. <see cref="TimeOverride"/> replaces all evidence,
-/// unless the commit's own row has an override. Otherwise the roster's time comes first, then <see cref="At"/>, and last the commit's
-/// date in <see cref="Git"/>.</para>
+/// <para>A version only carries times, and <see cref="VersionTimes"/> weighs them. A time override replaces all other evidence;
+/// <see cref="VersionOverrides"/> decides which override applies. Without one, the roster's time comes first, then At, then a receipt's
+/// time, and last the commit's date in Git.</para>
 /// </remarks>
 internal sealed record SubmittedVersion : Inspection
 {

@@ -29,7 +29,8 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
         var writtenAt = File.GetLastWriteTimeUtc(path);
         var rows = TimeRecord.Read(path, deadline, needsTimes: true);
 
-        // Since the releases that have times.csv, each batch writes inputs.csv. But a class without any times has no times.csv.
+        // A missing times.csv doesn't show that the folder is old, because a class without any times has none. So this looks for
+        // inputs.csv, which came with the same release, and which each batch writes.
         bool isFromOldRelease = !File.Exists(ResultsLayout.Find(folder, ResultsLayout.Inputs));
         if (isFromOldRelease) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
 

@@ -93,7 +93,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     }
 
     /// <summary>Returns the most points that any answer to these questions could leave.</summary>
-    /// <remarks>The search skips versions by this bound, so it must allow for each new question about a time.</remarks>
+    /// <remarks><see cref="VersionSearch"/> skips a version if this bound can't beat the best points. So if you add a question about a
+    /// time, make sure that the bound covers its most favorable answer.</remarks>
     /// <inheritdoc cref="AboutExtensions"/>
     public decimal Highest(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
     {

@@ -49,8 +49,9 @@ internal static class CandidateCommits
         var before = ancestors.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(MayBePushTimeOf);
         return [.. before.Union(after).Union(timeOverride.FirstFewAfter(periodEnds)).Where(commit => commit.Open().MayHaveWork)];
 
-        // The override may say when the commit before it was pushed: for a commit of Monday, an override of Wednesday makes sense.
-        // If it leaves that commit in its period, it only makes sense when there is no later commit nearby that it could forgive.
+        // The override may be the time at which the commit before it was pushed: committed on Monday, pushed on Wednesday. That is
+        // plausible if the override moves the commit into another penalty period. It is also plausible if no other commit follows within a
+        // day, which the override could forgive instead.
         bool MayBePushTimeOf(WorkVersion commit) => timeOverride.ChangesPeriodOf(commit) || next.CommittedAt >= at + Nearby;
     }
 }

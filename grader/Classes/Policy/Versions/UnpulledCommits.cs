@@ -33,7 +33,7 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return null;
     }
 
-    // Under all other policies, the latest commit would count after a pull, whether it gets more points or fewer. But the instructor is
+    // Unless the policy is 'best', the latest commit would count after a pull, whether it gets more points or fewer. But the instructor is
     // not asked to pull work that is too late for any points.
     private List<WorkVersion> GradeLatest(decimal points)
     {

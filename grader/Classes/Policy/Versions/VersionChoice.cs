@@ -16,8 +16,8 @@ internal static class VersionChoice
         if (choice.Counted.RecallPoints(lateDays) is not { } points)
             return choice;
 
-        // If the instructor must choose anyway, the right work may be on a branch. A submission gets one question at a time, so the old
-        // answers are checked only if there are no such rivals.
+        // If there are rivals, the instructor must choose anyway, so better work on branches is offered, too. A submission gets one
+        // question at a time, so earlier answers are checked for newer work only if there are no rivals.
         if (choice.Rivals.Count > 0)
             return choice with { Rivals = [.. choice.Rivals.Union(search.GradeForWinners(search.GradeBranches(points), points))] };
 
@@ -87,7 +87,7 @@ internal static class VersionChoice
     // Only a few commits are graded (VersionResults.CommitsMax). In the two situations below, the ungraded ones raise no question.
     private static bool GradeToSeeIfLimitIsHarmless(WorkVersion latest, decimal bestPoints)
     {
-        // The student is on time. So many commits can then compete only because a long extension spans many of the class's periods.
+        // The student is on time. The limit was then reached only because a long extension spans many of the class's penalty periods.
         if (bestPoints > 0)
             return latest.Lateness.Days == 0;
 

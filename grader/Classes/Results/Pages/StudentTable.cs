@@ -6,7 +6,8 @@ namespace Labs.Grader.Classes;
 internal sealed class StudentTable(
     IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, IReadOnlyList<ScenarioColumn> scenarios)
 {
-    /// <summary>The number of equal ranges of points in the histogram. Each has a bar, and one more bar is for all points.</summary>
+    /// <summary>The number of equal ranges of points in the histogram. Each range has a bar, and one more bar is for students with full
+    /// points.</summary>
     public const int Shares = 10;
 
     private const int StatesMax = 8;

@@ -85,7 +85,8 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
         return IsExact ? null : DoubtAboutLooseHit(row, likeness);
     }
 
-    // The less reliable the id, the better the name must agree. Moodle numbers the participants of each assignment, and its groups, too.
+    // The less reliable the id, the better the name must agree. Moodle's numbers count as less reliable, because each assignment numbers
+    // its participants anew, and a group may have the same number as a student.
     private bool NameSpeaksAgainst(Likeness likeness) => likeness switch
     {
         Likeness.Different => true,
@@ -99,7 +100,8 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
         if (Id.Kind == IdKind.Canvas && likeness == Likeness.Unknown && Names.IsShortNumber(Id.Value))
             return "only a short number matches";
 
-        // A folder 'ana@other.example' hits the row with 'ana@example.org'. An id that is known to be an address has a conflict instead.
+        // A folder 'ana@other.example' loosely hits the row with 'ana@example.org', but may be another student's. If the id is known to be
+        // an address, ConflictWith has already caught this.
         bool looksLikeAddress = Id.Kind != IdKind.Email && Id.Value.Contains('@');
         return looksLikeAddress && row.IdOf(IdKind.Email) is not null ? "the e-mail address differs" : null;
     }

@@ -27,8 +27,8 @@ internal sealed record Person(string Name, IReadOnlyList<PersonId> Ids)
     /// <summary>Returns the first id of a kind; null if there is none.</summary>
     public string? IdOf(IdKind kind) => Ids.FirstOrDefault(id => id.Kind == kind)?.Value;
 
-    /// <summary>Returns an id which shows that another person is somebody else; null if there is none. That is so if both have ids of its
-    /// kind, but share none of them.</summary>
+    /// <summary>Returns an id which shows that another person is somebody else; null if there is none. For example, both have a student
+    /// number, and the numbers differ. Only numbers and e-mail addresses can show this, because logins differ between systems.</summary>
     public PersonId? ConflictWith(Person other) =>
         Ids.FirstOrDefault(id => id.IsSameEverywhere && other.IdOf(id.Kind) is not null && !SharesId(other, id.Kind));
 

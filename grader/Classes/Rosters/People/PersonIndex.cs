@@ -1,9 +1,9 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds students in a table, by all their ids and their names.</summary>
-/// <remarks>A match is certain only if all that is known points to the same row. The ids are tried first, and the name must then not speak
-/// against them: Ana's number beside Ben's name finds both rows, with a doubt. The name alone decides only if no row has any of the
-/// ids.</remarks>
+/// <remarks>A match is certain if exactly one row fits, and nothing important speaks against it (see <c>IdHit.DoubtAbout</c>). The ids are
+/// tried first, and the name must then not speak against them: Ana's number beside Ben's name finds both rows, with a doubt. The name alone
+/// decides only if no row has any of the ids.</remarks>
 /// <typeparam name="T">The type of the rows.</typeparam>
 internal sealed class PersonIndex<T>
 {
@@ -126,6 +126,6 @@ internal sealed record PersonMatch<T>(IReadOnlyList<T> Rows, string By)
     /// <summary>Whether one number is all that fits, and the names share only a word, as those of relatives do.</summary>
     public bool RestsOnNumber { get; init; }
 
-    /// <summary>Whether it is certain that the student has exactly this row.</summary>
+    /// <summary>Whether exactly one row fits, without a doubt. A caller may still distrust a match that only rests on a number.</summary>
     public bool IsCertain => Rows.Count == 1 && Doubt is null;
 }

@@ -3,7 +3,7 @@ using System.Text;
 namespace Labs.Grader.Classes;
 
 /// <summary>Compares the names of people, which each system orders and spells in its own way.</summary>
-/// <remarks>For example, 'Jürgen Müller', 'MUELLER, Juergen' and Canvas's 'mullerjurgen' are the same name.</remarks>
+/// <remarks>For example, 'Jürgen Müller' matches 'MUELLER, Juergen', and also Canvas's 'mullerjurgen'.</remarks>
 internal static class PersonNames
 {
     // Only so many words of a name are tried in different orders, which limits the search.
@@ -71,8 +71,8 @@ internal static class PersonNames
 
     private static bool IsLatin(string name) => name.Any(letter => char.IsLetter(letter) && letter < AfterLatin);
 
-    // One name may join words that the other separates, as 'Wang Xiaoming' does for 'Xiao Ming Wang'. That is taken to be the name with
-    // fewer words, or else the one with the longer first word.
+    // One name may join words that the other separates, as 'Wang Xiaoming' does for 'Xiao Ming Wang'. The name with fewer words is taken to
+    // be the joined one. If both have equally many, it is the one with the longer first word.
     private static Likeness CompareWords(string[] first, string[] second)
     {
         bool isSecondJoined = first.Length == second.Length ? first[0].Length < second[0].Length : second.Length < first.Length;
