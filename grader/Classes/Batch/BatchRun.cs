@@ -33,7 +33,6 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     /// <remarks>The full grading reuses these trials.</remarks>
     /// <param name="trials">The number of trials of each scenario.</param>
     /// <param name="finished">Called for each graded student, from any thread.</param>
-    /// <param name="cancel">Cancels the run.</param>
     /// <returns>The preliminary results. A submission on which the grader failed has a row without a result.</returns>
     public IReadOnlyList<GradedSubmission> Preview(int trials, Action<ClassSubmission> finished, CancellationToken cancel)
     {

@@ -14,6 +14,5 @@ internal interface IVersionGrader
 }
 
 /// <summary>The result of a version.</summary>
-/// <param name="Result">The result.</param>
 /// <param name="Request">The compiled version; null if the result was kept, or if nothing ran.</param>
 internal sealed record Graded(LabResult Result, GradeRequest? Request = null);

@@ -4,7 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Tells the instructor if a batch gives points for parts that the course doesn't list as due.</summary>
-/// <param name="Text">The sentences.</param>
 /// <param name="IsWarning">Whether that is probably a mistake. Grading an earlier week is not.</param>
 internal sealed record UndueParts(string Text, bool IsWarning)
 {

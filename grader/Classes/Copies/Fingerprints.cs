@@ -24,7 +24,6 @@ internal sealed class Fingerprints
     private readonly Dictionary<ulong, List<SourceLines>> _places = [];
 
     /// <summary>Computes the fingerprints of a submission.</summary>
-    /// <param name="files">The sources.</param>
     /// <param name="known">The pieces of the skeleton, which are in all submissions.</param>
     public Fingerprints(IReadOnlyList<SourceFile> files, IReadOnlySet<ulong> known)
     {
@@ -83,5 +82,4 @@ internal sealed class Fingerprints
 /// <summary>A range of lines in a submission.</summary>
 /// <param name="File">The index of the file in the submission.</param>
 /// <param name="First">The first line, from 0.</param>
-/// <param name="Last">The last line.</param>
 internal readonly record struct SourceLines(int File, int First, int Last);

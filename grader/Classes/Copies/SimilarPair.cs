@@ -1,8 +1,6 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Two submissions with common fingerprints.</summary>
-/// <param name="First">The first submission.</param>
-/// <param name="Second">The second submission.</param>
 /// <param name="Shared">The number of common fingerprints.</param>
 internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission Second, int Shared)
 {
@@ -13,7 +11,6 @@ internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission 
     public int Percent => Shared * 100 / Math.Max(CountMin, Math.Min(First.Prints.Count, Second.Prints.Count));
 
     /// <summary>Compares all submissions with each other, and sorts the pairs by similarity.</summary>
-    /// <param name="submissions">The submissions.</param>
     /// <param name="solutions">The course's solutions. They resemble each other, so a submission is paired only with the nearest.</param>
     public static IReadOnlyList<SimilarPair> Among(
         IReadOnlyList<ComparedSubmission> submissions, IReadOnlyList<ComparedSubmission>? solutions = null) =>
@@ -38,8 +35,6 @@ internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission 
 /// <summary>A submission with its fingerprints.</summary>
 /// <param name="Name">The display name.</param>
 /// <param name="Group">The group: submissions of the same group may be similar.</param>
-/// <param name="Files">The sources.</param>
-/// <param name="Prints">The fingerprints.</param>
 internal sealed record ComparedSubmission(string Name, string Group, IReadOnlyList<SourceFile> Files, Fingerprints Prints)
 {
     /// <summary>The name of the folder for its sources.</summary>

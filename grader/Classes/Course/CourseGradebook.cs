@@ -18,7 +18,6 @@ internal sealed class CourseGradebook
     private readonly Line[] _lines;
 
     /// <summary>Computes each student's total.</summary>
-    /// <param name="labs">The labs.</param>
     /// <param name="lateDays">The free late days that each student has for all labs together.</param>
     /// <exception cref="InputException">The gradebooks contradict each other about who a student is.</exception>
     public CourseGradebook(IReadOnlyList<CourseLab> labs, int lateDays)

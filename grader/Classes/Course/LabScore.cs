@@ -4,7 +4,6 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>A student's line in the gradebook of a lab.</summary>
-/// <param name="Member">The student.</param>
 /// <param name="Scores">The final score without a shared late day, with one, and so on; none if the score is not settled.</param>
 /// <param name="MaxScore">The maximum points; 0 if the student has no score.</param>
 /// <param name="Note">Why no work counts, such as <see cref="GradeState.Excused"/>; empty if the student has a final score.</param>

@@ -3,8 +3,6 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>Parts of a lab that a line of the course file counts again, although an earlier line has them.</summary>
-/// <param name="Earlier">The earlier line.</param>
-/// <param name="Later">The later line.</param>
 /// <param name="Parts">The parts that both have; none if that is unknown.</param>
 internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOnlyList<string> Parts)
 {
@@ -32,8 +30,6 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
     }
 
     /// <summary>Returns the warning, with the choices that the instructor has; none if nothing is repeated.</summary>
-    /// <param name="repeats">The repetitions.</param>
-    /// <param name="course">The course file.</param>
     public static IEnumerable<string> Warning(IReadOnlyList<RepeatedParts> repeats, UserPath course)
     {
         if (repeats.Count == 0) yield break;

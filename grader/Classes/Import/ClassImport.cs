@@ -73,7 +73,6 @@ internal sealed record ImportSettings
     /// <inheritdoc cref="GradeFileUse.Columns"/>
     public RosterColumns? GradeFileColumns { get; init; }
 
-    /// <summary>The instructor's decisions.</summary>
     public Decisions Decisions { get; init; } = Decisions.None;
 
     /// <summary>Finds the target of a submission's time override, as <see cref="OverrideTargetFinder.FindUnlessDefault"/> does.</summary>

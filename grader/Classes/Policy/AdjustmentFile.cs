@@ -70,7 +70,6 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
 }
 
 /// <summary>An instructor's change of a student's score, or of a scenario's points.</summary>
-/// <param name="Line">The line in the file.</param>
 /// <param name="Student">The student, the group or the submission; empty if a scenario is changed.</param>
 /// <param name="Scenario">The scenario; empty if a student's score is changed.</param>
 /// <param name="Points">The points to add, or the new points.</param>

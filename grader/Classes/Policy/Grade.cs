@@ -1,9 +1,7 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>The points that count for one student, and how they come about.</summary>
-/// <param name="Recipient">The student.</param>
 /// <param name="Score">The points after the penalty and the adjustments; null if none can be entered.</param>
-/// <param name="MaxScore">The maximum points.</param>
 /// <param name="State">Why there is a score or none; one of <see cref="GradeState"/>.</param>
 internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, string State)
 {
@@ -37,7 +35,6 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <summary>Turns the facts about a student into the score. Every gradebook's score, and so every total, comes from here.</summary>
     /// <param name="recipient">The student, with the adjustments.</param>
     /// <param name="points">The points of the scenarios; null if there are none that count.</param>
-    /// <param name="maxScore">The maximum points.</param>
     /// <param name="work">The work that counts; null if there is none.</param>
     /// <param name="facts">What else is known about the work.</param>
     /// <param name="state">The state if there is no score.</param>

@@ -3,7 +3,6 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>A submission with its result, and the points that its authors get.</summary>
-/// <param name="Submission">The submission.</param>
 /// <param name="Result">The result, with the points that its scenarios have now; null before the grading, or if the grader failed.</param>
 internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? Result)
 {

@@ -3,9 +3,7 @@ using System.Text.RegularExpressions;
 namespace Labs.Grader.Classes;
 
 /// <summary>The settings with which results were graded. They are stored as one line of the results folder's <c>batch.txt</c>.</summary>
-/// <param name="Lab">The lab's name.</param>
 /// <param name="Suite">The hash of the suite.</param>
-/// <param name="Release">The release of Labs.</param>
 /// <param name="Seeds">The base seed, or the id of the set of secret seeds, with the words that say which it is.</param>
 /// <param name="Trials">The number of trials of each scenario, or <c>own</c>.</param>
 /// <param name="Scenarios">The number of scenarios, and their hash.</param>

@@ -2,7 +2,6 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Addresses the reports of a class for Canvas, which gives each one to the account or group that uploaded a file.</summary>
 /// <param name="rows">The submissions that have a report.</param>
-/// <param name="roster">The students.</param>
 internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roster roster)
 {
     // If the members of a group are graded individually, the download repeats the group's file for each of them.

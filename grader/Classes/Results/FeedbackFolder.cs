@@ -5,7 +5,6 @@ namespace Labs.Grader.Classes;
 
 /// <summary>A folder with the reports for students, which contains nothing that only instructors may see.</summary>
 /// <remarks>It has a subfolder to push to each student's repository, and an archive that attaches the reports in Canvas.</remarks>
-/// <param name="folder">The folder.</param>
 /// <param name="results">The results, which have the pictures.</param>
 internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
 {

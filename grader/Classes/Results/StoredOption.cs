@@ -10,9 +10,7 @@ namespace Labs.Grader.Classes;
 internal sealed record StoredOption(string Name, string Value, UserPath? Path)
 {
     /// <summary>Reads the options of a folder; none if it has no such file.</summary>
-    /// <param name="folder">The folder.</param>
     /// <param name="names">The names that the file may have.</param>
-    /// <param name="fileName">The file's name.</param>
     /// <exception cref="InputException">The file is damaged.</exception>
     public static IEnumerable<StoredOption> ReadAll(UserPath folder, IEnumerable<string> names, string fileName = ResultsLayout.Options)
     {

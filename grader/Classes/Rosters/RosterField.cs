@@ -24,7 +24,6 @@ internal enum RosterField
     /// <summary>Any other id, such as a platform's.</summary>
     Id,
 
-    /// <summary>The section.</summary>
     Section,
 
     /// <summary>The group that submits together.</summary>

@@ -13,7 +13,6 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     public const string Forms = "write days as in 2 or 1.5, hours as in 48h, or a date as in 2026-10-18 23:59";
 
     /// <summary>Parses a duration such as <c>2</c>, <c>1.5 days</c> or <c>48h</c>, or a date.</summary>
-    /// <param name="text">The text.</param>
     /// <param name="heading">The heading of its column, which may name the unit of a plain number.</param>
     /// <param name="order">The order of day and month.</param>
     /// <exception cref="FormatException">The text is neither, or has two meanings. The message has the text, and the fix.</exception>

@@ -7,7 +7,6 @@ internal static class Meaning
 {
     /// <summary>Returns the students of the only meaning that a name has; none if it has no meaning.</summary>
     /// <param name="place">The file and the line, for messages.</param>
-    /// <param name="name">The name.</param>
     /// <param name="label">Returns a student's name, for messages.</param>
     /// <param name="meanings">What the name may be, such as "the group of", each with the students that it then stands for.</param>
     /// <exception cref="InputException">Two meanings stand for different students.</exception>

@@ -8,7 +8,6 @@ namespace Labs.Grader.Classes;
 /// <summary>Parses a time by taking its parts out of the text: the time of day, the date, and the zone.</summary>
 /// <remarks>So the parts may have any order, and a message can name the one that is wrong. No word is skipped: what is left of
 /// 'Thu 15 Oct 2026 at 23:59 CEST' must be the date's weekday, a link such as 'at', or the zone.</remarks>
-/// <param name="text">The text.</param>
 /// <param name="order">The order of day and month, for a date that doesn't show it.</param>
 internal sealed partial class MomentParser(string text, DateOrder order)
 {

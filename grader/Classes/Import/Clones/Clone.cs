@@ -19,9 +19,7 @@ internal static class Clone
     }
 
     /// <summary>Reads something from a clone.</summary>
-    /// <param name="folder">The clone.</param>
     /// <param name="unread">The answer if Git can't read it.</param>
-    /// <param name="read">The work.</param>
     /// <exception cref="GraderException">The folder for temporary files is full.</exception>
     public static T Read<T>(string folder, T unread, Func<CloneGit, T> read)
     {

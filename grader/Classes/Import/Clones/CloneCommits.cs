@@ -10,7 +10,6 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
     private readonly ConcurrentDictionary<Snapshot, Inspection> _opened = new();
     private readonly ConcurrentDictionary<string, Inspection> _skeletonByLabFingerprint = new();
 
-    /// <summary>The clone's history.</summary>
     public CloneHistory History => history;
 
     /// <summary>The instructor's decisions about the commits.</summary>

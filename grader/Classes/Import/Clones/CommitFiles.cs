@@ -5,7 +5,6 @@ using Labs.Grader.Submissions;
 namespace Labs.Grader.Classes;
 
 /// <summary>Reads the C# files of a commit, many in one process.</summary>
-/// <param name="git">The clone.</param>
 /// <param name="paths">The files that will probably be opened. The others are read only if one of them is opened.</param>
 /// <param name="skeleton">The lab's skeleton. A partial clone may lack these files, but their ids show what they contain.</param>
 internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList<SourceFile> skeleton)

@@ -11,9 +11,6 @@ internal static class CommitGraph
     private const int CommitsMax = 2000;
 
     /// <summary>Lists the checked-out commit with its history, and then the commits of other branches. Later commits come first.</summary>
-    /// <param name="git">The clone.</param>
-    /// <param name="head">The checked-out commit.</param>
-    /// <param name="branches">All branches.</param>
     /// <param name="paths">The graded files.</param>
     /// <exception cref="IOException">Git can't read the history.</exception>
     public static List<GitCommit> Read(CloneGit git, string head, IEnumerable<Branch> branches, GradedPaths paths)

@@ -8,7 +8,6 @@ internal static class GitObject
 {
     /// <summary>Returns the id of an object.</summary>
     /// <param name="kind">The word "blob" or "tree".</param>
-    /// <param name="content">Its content.</param>
     /// <param name="like">Any id of the same repository, which shows the hash function.</param>
     public static string IdOf(string kind, byte[] content, string like)
     {

@@ -12,7 +12,6 @@ internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<
     public static GradedPaths All { get; } = new([""], []);
 
     /// <summary>Finds the paths of some graded files.</summary>
-    /// <param name="graded">The graded files.</param>
     /// <param name="sources">The paths of all C# files of the submission.</param>
     public static GradedPaths Of(IReadOnlyList<SourceOrigin> graded, IEnumerable<string> sources)
     {

@@ -64,7 +64,6 @@ internal sealed class Authorship
         Notes = [.. NotesOnSharedSubmissions(), .. NotesOnLayout(), .. teams.Notes()];
     }
 
-    /// <summary>The students.</summary>
     public Roster Roster { get; }
 
     /// <summary>The submissions to grade.</summary>

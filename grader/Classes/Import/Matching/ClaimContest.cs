@@ -17,7 +17,6 @@ internal sealed class ClaimContest
         Finalists = claims.Count < 2 ? claims : FinalistsAmong(claims);
     }
 
-    /// <summary>The student.</summary>
     public RosterStudent Member { get; }
 
     /// <summary>The strongest claim and those that compete with it, one for each submission; none if the student has no claim.</summary>

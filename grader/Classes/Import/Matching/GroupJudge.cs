@@ -19,7 +19,6 @@ internal sealed class GroupJudge
     private readonly bool _mostAreNumbered;
     private readonly int _medianSize;
 
-    /// <summary>Collects the evidence.</summary>
     /// <param name="directClaims">The claims of the students whom the submissions name.</param>
     public GroupJudge(Roster roster, IEnumerable<Claim> directClaims, TeamsOption option)
     {

@@ -1,7 +1,6 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Looks for evidence about a submission's time that would lead to another score, and turns it into a question.</summary>
-/// <param name="name">The submission's name.</param>
 /// <param name="classDeadline">The class's deadline, with the shared late days that the student spends.</param>
 /// <param name="teamDeadline">The same, after the team's extensions.</param>
 internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionTimes times, Deadline classDeadline, Deadline teamDeadline)

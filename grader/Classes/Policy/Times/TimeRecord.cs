@@ -9,7 +9,6 @@ internal static class TimeRecord
     private const string Column = "handed_in";
 
     /// <summary>Reads the rows, with their dates as in the decisions; none if there is no such file.</summary>
-    /// <param name="path">The file.</param>
     /// <param name="deadline">The deadline, which settles the order of day and month; null if there is none.</param>
     /// <param name="needsTimes">Whether each row must have a time.</param>
     /// <exception cref="InputException">The header is missing, or a time can't be read.</exception>

@@ -109,7 +109,6 @@ internal static class VersionChoice
 }
 
 /// <summary>The outcome of a choice among versions.</summary>
-/// <param name="Counted">The version that counts.</param>
 /// <param name="Rivals">The versions that should perhaps count instead. If there are any, the instructor must decide.</param>
 internal sealed record Choice(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
 {

@@ -3,7 +3,6 @@ namespace Labs.Grader.Classes;
 /// <summary>What the grading has shown about a version.</summary>
 /// <param name="Stage">Whether it has a result, or why it has none.</param>
 /// <param name="Score">The points of its scenarios, or the most that they could be if it has no result.</param>
-/// <param name="MaxScore">The maximum points.</param>
 internal readonly record struct VersionGrade(VersionStage Stage, int Score, int MaxScore)
 {
     /// <summary>Whether it has been graded.</summary>

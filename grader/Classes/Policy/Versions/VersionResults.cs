@@ -4,7 +4,6 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Fetches the results of one submission's versions, but only those of a few commits.</summary>
 /// <remarks>The limit counts stored results, too, so that a resumed batch decides like a fresh one.</remarks>
-/// <param name="maxScore">The lab's maximum points.</param>
 /// <param name="grade">Grades a version, or returns its stored result; null if there is none yet.</param>
 internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabResult?> grade)
 {

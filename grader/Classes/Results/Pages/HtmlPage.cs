@@ -25,7 +25,6 @@ internal static class HtmlPage
         .Build();
 
     /// <summary>Writes a page.</summary>
-    /// <param name="title">The page's title.</param>
     /// <param name="template">The name of the template for the page's content, without <c>.liquid</c>.</param>
     /// <param name="model">An object whose properties the template reads.</param>
     /// <param name="script">The name of the script's file; null for no script.</param>

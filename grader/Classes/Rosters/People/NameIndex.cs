@@ -16,7 +16,6 @@ internal sealed class NameIndex
     // The keys are the single words of these spellings.
     private readonly Lazy<ILookup<string, int>> _rowsByWord;
 
-    /// <summary>Indexes a table.</summary>
     public NameIndex(IReadOnlyList<Person> people)
     {
         _people = people;

@@ -16,7 +16,6 @@ internal sealed class PersonIndex<T>
     private readonly IdIndex _ids;
     private readonly NameIndex _names;
 
-    /// <summary>Indexes a table.</summary>
     public PersonIndex(IReadOnlyList<T> rows, Func<T, Person> personOf)
     {
         _rows = rows;
