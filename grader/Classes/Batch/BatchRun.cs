@@ -71,7 +71,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         var changed = request.Share.Where(submission =>
         {
             cancel.ThrowIfCancellationRequested();
-            return !Failed.ContainsKey(submission.Name) && submission.First.HasChanged();
+            return !Failed.ContainsKey(submission.Name) && submission.First.CheckIfChanged();
         });
         return NameList.Note("These submissions were changed or removed while the batch ran", changed.Select(submission => submission.Name))
             .Select(note => $"{note} Their scores and times are for the sources at its start. A resume reads them again.");

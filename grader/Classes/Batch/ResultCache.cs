@@ -17,13 +17,13 @@ internal sealed class ResultCache(
     /// <summary>Returns a version's result. It runs the version's trials unless a stored result can be kept.</summary>
     public CachedResult GetOrGrade(SubmittedVersion version)
     {
-        if (_byKey.GetValueOrDefault(version.Key) is { } cached)
+        if (_byKey.GetValueOrDefault(version.ResultKey) is { } cached)
             return cached;
 
         Flush();
         var inOwnFile = folder.Find(version);
         var found = ReuseOrGrade(version, FindKept(version, inOwnFile));
-        _byKey[version.Key] = found;
+        _byKey[version.ResultKey] = found;
 
         bool isSaved = found.Origin != ResultOrigin.New && CanKeep(inOwnFile, version);
         if (version.Hash.Length > 0 && !isSaved) _unsaved.Add(version);
@@ -35,7 +35,7 @@ internal sealed class ResultCache(
 
     private void Flush()
     {
-        foreach (var version in _unsaved) folder.Write(version, _byKey[version.Key].Graded.Result);
+        foreach (var version in _unsaved) folder.Write(version, _byKey[version.ResultKey].Graded.Result);
         _unsaved.Clear();
     }
 

@@ -51,7 +51,7 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
         VersionList[] lists = [versions, .. versions.Answers.Select(answer => answer.LeftOut)];
         var handedIn = lists.SelectMany(list => list.HandedIn);
         if (recorded.Recorded is { IsGone: false })
-            return handedIn.Where(version => version.Open().Key == recorded.Open().Key);
+            return handedIn.Where(version => version.Open().ResultKey == recorded.Open().ResultKey);
 
         // Opening a commit runs Git, so the likely ones come first. A commit that the instructor has chosen is among those handed in.
         var commits = handedIn.Concat(lists.SelectMany(list => list.CompetingCommits)).Concat(lists.SelectMany(list => list.AllCommits));

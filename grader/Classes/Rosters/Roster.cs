@@ -64,7 +64,7 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 
     /// <summary>Whether a name is that of a section, or of a group that doesn't sound like a team.</summary>
     public bool IsSection(string name) => Group(name) is [var first, ..]
-        ? RosterWords.IsNoTeam(first.Group)
+        ? RosterWords.SoundsLikeTutorial(first.Group)
         : Names.Slug(name) is { Length: > 0 } slug && members.Any(member => Names.Slug(member.Section) == slug);
 
     /// <summary>Whether a text is a student's number or login, and not an id that a platform made up.</summary>

@@ -63,7 +63,7 @@ internal static class RosterHeader
         if (columns.Has(RosterField.Section) || columns[RosterField.Group] is not [var teamColumn]) return null;
 
         var inTeams = rows.Where(row => row.Line > columns.Header.Line)
-            .Where(row => Names.Letters(row[teamColumn]) != "" && !RosterWords.DeniesTeam(row[teamColumn]));
+            .Where(row => Names.Letters(row[teamColumn]) != "" && !RosterWords.MayMeanNoTeam(row[teamColumn]));
         return columns.Spare(RosterField.Section)
             .Where(column => Names.Letters(columns.Header[column]) != "" && TellsTeamsApart(inTeams, teamColumn, column))
             .Select(column => columns.Header[column])

@@ -11,19 +11,19 @@ internal static class RosterWords
         "ta teacher editingteacher instructor assistant tutor tutorin grader reader marker observer designer manager admin administrator staff "
         + "professor lecturer faculty builder facilitator dozent dozentin trainer trainerin lehrer lehrerin lehrende lehrperson hiwi");
 
-    private static readonly string[] StaffInChinese = Split("教师 老师 助教 管理员 教師 老師 管理員");
+    private static readonly string[] ChineseStaffStems = Split("教师 老师 助教 管理员 教師 老師 管理員");
 
-    private static readonly string[] Students = Split("student learner participant auditor studier teilnehmer schüler 学生 学员 學生 學員");
+    private static readonly string[] StudentStems = Split("student learner participant auditor studier teilnehmer schüler 学生 学员 學生 學員");
 
     private static readonly string[] NoTeam = Split(
         "tutorial tutorium tut section lab labs class übung uebung ubung seminar recitation session slot td tp "
         + "monday tuesday wednesday thursday friday mon tue wed thu fri montag dienstag mittwoch donnerstag freitag");
 
-    private static readonly string[] Extension = Split("exten verläng prolong prórrog prorog uitstel 延期 延长 延長");
+    private static readonly string[] ExtensionStems = Split("exten verläng prolong prórrog prorog uitstel 延期 延长 延長");
 
-    private static readonly string[] MoreTime = Split("extra accommod nachteil frist grace slip due deadline fällig échéance 延 截止");
+    private static readonly string[] MoreTimeStems = Split("extra accommod nachteil frist grace slip due deadline fällig échéance 延 截止");
 
-    private static readonly string[] OfPoints = Split("credit score point");
+    private static readonly string[] PointStems = Split("credit score point");
 
     private static readonly string[] NoGroup = Split(
         "none na no nogroup nogroups noteam defaultgroup unassigned ungrouped individual solo alone tbd keine keinegruppe keinegruppen ohnegruppe "
@@ -80,7 +80,7 @@ internal static class RosterWords
             + "最后修改时间提交 提交時間 繳交時間 最後修改提交 最後修改的作業"),
     };
 
-    /// <summary>Whether a cell is the label of a row with sums, such as "Total" or "Total: 30".</summary>
+    /// <summary>Whether a cell is the label of a row with sums, such as "Total", "Total: 30" or "共30人", but not the login "sum1".</summary>
     public static bool IsTotal(string cell) => Totals.Contains(string.Concat(Names.Letters(cell).Where(letter => !char.IsDigit(letter))))
         ? !char.IsDigit(cell[^1]) || cell.Any(letter => letter is ' ' or ':' or '：')
         : cell.StartsWith('共') && cell.Any(char.IsDigit);
@@ -89,10 +89,10 @@ internal static class RosterWords
     public static bool IsStaff(string role) =>
         Names.Slug(role).Split('-').Append(Names.Letters(role))
             .Any(word => Staff.Contains(word.Replace("enrollment", "", StringComparison.Ordinal)))
-        || HasAny(role, StaffInChinese);
+        || HasAny(role, ChineseStaffStems);
 
     /// <summary>Whether a role is known to be that of a student.</summary>
-    public static bool IsStudent(string role) => role.Length == 0 || HasAny(role, Students);
+    public static bool IsStudent(string role) => role.Length == 0 || HasAny(role, StudentStems);
 
     /// <summary>Whether a cell says 'none', with a word, a zero or dashes. Any other symbol, such as ✓, may say something else.</summary>
     public static bool IsNone(string cell)
@@ -105,18 +105,18 @@ internal static class RosterWords
     public static bool IsOfUnits(string heading) => Names.Words(heading).Any(Units.Contains);
 
     /// <summary>Whether a cell says that a student has no group.</summary>
-    public static bool IsNoGroup(string cell) => NoGroup.Contains(Names.Letters(cell));
+    public static bool MeansNoGroup(string cell) => NoGroup.Contains(Names.Letters(cell));
 
     /// <summary>Whether a group's name is rather that of a tutorial, or stands for no group.</summary>
-    public static bool IsNoTeam(string group) => group == "0" || group.Contains('班')
+    public static bool SoundsLikeTutorial(string group) => group == "0" || group.Contains('班')
         || (!group.Contains("team", StringComparison.OrdinalIgnoreCase) && Names.Words(group).Any(word => NoTeam.Contains(word.TrimEnd([.. "0123456789"]))));
 
     /// <summary>Whether a group's name may say that its students have no team, as "not in a team yet" does.</summary>
-    public static bool DeniesTeam(string group) => IsNoGroup(group) || Names.Words(group).Any(Denials.Contains);
+    public static bool MayMeanNoTeam(string group) => MeansNoGroup(group) || Names.Words(group).Any(Denials.Contains);
 
     /// <summary>Whether a cell in an unknown column may grant an extension, judging by its heading or its words.</summary>
     public static bool SuggestsExtension(string heading, string cell) =>
-        HasAny($"{heading} {cell}", Extension) || (HasAny(heading, MoreTime) && !HasAny(heading, OfPoints))
+        HasAny($"{heading} {cell}", ExtensionStems) || (HasAny(heading, MoreTimeStems) && !HasAny(heading, PointStems))
         || Remarks.Contains(Names.Letters(heading))
         || Names.Words(cell).Any(word => word is "day" or "days" or "week" or "weeks" or "until");
 

@@ -55,8 +55,8 @@ internal sealed class StudentReader
     // A cell may list all groups of the student, as in 'Tuesday lab, Team 1'. If only one of them may be a team, that one counts.
     private static string GroupIn(string cell)
     {
-        if (cell.Length == 0 || RosterWords.IsNoGroup(cell)) return "";
-        return Array.FindAll(cell.Split(", "), group => !RosterWords.IsNoTeam(group)) is [var team] ? team : cell;
+        if (cell.Length == 0 || RosterWords.MeansNoGroup(cell)) return "";
+        return Array.FindAll(cell.Split(", "), group => !RosterWords.SoundsLikeTutorial(group)) is [var team] ? team : cell;
     }
 
     private void CheckWidth(RosterRow row)

@@ -24,7 +24,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     // These words have other meanings, too, as in 'this week', 'w/ note' or 'Std extension'.
     private static readonly string[] UncertainAnywhere = [.. OneWeek.Split('|'), "周", "週", "d"];
     private static readonly string[] UncertainBeforeWords = ["h", "hr", "std", "min"];
-    private static readonly string[] BeforeUnits = [.. Noun.Split('|'), "in", "en", "extra"];
+    private static readonly string[] WordsThatPrecedeUnits = [.. Noun.Split('|'), "in", "en", "extra"];
 
     /// <summary>Whether the heading itself names <see cref="Unit"/>, so that it is not assumed.</summary>
     public bool NamesUnit { get; private init; }
@@ -41,7 +41,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     /// <summary>Reads a heading.</summary>
     public static ExtensionHeading Read(string heading)
     {
-        string text = Remark().Replace(Spaced(heading), " ");
+        string text = NumberingOrLimit().Replace(Spaced(heading), " ");
         if (OtherDays().IsMatch(text)) return new(Unit: null) { HasOtherDays = true };
 
         var mentions = MentionsIn(text);
@@ -78,7 +78,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         if (before.Any(char.IsAsciiDigit)) return new(unit, IsCertain: false) { IsAmount = true };
 
         bool endsPhrase = after is "" or "(" or ")" or "[" or "]" or ",";
-        bool isWhereUnitsStand = !before.Any(char.IsLetter) || BeforeUnits.Contains(before);
+        bool isWhereUnitsStand = !before.Any(char.IsLetter) || WordsThatPrecedeUnits.Contains(before);
         if (UncertainAnywhere.Contains(word)) return new(unit, IsCertain: endsPhrase && isWhereUnitsStand);
         if (UncertainBeforeWords.Contains(word)) return new(unit, IsCertain: endsPhrase || before == "in");
 
@@ -93,7 +93,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
             from unit in TimeUnit.All
             from name in unit.Words
             where name.Length >= InnerWordLengthMin && word.Contains(name, StringComparison.Ordinal)
-            let isPlural = name[^1] is 's' or 'n' && name != "mins"
+            let isPlural = name[^1] is 's' or 'n' && name != "mins" // As in 'admins'.
             select new Mention(unit, IsCertain: isPlural && word.EndsWith(name, StringComparison.Ordinal));
         return inner.MaxBy(mention => mention.IsCertain);
     }
@@ -121,7 +121,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         + @"|第 ?[0-9一二三四五六七八九十]+ [周週天]|\b(max\.?|maximum|up to|at most|bis zu) [0-9]+ (days?|tagen?|jours?|días?)\b",
         Options,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Remark();
+    private static partial Regex NumberingOrLimit();
 
     // For example, 'working days', 'half days' or 'excl. weekends'.
     [GeneratedRegex(

@@ -17,6 +17,8 @@ namespace Labs.Grader.Classes;
 /// B, C    Raft part 2            yes   It may be the lab's second assignment, with any parts. So may 'Project 2B'.
 /// all     Lab 2A                 yes   A course that grades whole labs has letters for other reasons.
 /// </code>
+/// <para>That is <see cref="MayBeMeantBy"/>, the loose test for a column of scores. <see cref="AreNamedBy"/> is the strict one, after which
+/// a column is no guess. <see cref="ClearlyNamedIn"/> only lists a heading's parts, as for a column of extensions.</para>
 /// </remarks>
 /// <param name="All">The lab's parts, in order.</param>
 /// <param name="Graded">The names of those that the scores are for.</param>
@@ -75,6 +77,7 @@ internal sealed record GradedParts(IReadOnlyList<LabPart> All, IReadOnlyList<str
     // If the whole lab is graded, the letter of 'Lab 2A' is not believed to be a part, but that of 'Raft A' is.
     private string[] BelievedLetters(PartMentions mentions) => !IsWhole || mentions.HasLetterAfterPartWord ? mentions.ByLetter() : [];
 
+    // Whether a name mentions the last graded part, and no part that is not graded.
     private bool AreCoveredBy(string[] mentioned)
     {
         string? lastGraded = All.LastOrDefault(part => Graded.Contains(part.Name))?.Name;

@@ -13,8 +13,8 @@ internal sealed partial class MomentParser(string text, DateOrder order)
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
     private const int LengthMax = 200;
-    private const string Before = "((?<half>上午|下午|晚上|午前|午後) ?)?";
-    private const string After = @"( ?(?<half>[ap])\.? ?m\b\.?)";
+    private const string HalfDayPrefix = "((?<half>上午|下午|晚上|午前|午後) ?)?";
+    private const string AmPmSuffix = @"( ?(?<half>[ap])\.? ?m\b\.?)";
     private const string Uhr = @"( ?Uhr\b)";
 
     private string _rest = Typography.Plain(text);
@@ -142,15 +142,16 @@ internal sealed partial class MomentParser(string text, DateOrder order)
 
     // After a sign, the same digits are an offset.
     [GeneratedRegex(
-        Before + "(?<![0-9:+-]|(UTC|GMT) ?- )(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,][0-9]+)?)?(?![0-9:])"
-        + $"({After}|{Uhr})?",
+        HalfDayPrefix + "(?<![0-9:+-]|(UTC|GMT) ?- )(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,][0-9]+)?)?(?![0-9:])"
+        + $"({AmPmSuffix}|{Uhr})?",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeWithColon();
 
+    // For example, '930pm', '21h30', '9点30分', '21 Uhr' or 'noon'.
     [GeneratedRegex(
-        @"(?<![0-9:+-])((?<hour>[0-9]{1,2}?)\.?(?<minute>[0-9]{2})?" + After + "|(?<hour>[0-9]{1,2})[.h](?<minute>[0-9]{2})(?![0-9])"
-        + Uhr + "?|" + Before + @"(?<hour>[0-9]{1,2})[点點时時]((?<minute>[0-9]{1,2})分?)?|(?<hour>[0-9]{1,2}) Uhr|\b(?<noon>noon)\b)",
+        @"(?<![0-9:+-])((?<hour>[0-9]{1,2}?)\.?(?<minute>[0-9]{2})?" + AmPmSuffix + "|(?<hour>[0-9]{1,2})[.h](?<minute>[0-9]{2})(?![0-9])"
+        + Uhr + "?|" + HalfDayPrefix + @"(?<hour>[0-9]{1,2})[点點时時]((?<minute>[0-9]{1,2})分?)?|(?<hour>[0-9]{1,2}) Uhr|\b(?<noon>noon)\b)",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeWithoutColon();
@@ -170,12 +171,14 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex YearFirst();
 
+    // For example, '15th of October 2026' or '15-Oct-26'.
     [GeneratedRegex(
         @"(?<![0-9])(?<day>[0-9]{1,2})(st|nd|rd|th|er|\.)?[ -]*(de |of )?(?<name>\p{L}+)((\.?,? *(de )?|-)(?<year>[0-9]{4})|-(?<year>[0-9]{2}))(?![0-9])",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DayAndName();
 
+    // For example, 'Oct. 15, 2026'.
     [GeneratedRegex(
         @"(?<name>\p{L}+)\.? +(?<day>[0-9]{1,2})(st|nd|rd|th)?[, ]+(?<year>[0-9]{4})(?![0-9])", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NameAndDay();

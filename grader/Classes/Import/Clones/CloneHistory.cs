@@ -43,6 +43,10 @@ internal sealed class CloneHistory
 
     private IEnumerable<GitCommit> CommitsOfOtherBranches => _commits.Where(commit => !commit.IsInHeadHistory);
 
+    // A tip is a commit that is nobody's parent.
+    private IEnumerable<Snapshot> UnmergedTips => _commits.ExceptBy(_commits.SelectMany(commit => commit.Parents), commit => commit.Id)
+        .Select(SnapshotOf).Where(snapshot => !snapshot.IsInHeadHistory);
+
     /// <summary>Finds the sources of a commit by the start of its id; null unless exactly one commit fits.</summary>
     public Snapshot? Find(string id)
     {
@@ -68,9 +72,7 @@ internal sealed class CloneHistory
             let isSameLine = child.IsInHeadHistory == parent.IsInHeadHistory
             where isSameLine && !periodsById[child.Id].Equals(periodsById[parent.Id])
             select parent;
-        var tips = _commits.ExceptBy(_commits.SelectMany(commit => commit.Parents), commit => commit.Id);
-        var unmergedTips = tips.Select(SnapshotOf).Where(snapshot => !snapshot.IsInHeadHistory);
-        return periodEnds.Select(SnapshotOf).Union(unmergedTips);
+        return periodEnds.Select(SnapshotOf).Union(UnmergedTips);
 
         // A rebase or a squash gives a commit a later date than its work has, so a difference in any of its times ends a period.
         (TPeriod Committed, TPeriod Written, TPeriod Counted) PeriodsOf(GitCommit commit) =>
@@ -132,9 +134,9 @@ internal sealed class CloneHistory
 
     private IEnumerable<GitCommit> ParentsOf(GitCommit commit) => commit.Parents.Select(id => _byId[id]);
 
-    private bool IsChange(GitCommit commit) => ParentsOf(commit).All(parent => parent.Fingerprint != commit.Fingerprint);
+    private bool IntroducesSources(GitCommit commit) => ParentsOf(commit).All(parent => parent.Fingerprint != commit.Fingerprint);
 
-    private bool ChangesLab(GitCommit commit) => commit.HasLab && IsChange(commit);
+    private bool ChangesLab(GitCommit commit) => commit.HasLab && IntroducesSources(commit);
 
     // Whether the checked-out history contains a branch's sources, as after a squash merge. This holds even if the student has reverted the
     // squash since. The restored sources then have their old date, so the branch would wrongly look like later work.
@@ -147,15 +149,18 @@ internal sealed class CloneHistory
 
     private Snapshot NewSnapshot(List<GitCommit> withSameSources, Dictionary<string, DateTimeOffset> latestChanges)
     {
-        var first = withSameSources.Where(IsChange).MinBy(commit => commit.At) ?? withSameSources[^1];
-        bool isMerged = withSameSources.Exists(commit => commit.IsInHeadHistory);
-        return new Snapshot(first, DoubtAbout(first, latestChanges[first.Id]), isMerged ? null : first.Branch);
+        // Some commit always introduces the sources, unless the history is damaged and has a cycle.
+        var first = withSameSources.Where(IntroducesSources).MinBy(commit => commit.At) ?? withSameSources[^1];
+        bool isInHeadHistory = withSameSources.Exists(commit => commit.IsInHeadHistory);
+        return new Snapshot(first, DoubtAbout(first, latestChanges[first.Id]), Branch: isInHeadHistory ? null : first.Branch);
     }
 
     // For each commit, the date of the latest change of the lab that it includes.
     private Dictionary<string, DateTimeOffset> LatestChanges()
     {
         Dictionary<string, DateTimeOffset> latest = [];
+
+        // Other branches build on the checked-out history, so it comes first. The sort is stable, and keeps parents before children.
         var parentsFirst = Enumerable.Reverse(_commits).OrderBy(commit => !commit.IsInHeadHistory);
         foreach (var commit in parentsFirst)
         {

@@ -53,6 +53,7 @@ internal static class CommitGraph
         List<string> files = [];
         foreach (string[] line in git.Run(["-c", "core.quotePath=false", "diff-tree", "--stdin", "-r", "--", .. paths.Pathspecs()], pairs))
         {
+            // Git prints 'EMPTY TREE' for each pair, and then ':000000 MODE ZEROS BLOB A PATH' for each file.
             if (line is [_, var tree])
             {
                 files = [];

@@ -4,7 +4,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>The paths in a clone at which a change of a C# file changes the graded sources.</summary>
 /// <remarks>A list of the graded files would miss a file that was deleted after the deadline.</remarks>
-/// <param name="Folders">The folders of the sources with their subfolders, the lab's own first; an empty path is the whole clone.</param>
+/// <param name="Folders">The folders of the sources with their subfolders, the lab's own first; an empty path is the whole clone. No path
+/// ends in a slash.</param>
 /// <param name="Excluded">The files and folders in them that are not graded, such as the course's tests.</param>
 internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<string> Excluded)
 {
@@ -17,13 +18,15 @@ internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<
     {
         if (graded.Count == 0) return All;
         string[] folders = [.. graded.Select(file => file.Folder).Distinct()];
-        var used = graded.SelectMany(file => WayTo(file.Path)).ToHashSet();
-        var others = sources.Where(path => !used.Contains(path) && WayTo(path).Intersect(folders).Any());
-        return new(folders, [.. others.Select(path => WayTo(path).First(step => !used.Contains(step))).Distinct()]);
+        var gradedAndAbove = graded.SelectMany(file => AncestorsAndSelf(file.Path)).ToHashSet();
+        var others = sources.Where(path => !gradedAndAbove.Contains(path) && AncestorsAndSelf(path).Intersect(folders).Any());
+
+        // For each other file, the outermost folder or file with nothing graded is excluded.
+        return new(folders, [.. others.Select(path => AncestorsAndSelf(path).First(step => !gradedAndAbove.Contains(step))).Distinct()]);
     }
 
     /// <summary>Lists the folders that contain all graded files, the top first.</summary>
-    public IEnumerable<string> CommonFolders() => Folders.Select(WayTo).Aggregate(Enumerable.Intersect);
+    public IEnumerable<string> CommonFolders() => Folders.Select(AncestorsAndSelf).Aggregate(Enumerable.Intersect);
 
     /// <summary>Returns the paths as seen from one of the <see cref="CommonFolders"/>.</summary>
     public GradedPaths Within(string folder)
@@ -43,7 +46,7 @@ internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<
     private static string Escaped(char letter) => letter is '*' or '?' or '[' or '\\' ? $"\\{letter}" : $"{letter}";
 
     // Lists the top, each folder above a file, and the file.
-    private static IEnumerable<string> WayTo(string path)
+    private static IEnumerable<string> AncestorsAndSelf(string path)
     {
         string[] names = path.Split('/');
         return Enumerable.Range(0, names.Length + 1).Select(count => string.Join('/', names.Take(count)));

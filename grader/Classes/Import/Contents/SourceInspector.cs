@@ -11,6 +11,7 @@ namespace Labs.Grader.Classes;
 /// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
 internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
 {
+    // The files of any further folders are only listed, in UngradedFiles.
     private const int FoldersReadMax = 10;
 
     private readonly SourceVersionReader _reader = new(catalog, lab, withReference);
@@ -44,7 +45,8 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
            select new SourceVersion(file.Path) { Refusal = description },
     ];
 
-    // A folder's entries and the files that were read from them are both sorted by path, so they pair up.
+    // A folder's entries and the files that were read from them are both sorted by path, so they pair up. An unreadable folder has no
+    // LabFiles, and so gives no pairs. Two files have the same key if they have the same name and content, apart from line ends.
     private static Dictionary<string, string> KeysByPath(IReadOnlyList<SourceFolder> folders, List<SourceVersion> ofFolders) =>
         folders.Zip(ofFolders, (folder, version) => folder.Files.Zip(version.LabFiles))
             .SelectMany(pairs => pairs)
@@ -58,12 +60,12 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
 
         // Most submissions have one folder with work, and perhaps the course's other folders. Then nothing more is read.
         var soleWork = defaults is [{ IsUnchanged: false } only] && flat.UnreadableArchives.Count == 0 ? only : null;
-        if (soleWork is not null && flat.Files.Count == soleWork.LabFiles.Count && flat.AreInOneFolder)
-            return [soleWork];
+        bool hasNoOtherFile = flat.Files.Count == soleWork?.LabFiles.Count && flat.AreInOneFolder;
+        if (soleWork is not null && hasNoOtherFile) return [soleWork];
 
         var folders = FindFolders(flat);
-        if (soleWork is not null && folders is [var soleFolder] && soleFolder.Files.Count == soleWork.LabFiles.Count)
-            return [soleWork];
+        bool hasNoOtherWork = folders is [var soleFolder] && soleFolder.Files.Count == soleWork?.LabFiles.Count;
+        if (soleWork is not null && hasNoOtherWork) return [soleWork];
 
         if (defaults.Count == 0 && folders.Count == 0)
             return [NotFound() with { IsEmpty = !locator.HasUnread }];
@@ -81,7 +83,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
     {
         var found = locator.Distinct(locator.Find(files));
         var versions = found.Select(sources => _reader.Read(sources, name, files)).DistinctBy(version => version.Hash).ToList();
-        return versions is [var only] ? [only with { IsDefault = true }] : versions;
+        return versions is [var only] ? [only with { IsDefault = true }] : versions.ConvertAll(tied => tied with { IsTied = true });
     }
 
     private IReadOnlyList<SourceFolder> FindFolders(FlatSources flat) =>
@@ -98,7 +100,6 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
             .. all.DistinctBy(version => version.Refusal ?? version.Hash).Select(version => version with
             {
                 HasSeveralFolders = folders.Count > 1,
-                IsTied = defaults.Count > 1 && defaults.Contains(version),
                 UngradedFiles = UngradedFiles(version, folders, keysByPath),
             }),
         ];

@@ -26,7 +26,7 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
             if (sources?.Hash == hash) Write(submission, sources, cancel);
     }
 
-    private static string HashOfAll(UserPath copy) => InputException.OnFileError($"{copy} can't be read", () =>
+    private static string HashOfAllFilesIn(UserPath copy) => InputException.OnFileError($"{copy} can't be read", () =>
     {
         using var files = HandedInFiles.Open(copy);
         return SourceHash.Of(files.Sources.Select(file => new SourceFile(file.Path, file.Read(SubmissionSources.FileBytesMax) ?? [])));
@@ -52,7 +52,7 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
         if (places.SelectMany(Inspect).FirstOrDefault(version => version.Hash == hash) is { } same) return same;
 
         // After a dry run, the batch may get another lab or other models. The same files then have another hash.
-        bool isIntact = Directory.Exists(copy) && HashOfAll(copy) == hash;
+        bool isIntact = Directory.Exists(copy) && HashOfAllFilesIn(copy) == hash;
         return isIntact ? Inspect(copy).FirstOrDefault(version => version.Refusal is null || version.IsEmpty) : null;
 
         IEnumerable<SourceVersion> Inspect(UserPath place) =>

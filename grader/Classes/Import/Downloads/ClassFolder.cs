@@ -3,7 +3,7 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A folder or archive with the submissions of a class: a folder, an archive or some files for each student.</summary>
+/// <summary>Reads a folder or archive with the submissions of a class: a folder, an archive or some files for each student.</summary>
 internal static class ClassFolder
 {
     /// <summary>Lists the submissions, and the entries that are left out.</summary>
@@ -20,14 +20,15 @@ internal static class ClassFolder
         var leftOut = download.LeftOut.ToList();
         var unpacker = new Unpacker(download.ArchivePath, settings.Encoding, results.CopiesFolder);
         var opener = new SubmissionOpener(settings, unpacker, leftOut);
-        var all = Uploads(path, download.Entries, platform, settings, leftOut).GroupBy(upload => upload.Key)
+        var attemptsByAuthor = Uploads(path, download.Entries, platform, settings, leftOut).GroupBy(upload => upload.Key)
             .Select(uploads => Attempts.Of([.. uploads], settings.Decisions, leftOut))
-            .Where(own => own.Count > 0)
+            .Where(attempts => attempts.Count > 0)
             .ToList();
-        if (all.Count == 0) throw new InputException($"{Path.GetFullPath(path)} contains no submissions: no folder and no zip archive");
+        if (attemptsByAuthor.Count == 0)
+            throw new InputException($"{Path.GetFullPath(path)} contains no submissions: no folder and no zip archive");
 
         var entryNames = download.Entries.Select(entry => entry.Name).ToHashSet();
-        var named = SubmissionNames.Of(all, results)
+        var named = SubmissionNames.Of(attemptsByAuthor, results)
             .ToLookup(one => !entryNames.Contains(one.Name) && settings.Decisions.ReasonToIgnore(one.Name) is not null);
         leftOut.AddRange(
             from one in named[true]
@@ -38,11 +39,12 @@ internal static class ClassFolder
         string fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.";
         return new ClassListing(submissions, leftOut, [.. named[true].Select(one => one.Name)], fact, unpacker) { Platform = platform };
 
-        ClassSubmission Open(string name, IReadOnlyList<Upload[]> own)
+        ClassSubmission Open(string name, IReadOnlyList<Upload[]> attempts)
         {
             settings.Cancel.ThrowIfCancellationRequested();
-            var submission = InputException.OnFileError($"{name} in {path} can't be read", () => opener.Open(name, own));
-            return submission is { First.HasSeveralFolders: true } or { First.Refusal: not null } && download.HasClassIn(own[0][0].Entry)
+            var submission = InputException.OnFileError($"{name} in {path} can't be read", () => opener.Open(name, attempts));
+            bool mayBeClass = submission is { First.HasSeveralFolders: true } or { First.Refusal: not null };
+            return mayBeClass && download.HasClassIn(attempts[0][0].Entry)
                 ? submission with { Doubt = "contains the submissions of several students; unpack them into the folder of the class" }
                 : submission;
         }

@@ -7,6 +7,7 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>Copies the code of submissions that have no separate folder, such as those in an archive or several loose files.</summary>
+/// <remarks>Copies are planned first, and only <see cref="Write()"/> makes them. The static methods only list and check files.</remarks>
 /// <param name="archive">The download's archive; null if it is a folder.</param>
 /// <param name="names">The encoding of the names in the archive; null to guess it.</param>
 /// <param name="folder">The folder for the copies.</param>
@@ -33,10 +34,10 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         var used = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (index, upload) in uploads.Index())
         {
-            string own = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
-            if (!used.Add(SafeName.OfPath(own))) own = $"{index}-{own}";
-            int above = upload.Entry.Path.Full.Length;
-            files.AddRange(upload.Entry.Contents().Select(file => (file, SafeName.OfPath(own + file.Path[above..]))));
+            string nameInCopy = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
+            if (!used.Add(SafeName.OfPath(nameInCopy))) nameInCopy = $"{index}-{nameInCopy}";
+            int entryPathLength = upload.Entry.Path.Full.Length;
+            files.AddRange(upload.Entry.Contents().Select(file => (file, SafeName.OfPath(nameInCopy + file.Path[entryPathLength..]))));
         }
 
         return files;

@@ -35,8 +35,8 @@ internal sealed class Authorship
         var teams = new Teams(roster, _directClaimsBySubmission, hasTeams);
         var claims = teams.ClaimsWithTeammates();
 
-        // 2. Drop the submissions that must not compete.
-        var overruled = ReplaceOverruledAndTests(submissions, new Overruling(_directClaimsBySubmission, claims, decisions));
+        // 2. Drop the submissions that must not compete. Step 4 adds more to _replaced, but their claims stay in _claimsByLogin.
+        var overruled = ReplaceOverruledAndTestStudents(submissions, new Overruling(_directClaimsBySubmission, claims, decisions));
         _overruledByChosenSubmission = overruled.ToLookup(loser => loser.Chosen.Name);
         _claimsByLogin = claims.Where(claim => !_replaced.ContainsKey(claim.Submission.Name)).ToLookup(claim => claim.Member.Login);
 
@@ -49,6 +49,8 @@ internal sealed class Authorship
         foreach (var unused in UnusedAmong(submissions, contests)) ReplaceOrAskAbout(unused);
         Submissions = [.. submissions.Where(submission => !_replaced.ContainsKey(submission.Name))];
         _otherSubmissionsByLogin = ListOtherSubmissions();
+
+        // Work is unmatched only if one of these questions holds it back, so this must follow them.
         var unmatched = submissions.Where(IsUnmatchedWork).ToList();
         HasUnmatchedWork = unmatched.Count > 0;
         _workOfStranger = unmatched.Find(submission => !_directClaimsBySubmission.Contains(submission.Name));
@@ -57,8 +59,7 @@ internal sealed class Authorship
         // there is unmatched work, which may be theirs.
         var absent = contests.Where(contest => contest is { Finalists: [], Member.IsEnrolled: true })
             .Select(contest => contest.Member).ToList();
-        var aboutAbsent = HasUnmatchedWork ? null : teams.QuestionAboutUnlistedTeams(absent) ?? AuthorQuestions.AboutMissingFiles(absent);
-        if (aboutAbsent is not null) _questions.Add(aboutAbsent);
+        if (!HasUnmatchedWork) AskAboutAbsent(absent, teams);
         StudentsWithoutWork = ListStudentsWithoutWork(absent);
 
         Notes = [.. NotesOnSharedSubmissions(), .. NotesOnLayout(), .. teams.Notes()];
@@ -95,20 +96,23 @@ internal sealed class Authorship
         [.. WinningClaimsOf(submission).Select(claim => claim.Member)];
 
     /// <summary>Returns the names of the submissions that name a student, and that are replaced or have several authors. The list may
-    /// include the submission that counts for the student. A student's report and <see cref="StoredWork"/> look at these.</summary>
+    /// include the submission that counts for the student. <see cref="ScoreFacts"/> and <see cref="StoredWork"/> look at these.</summary>
     public IEnumerable<string> OtherSubmissionsOf(RosterStudent member) => _otherSubmissionsByLogin[member.Login].Distinct();
 
-    /// <summary>Returns another submission that may have the work of a submission's students; null if there is none.</summary>
+    /// <summary>Returns another submission that may have the work of a submission's students; null if there is none.
+    /// <see cref="CourseRules"/> looks for it if a submission gets nothing.</summary>
     public ClassSubmission? OtherWorkOf(ClassSubmission submission)
     {
-        var possible = ClaimsOfUndecidedStudents(submission).SelectMany(claims => claims
-            .Where(claim => claim.Kind is ClaimKind.Shared or ClaimKind.Guess)
-            .Select(claim => claim.Submission)
-            .Append(_workOfStranger));
-        return possible.FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
+        return ClaimsOfUndecidedStudents(submission).SelectMany(PossibleWorkOfStudent)
+            .FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
+
+        // A stranger's work may be that of any student whom no decision names.
+        IEnumerable<ClassSubmission?> PossibleWorkOfStudent(IEnumerable<Claim> claims) => claims
+            .Where(claim => claim.Kind is ClaimKind.Shared or ClaimKind.Guess).Select(claim => claim.Submission).Append(_workOfStranger);
     }
 
-    /// <summary>Returns a submission, and those in which other members of its team have handed in the same sources.</summary>
+    /// <summary>Returns a submission, and those in which other members of its team have handed in the same sources. <see cref="TeamTimes"/>
+    /// compares their times.</summary>
     public IEnumerable<ClassSubmission> CopiesOf(ClassSubmission submission)
     {
         var copies =
@@ -127,7 +131,7 @@ internal sealed class Authorship
     private IEnumerable<IEnumerable<Claim>> ClaimsOfUndecidedStudents(ClassSubmission submission) =>
         WinningClaimsOf(submission).Where(winner => winner.Kind != ClaimKind.Decided).Select(winner => _claimsByLogin[winner.Member.Login]);
 
-    private List<OverruledSubmission> ReplaceOverruledAndTests(IEnumerable<ClassSubmission> submissions, Overruling overruling)
+    private List<OverruledSubmission> ReplaceOverruledAndTestStudents(IEnumerable<ClassSubmission> submissions, Overruling overruling)
     {
         List<OverruledSubmission> overruled = [];
         foreach (var submission in submissions)
@@ -170,6 +174,12 @@ internal sealed class Authorship
             _replaced[unused.Name] = "it contains no work, and the student or the team has another submission";
         else if (Roster.Members.Count > 0 || unused.Doubt is not null)
             AskAboutSubmissions(AuthorQuestions.AboutUnused(unused, [.. _directClaimsBySubmission[unused.Name]]));
+    }
+
+    private void AskAboutAbsent(List<RosterStudent> absent, Teams teams)
+    {
+        var question = teams.QuestionAboutUnlistedTeams(absent) ?? AuthorQuestions.AboutMissingFiles(absent);
+        if (question is not null) _questions.Add(question);
     }
 
     // The question holds back only those of its submissions that count for nobody yet.

@@ -16,6 +16,9 @@ internal sealed record Claim(ClassSubmission Submission, RosterStudent Member, C
     /// logins.</summary>
     public Person? Author { get; init; }
 
+    /// <summary>Whether the submission is named after the student's group, as 'raft-team-7' is.</summary>
+    public bool IsOfNamedGroup => Kind == ClaimKind.Shared && Author is null;
+
     /// <summary>Whether the instructor has written 'counts' beside the submission, which then holds for the student's team, too.</summary>
     public bool IsChosen { get; init; }
 

@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 internal sealed class GroupJudge
 {
     /// <summary>A larger group is no team. With <c>--teams yes</c>, it is a doubtful one.</summary>
-    public const int TeamSizeMax = 8;
+    private const int TeamSizeMax = 8;
 
     // Up to this size, the size is never a reason for doubt.
     private const int UndoubtedSizeMax = 4;
@@ -39,6 +39,9 @@ internal sealed class GroupJudge
     // With --teams yes, a team may be up to twice as large as the usual group.
     private int SizeWithoutDoubt =>
         _option == TeamsOption.Yes ? Math.Clamp(2 * _medianSize, UndoubtedSizeMax, TeamSizeMax) : UndoubtedSizeMax;
+
+    /// <summary>The test for a group after which a folder is named. It ignores the weaker signs of <see cref="SignOfTutorial"/>.</summary>
+    public static bool HasSizeOrNameOfTutorial(string name, int size) => size > TeamSizeMax || RosterWords.SoundsLikeTutorial(name);
 
     /// <summary>Whether two members of a group have handed in different work under their own names.</summary>
     public bool HasDifferentWork(string groupName) => _slugsWithDifferentWork.Contains(Names.Slug(groupName));
@@ -102,8 +105,8 @@ internal sealed class GroupJudge
     // With --teams yes, a word such as 'group' outweighs one that suggests a tutorial, as in 'Lab group 3'.
     private bool SoundsLikeTeam(string name)
     {
-        if (RosterWords.DeniesTeam(name)) return false;
-        return !RosterWords.IsNoTeam(name) || (_option == TeamsOption.Yes && Names.IsOfGroup(name));
+        if (RosterWords.MayMeanNoTeam(name)) return false;
+        return !RosterWords.SoundsLikeTutorial(name) || (_option == TeamsOption.Yes && Names.IsOfGroup(name));
     }
 }
 

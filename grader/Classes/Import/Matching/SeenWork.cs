@@ -6,7 +6,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Remembers in which round a results folder first saw each version, and which round each answer is about.</summary>
 /// <remarks>A run that finds new versions begins a new round. An answer is about the last round before it is first read, because the
-/// instructor may answer, then download new work, and only then resume.</remarks>
+/// instructor may answer, then download new work, and only then resume. The file has a row for a submission's new versions in each round,
+/// and a row for each answer.</remarks>
 internal sealed class SeenWork
 {
     private const int KeyLength = 12;
@@ -21,10 +22,10 @@ internal sealed class SeenWork
     public static SeenWork None { get; } = new();
 
     /// <summary>Makes the record of a folder that has seen some sources in its first round.</summary>
-    public static SeenWork Of(IEnumerable<(string Submission, string Sources)> versions)
+    public static SeenWork Of(IEnumerable<(string Submission, string Fingerprint)> versions)
     {
         var seen = new SeenWork { _lastRound = 1 };
-        foreach (var (submission, sources) in versions) seen._versions[(submission.Trim(), KeyOf(sources))] = 1;
+        foreach (var (submission, fingerprint) in versions) seen._versions[(submission.Trim(), KeyOf(fingerprint))] = 1;
         return seen;
     }
 
@@ -55,8 +56,8 @@ internal sealed class SeenWork
     }
 
     /// <summary>Returns the round in which some sources of a submission were first seen.</summary>
-    public int RoundOf(string submission, string sources) =>
-        _versions.GetValueOrDefault((submission.Trim(), KeyOf(sources)), _lastRound + 1);
+    public int RoundOf(string submission, string fingerprint) =>
+        _versions.GetValueOrDefault((submission.Trim(), KeyOf(fingerprint)), _lastRound + 1);
 
     /// <summary>Whether an earlier run has seen a version of a submission.</summary>
     public bool Has(string submission, SubmittedVersion version) => RoundOf(submission, version.Fingerprint) <= _lastRound;
@@ -64,6 +65,7 @@ internal sealed class SeenWork
     /// <summary>Returns the round that an answer is about. One more row with the same name renews the answer.</summary>
     public int RoundOf(Decision answer)
     {
+        // A new or renewed answer is about the last round.
         var (rows, round) = _answers.GetValueOrDefault(answer.Submission);
         return answer.ChoiceRows <= rows ? round : Math.Max(_lastRound, 1);
     }
@@ -74,8 +76,8 @@ internal sealed class SeenWork
         var versions = new Dictionary<(string Submission, string Key), int>(_versions);
         foreach (var submission in submissions)
         {
-            foreach (string sources in submission.Versions.SelectMany(version => version.ListFingerprints()))
-                versions.TryAdd((submission.Name.Trim(), KeyOf(sources)), _lastRound + 1);
+            foreach (string fingerprint in submission.Versions.SelectMany(version => version.ListFingerprints()))
+                versions.TryAdd((submission.Name.Trim(), KeyOf(fingerprint)), _lastRound + 1);
         }
 
         var ofVersions =
@@ -89,5 +91,5 @@ internal sealed class SeenWork
         return "\uFEFF" + CsvFile.Write(ofVersions.Concat(ofAnswers).Prepend(Header).Select(row => row.Select(CsvFile.Plain)));
     }
 
-    private static string KeyOf(string sources) => SourceHash.Of([SourceFile.OfText("", sources)])[..KeyLength];
+    private static string KeyOf(string fingerprint) => SourceHash.Of([SourceFile.OfText("", fingerprint)])[..KeyLength];
 }

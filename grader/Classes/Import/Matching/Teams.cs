@@ -72,11 +72,11 @@ internal sealed class Teams
     {
         // If the submission is named after the group, each member has a direct claim already.
         var group = _roster.Group(claim.Member.Group);
-        bool isNamedAfterGroup = claim is { Kind: ClaimKind.Shared, Author: null };
-        if (isNamedAfterGroup) return [WeakenIfNoTeam(claim, group)];
+        if (claim.IsOfNamedGroup) return [WeakenIfNoTeam(claim, group)];
         if (group.Count < 2 || !_judge.MayBeTeam(group)) return [claim];
 
-        // The author gets a teammate's claim, too. It records whether the team has one score.
+        // The author gets a teammate's claim, too. It records whether the team has one score, so that a member's own work competes with the
+        // others', instead of coming first.
         string? doubt = _judge.DoubtAbout(group);
         return group.Select(mate => ClaimOfTeammate(mate, claim, doubt)).Prepend(claim);
     }
@@ -92,6 +92,7 @@ internal sealed class Teams
 
         if (AreSeparatedBySections(mate, author))
         {
+            // With --teams yes, the two still need one score, unless the name stands for a separate team in each section.
             return new(submission, mate, ClaimKind.DoubtfulTeammate)
             {
                 Doubt = $"{UnclearTeam(author.Group)}: {SeveralSections}",
@@ -99,6 +100,8 @@ internal sealed class Teams
             };
         }
 
+        // The instructor's 'counts' holds for the whole team. Without --teams yes, one score is required only if the members' work differs,
+        // so that the instructor chooses between their versions.
         return new(submission, mate, direct.IsChosen ? ClaimKind.Decided : ClaimKind.Teammate)
         {
             By = $"teammate of {author.Login}",
@@ -125,8 +128,7 @@ internal sealed class Teams
 
         // A platform names a submission after a group only if the group has handed it in, but a folder may be that of a tutorial.
         bool isFolderName = claim.Submission.Authors[0].HasUntypedId;
-        bool looksLikeTutorial = group.Count > GroupJudge.TeamSizeMax || RosterWords.IsNoTeam(name);
-        return _option == TeamsOption.NotGiven && isFolderName && looksLikeTutorial
+        return _option == TeamsOption.NotGiven && isFolderName && GroupJudge.HasSizeOrNameOfTutorial(name, group.Count)
             ? claim with { Kind = ClaimKind.DoubtfulTeammate, Doubt = UnclearTeam(name) }
             : claim;
     }

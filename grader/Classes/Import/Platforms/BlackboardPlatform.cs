@@ -57,6 +57,8 @@ internal sealed partial record BlackboardPlatform()
                 .Where(title => title.EndsWith('_')
                     && heads.All(head => head.Length > title.Length && head.StartsWith(title, StringComparison.Ordinal))),
         ];
+
+        // Without a receipt, the title that leaves the most known users wins, and then the longest.
         return fromReceipts.FirstOrDefault(titles.Contains)
             ?? titles.OrderBy(title => heads.Count(head => roster.Knows(head[title.Length..]))).LastOrDefault()
             ?? "";
@@ -79,6 +81,7 @@ internal sealed partial record BlackboardPlatform()
         return (line[..^(user.Length + 1)].TrimEnd('(').Split([':', '：'], 2)[^1].Trim(), user);
     }
 
+    // The head is TITLE_USER, such as 'Lab 2_arivera'. A receipt's name ends in '.txt' after the time, and a file's in '_lab.zip'.
     [GeneratedRegex(
         @"^(?<head>.+?_.+?)_(?<word>[\p{L} ]+)_(?<time>[0-9]{4}(-[0-9]{2}){5})(_(?<file>.+)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,

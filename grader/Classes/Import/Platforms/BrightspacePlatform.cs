@@ -41,6 +41,7 @@ internal sealed partial record BrightspacePlatform()
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => Form().IsMatch(entry.Name));
 
+    // Finds the time in 'Oct 15, 2026 1024 PM', so that it can become '10:24 PM'.
     [GeneratedRegex(
         "(?<=20[0-9]{2}.* )(?<hour>[0-9]{1,2})[_ ]?(?<minute>[0-9]{2})(?=( [AP]M)?$)",
         RegexOptions.ExplicitCapture,

@@ -17,16 +17,16 @@ internal sealed partial record MoodlePlatform() : Platform("moodle", "a download
     {
         var names = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups)).Where(name => name.Groups[0].Success).ToList();
         string[] authors = [.. names.DistinctBy(name => name.Groups["key"].Value).Select(name => name.Groups["who"].Value)];
-        bool areAllSame = authors.Length > 2 && authors.Distinct().Count() == 1;
-        bool haveGroups = authors.All(author => author.Contains('-'))
+        bool haveOneNameForAll = authors.Length > 2 && authors.Distinct().Count() == 1;
+        bool haveGroupPrefixes = authors.All(author => author.Contains('-'))
             && authors.CountBy(author => author.Split('-')[0]).Any(group => group.Value > 1);
         foreach (var (entry, parts) in names)
         {
             string who = parts["who"].Value, file = parts["file"].Value;
             bool isLoose = file.Length > 0 && !entry.IsFolder;
-            string name = areAllSame || MoodleParticipant.IsWord(who.Split('-')[^1])
+            string name = haveOneNameForAll || MoodleParticipant.IsWord(who.Split('-')[^1])
                 ? ""
-                : haveGroups ? MemberIn(who, settings.Roster) : who;
+                : haveGroupPrefixes ? MemberIn(who, settings.Roster) : who;
             // A group's number may be some participant's, too.
             bool isGroup = settings.Roster.Group(who).Count > 0 && settings.Roster.Index.Find(new Person(who, [])).Rows.Count == 0;
             var author = new Person(name, isGroup ? [] : [new(IdKind.Moodle, parts["id"].Value)]);

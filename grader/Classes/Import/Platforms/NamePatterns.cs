@@ -34,7 +34,8 @@ internal sealed partial class NamePatterns
         }
     }
 
-    /// <summary>Returns the longest part of a name that a pattern shows to be its author; the whole name if there is none.</summary>
+    /// <summary>Returns the longest part of a name that a pattern shows to be its author; the whole name if there is none, or if it doesn't
+    /// contain all other such parts.</summary>
     public string AuthorIn(string name)
     {
         string[] authors = [.. _readings[name].Where(reading => _accepted.Contains(reading.Pattern)).Select(reading => reading.Author)];

@@ -29,16 +29,19 @@ internal static class OverrideAssigner
 
         // An attempt that Canvas shows as on time needs no override, so the time is then meant for the latest attempt.
         bool isNeedlessForFirst = time is not null && submission.First.IsLate == false;
-        var defaultVersion = isNeedlessForFirst ? submission.Versions.OrderBy(version => version.AttemptsAgo).First() : submission.First;
-        var defaultFirst = submission.Versions.Prepend(defaultVersion).ToList();
+        var presumedRecipient = isNeedlessForFirst ? submission.Versions.MinBy(version => version.AttemptsAgo)! : submission.First;
+        var presumedRow = new SubmissionRow(submission.Name, time, Target: null, presumedRecipient);
 
         // The commits of a clone have their own rows.
-        bool isTimedByCommits = defaultVersion is { Git: not null, IsTimedByDownload: false };
-        var target = isTimedByCommits
-            ? null
-            : settings.FindOverrideTarget(submission.Name, [.. defaultFirst.Select(version => version.Hash)]);
-        var recipient = target is null ? defaultVersion : defaultFirst.Find(version => version.Hash == target.Hash);
-        return new SubmissionRow(submission.Name, time, target, recipient);
+        if (presumedRecipient is { Git: not null, IsTimedByDownload: false }) return presumedRow;
+
+        // The finder takes the first hash for its default version. It returns null if it leaves the override to that version.
+        var presumedFirst = submission.Versions.Prepend(presumedRecipient).ToList();
+        var target = settings.FindOverrideTarget(submission.Name, [.. presumedFirst.Select(version => version.Hash)]);
+        if (target is null) return presumedRow;
+
+        // There is no recipient if the download has lost the target's attempt.
+        return presumedRow with { Target = target, Recipient = presumedFirst.Find(version => version.Hash == target.Hash) };
     }
 
     private static SubmittedVersion WithOverride(SubmittedVersion version, SubmissionRow row, Decisions decisions)
@@ -63,7 +66,7 @@ internal static class OverrideAssigner
 
     /// <summary>The row for the whole submission, and the attempt that it is for.</summary>
     /// <param name="Time">The row's override; null if there is none.</param>
-    /// <param name="Target">Null if the override is left to the default version.</param>
+    /// <param name="Target">The sources that the override was found to be for; null if the recipient is only presumed.</param>
     /// <param name="Recipient">A version of the attempt that the row is for; null if the download has lost that attempt.</param>
     private sealed record SubmissionRow(string Name, Moment? Time, OverrideTarget? Target, SubmittedVersion? Recipient);
 }

@@ -77,7 +77,7 @@ internal sealed class SubmissionOpener(ImportSettings settings, Unpacker unpacke
         return version with
         {
             Git = onDisk.IsClone ? new(onDisk.ReadClone) : null,
-            HasChanged = onDisk.HasChanged,
+            CheckIfChanged = onDisk.HasChanged,
         };
     }
 

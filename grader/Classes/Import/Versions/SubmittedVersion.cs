@@ -10,8 +10,8 @@ namespace Labs.Grader.Classes;
 /// <see cref="StoredWork"/> supplies the work that an earlier run has seen (<see cref="Recorded"/>). The facts about the sources are
 /// inherited from <see cref="Inspection"/>.</para>
 /// <para>A version only carries times, and <see cref="VersionTimes"/> weighs them. A time override replaces all other evidence;
-/// <see cref="VersionOverrides"/> decides which override applies. Without one, the roster's time comes first, then At, then a receipt's
-/// time, and last the commit's date in Git.</para>
+/// <see cref="VersionOverrides"/> decides which override applies. Without one, the roster's time comes first, then <see cref="At"/>, then a
+/// receipt's time, and last the commit's date in Git.</para>
 /// </remarks>
 internal sealed record SubmittedVersion : Inspection
 {
@@ -22,7 +22,8 @@ internal sealed record SubmittedVersion : Inspection
     public SubmittedVersion(string label, UserPath path, Inspection? found = null)
         : base(found ?? new Inspection()) => (Label, Path) = (label, path);
 
-    // Its names.
+    // Its names. For example: the label 'lab.zip', the hash '3f2a91c...', and the lasting name 'lab.zip~3f2a91c'. The hash is also the
+    // result's key and, except for a commit, the fingerprint.
 
     /// <summary>The name for messages and decisions: <c>lab.zip</c>, or <c>lab.zip/old</c> if the attempt has several versions.</summary>
     public string Label { get; }
@@ -32,10 +33,10 @@ internal sealed record SubmittedVersion : Inspection
     public string LastingName => Recorded is { IsGone: true } ? Label : NameWithHash(Label, Hash);
 
     /// <summary>The key of its result: the hash, which equal sources share, or the label if the sources were not read.</summary>
-    public string Key => Hash.Length > 0 ? Hash : Label;
+    public string ResultKey => Hash.Length > 0 ? Hash : Label;
 
     /// <summary>Identifies the sources in <see cref="SeenWork"/>. Unlike the hash, a commit has it without being opened.</summary>
-    public string Fingerprint => Git?.Value.Snapshot?.Fingerprint ?? Key;
+    public string Fingerprint => Git?.Value.Snapshot?.Fingerprint ?? ResultKey;
 
     // Where it comes from.
 
@@ -52,9 +53,10 @@ internal sealed record SubmittedVersion : Inspection
     public IEnumerable<string> Entries => Uploads.Select(upload => upload.Entry.Name);
 
     /// <summary>Reads a student's own folder or archive again, and returns whether it now lacks these sources.</summary>
-    public Func<bool> HasChanged { get; init; } = () => false;
+    public Func<bool> CheckIfChanged { get; init; } = () => false;
 
-    /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
+    /// <summary>The state of the clone; null if the sources are not in a clone. The first use of its value starts Git, also through
+    /// <see cref="Fingerprint"/> or <see cref="IsCloneWithoutLab"/>.</summary>
     public Lazy<CloneState>? Git { get; init; }
 
     /// <summary>Whether the sources are from a commit that is not checked out.</summary>
@@ -89,9 +91,11 @@ internal sealed record SubmittedVersion : Inspection
     public OverrideKind OverrideKind { get; init; }
 
     /// <summary>The override in the submission's row, if its target is an attempt that the download has lost; null for most.</summary>
+    /// <remarks>It doesn't apply to this version. <see cref="TimeDoubts"/> uses it to ask about the version's time.</remarks>
     public Moment? OverrideOfReplaced { get; init; }
 
     /// <summary>Whether an override needs a row such as <c>lab.zip</c>, because the row <c>ana</c> is for another attempt.</summary>
+    /// <remarks><see cref="VersionOverrides"/> and <see cref="VersionTimes"/> use it to name the row for this version's time.</remarks>
     public bool OverrideNeedsOwnRow { get; init; }
 
     /// <summary>Returns a name such as <c>lab.zip~3f2a91c</c>.</summary>
@@ -107,10 +111,12 @@ internal sealed record SubmittedVersion : Inspection
         return ofCommits.Prepend(Fingerprint);
     }
 
-    /// <summary>Whether a result is for these sources. Older releases had other hashes for them, and 1.0.0 sometimes had none.</summary>
+    /// <summary>Whether a result is for these sources. Releases before 1.2.0 had other hashes, and 1.0.0 sometimes had none.</summary>
     public bool IsSourceOf(LabResult result)
     {
         if (result.SubmissionHash == Hash) return true;
+
+        // Those releases never graded a commit that was not checked out.
         if (IsOtherCommit || result.Framework == Release.Current) return false;
         return LacksHash(result) || (Refusal is null && SourceHash.Former(Files).Contains(result.SubmissionHash));
     }

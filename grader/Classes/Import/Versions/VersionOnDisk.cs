@@ -21,7 +21,7 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
 
     private GradedPaths Paths => version.Paths.Within(_root ?? "");
 
-    /// <inheritdoc cref="SubmittedVersion.HasChanged"/>
+    /// <inheritdoc cref="SubmittedVersion.CheckIfChanged"/>
     public bool HasChanged() => settings.Inspector is { } inspector && version.Hash.Length > 0
         && !inspector.Inspect(entry.Name, entry.OpenOnDisk).Any(now => now.Hash == version.Hash);
 

@@ -70,7 +70,7 @@ internal static class CandidateAttempts
     private static bool IsEarlier(WorkVersion attempt, WorkVersion than) => attempt.Open().AttemptsAgo > than.Open().AttemptsAgo;
 
     private static bool IsOtherWork(WorkVersion attempt, WorkVersion target) =>
-        attempt.Open() is { MayHaveWork: true, Refusal: null } && attempt.Open().Key != target.Open().Key;
+        attempt.Open() is { MayHaveWork: true, Refusal: null } && attempt.Open().ResultKey != target.Open().ResultKey;
 
     private static bool IsPostponed(WorkVersion target) => target.Lateness.Version.OverrideKind == OverrideKind.Postponement;
 

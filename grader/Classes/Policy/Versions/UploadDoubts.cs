@@ -18,7 +18,7 @@ internal static class UploadDoubts
 
         // The same sources can only lose by being handed in again.
         bool isSameAttempt = other.Open().AttemptsAgo == latest.Open().AttemptsAgo;
-        if (!isSameAttempt && other.Open().Key == latest.Open().Key)
+        if (!isSameAttempt && other.Open().ResultKey == latest.Open().ResultKey)
         {
             int score = latest.Grade().Score;
             return other.Lateness.ScoreOf(score, lateDays) > latest.Lateness.ScoreOf(score, lateDays);

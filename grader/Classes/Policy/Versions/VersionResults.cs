@@ -22,9 +22,9 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
     /// <summary>Grades a version on the first call, which counts towards the limit of commits.</summary>
     public VersionGrade Grade(SubmittedVersion version)
     {
-        if (Recall(version).Stage == VersionStage.NotGradedYet && !_fetched.ContainsKey(version.Key))
+        if (Recall(version).Stage == VersionStage.NotGradedYet && !_fetched.ContainsKey(version.ResultKey))
         {
-            _fetched[version.Key] = grade(version);
+            _fetched[version.ResultKey] = grade(version);
             if (version.IsOtherCommit) _commits++;
         }
 
@@ -34,7 +34,7 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
     /// <summary>Grades a version on the first call, however many commits have been graded.</summary>
     public void GradeWithoutLimit(SubmittedVersion version)
     {
-        if (Recall(version).IsUngraded && !_fetched.ContainsKey(version.Key)) _fetched[version.Key] = grade(version);
+        if (Recall(version).IsUngraded && !_fetched.ContainsKey(version.ResultKey)) _fetched[version.ResultKey] = grade(version);
     }
 
     /// <summary>Returns what is known about a version so far, and grades nothing.</summary>
@@ -46,10 +46,10 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
         if (version.Refusal is not null)
             return new VersionGrade(VersionStage.Unreadable, maxScore, maxScore);
 
-        if (_fetched.GetValueOrDefault(version.Key) is { } result)
+        if (_fetched.GetValueOrDefault(version.ResultKey) is { } result)
             return new VersionGrade(result.Refusal is null ? VersionStage.Graded : VersionStage.Refused, result.Score, result.MaxScore);
 
-        bool isBeyondLimit = version.IsOtherCommit && _commits >= CommitsMax && !_fetched.ContainsKey(version.Key);
+        bool isBeyondLimit = version.IsOtherCommit && _commits >= CommitsMax && !_fetched.ContainsKey(version.ResultKey);
         return new VersionGrade(isBeyondLimit ? VersionStage.BeyondLimit : VersionStage.NotGradedYet, maxScore, maxScore);
     }
 }

@@ -104,7 +104,7 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     // These few are graded however many commits have competed before.
     private static List<WorkVersion> GradeFirst(IEnumerable<WorkVersion> commits, int count)
     {
-        var first = commits.Where(commit => commit.Open().MayHaveWork).DistinctBy(commit => commit.Open().Key).Take(count).ToList();
+        var first = commits.Where(commit => commit.Open().MayHaveWork).DistinctBy(commit => commit.Open().ResultKey).Take(count).ToList();
         foreach (var commit in first) commit.GradeWithoutLimit();
         return first;
     }

@@ -181,7 +181,7 @@ internal static class VersionText
     private static string HowFar(List<WorkVersion> tried)
     {
         List<string> places = [];
-        var earlier = tried.Where(commit => commit.Branch is null).DistinctBy(commit => commit.Open().Key).ToList();
+        var earlier = tried.Where(commit => commit.Branch is null).DistinctBy(commit => commit.Open().ResultKey).ToList();
         if (earlier.MinBy(commit => commit.Lateness.At) is { } oldest)
             places.Add($"{Count(earlier.Count, "earlier commit")}, back to {Describe(oldest)}");
 

@@ -36,7 +36,7 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     public SubmittedVersion Open() => _opened.Value;
 
     /// <summary>Returns its <see cref="SubmittedVersion.Fingerprint"/>, without opening a commit.</summary>
-    public string Fingerprint() => Git?.Snapshot?.Fingerprint ?? Open().Key;
+    public string Fingerprint() => Git?.Snapshot?.Fingerprint ?? Open().ResultKey;
 
     /// <summary>Returns the most points that any work of its time could get. This needs neither its sources nor its result.</summary>
     public decimal Ceiling(int lateDays) => lateness.HighestScoreOf(results.MaxScore, lateDays);

@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// <remarks>Blackboard finds a student by the user name, and a column by the number after the bar in its heading.</remarks>
 internal sealed partial class BlackboardSheet : GradeSheet
 {
-    private static readonly string[] OtherDisplays =
+    private static readonly string[] DisplaysWithoutPoints =
         ["Percentage", "Letter", "Complete/Incomplete", "Text", "Prozentsatz", "Porcentaje", "Pourcentage", "百分比"];
 
     private readonly int? _lastName;
@@ -60,7 +60,7 @@ internal sealed partial class BlackboardSheet : GradeSheet
     public override void Check(string path, GradeColumn assignment)
     {
         string display = Assignment().Match(assignment.Heading).Groups["display"].Value.Trim();
-        if (!OtherDisplays.Contains(display, StringComparer.OrdinalIgnoreCase)) return;
+        if (!DisplaysWithoutPoints.Contains(display, StringComparer.OrdinalIgnoreCase)) return;
         throw new InputException(
             $"{path}: the column '{PlainText.Line(assignment.Name.Trim())}' shows '{display}', not points; make it show the score, then download the file again");
     }
@@ -74,6 +74,7 @@ internal sealed partial class BlackboardSheet : GradeSheet
         var points => points,
     };
 
+    // For example, 'Raft [Total Pts: 100 Score] |4711'.
     [GeneratedRegex(
         @"^(?<name>.*?)(\[[^\[\]:：]*[:：]\s*(?<total>[^0-9\[\]]*)(?<points>[0-9][0-9.,]*)(?<display>[^\[\]]*)\])?\s*\|(?<id>[0-9]+)$",
         RegexOptions.ExplicitCapture,

@@ -53,12 +53,13 @@ internal sealed partial class BrightspaceSheet : GradeSheet
             ? sheet
             : null;
 
-    // A row of totals has neither mark.
+    // A student's row has a '#' in the end-of-line column or before the first id; a row of totals has neither.
     public override bool IsStudent(TableRow row) => _end is not { } end || row[end].Trim() == "#" || row[_ids[0].Column].StartsWith('#');
 
     public override IEnumerable<int> Kept(GradeColumn assignment) =>
         _ids.Select(id => (int?)id.Column).Append(assignment.Index).Append(_end).OfType<int>();
 
+    // For example, 'Raft Points Grade <Numeric MaxPoints:30>'. All after the name is optional, so any heading matches.
     [GeneratedRegex(
         $@"^(?<name>.*?)(?<english> {PointsGrade})?\s*(<[^<>:]*:\s*(?<points>[0-9][0-9.,]*)[^<>]*>)?$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
