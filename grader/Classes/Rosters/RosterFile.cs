@@ -82,14 +82,15 @@ internal static class RosterFile
         return [.. lines.GroupBy(line => line.Student.Login, StringComparer.OrdinalIgnoreCase).Select(ofStudent => ofStudent.ToArray())];
     }
 
-    // Without a login, ana@a.edu is called 'ana'. But if another row is ana@b.edu, or has the login 'ana', she gets her whole address.
+    // Without a login, ana@a.edu is called 'ana'. But if another row is ana@b.edu or Ana@a.edu, or has the login 'ana', she gets her whole
+    // address.
     private static IEnumerable<string> LoginsOf(RosterRow[] rows)
     {
-        var addressesByLogin = rows.ToLookup(
-            row => row.Login(), row => AddressInPlaceOfLogin(row)?.ToLowerInvariant(), StringComparer.OrdinalIgnoreCase);
+        var ownersByLogin = rows.Select(row => (Login: row.Login(), Address: AddressInPlaceOfLogin(row)?.ToLowerInvariant()))
+            .Distinct().ToLookup(owner => owner.Login, StringComparer.OrdinalIgnoreCase);
         return rows.Select(row => AddressInPlaceOfLogin(row) is { } address && IsShared(row.Login()) ? address : row.Login());
 
-        bool IsShared(string login) => addressesByLogin[login].Distinct().Count() > 1;
+        bool IsShared(string login) => ownersByLogin[login].Count() > 1;
     }
 
     private static string? AddressInPlaceOfLogin(RosterRow row) =>

@@ -34,6 +34,7 @@ public sealed class RosterTests
     [TestCase("Prénom;Nom;Numéro étudiant;Adresse e-mail\nInès;Martel;901;ines@example.edu", "ines|Inès Martel|901||")]
     [TestCase("Nombre,Apellido(s),Correo\nAna,Rivera,ana@example.edu", "ana|Ana Rivera|||")]
     [TestCase("login,section\nana,Mo\nANA,Tu", "ana|ana||Mo, Tu|")]
+    [TestCase("name,email,section\nAna Lima,Ana@a.edu,Mon\nAna Lima,ana@a.edu,Tue", "Ana@a.edu|Ana Lima||Mon, Tue|")]
     public void The_tables_of_platforms_and_registrars_are_read(string table, string student) => Assert.That(
         Read(table).Members.Select(member => $"{member.Login}|{member.Name}|{(member.Numbers is [var first, ..] ? first : "")}|{member.Section}|{member.Group}"),
         Is.EqualTo(new[] { student }));
