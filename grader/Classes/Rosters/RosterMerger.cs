@@ -27,9 +27,10 @@ internal sealed class RosterMerger
     public Roster Merge()
     {
         var added = UnpairedRowsAsStudents();
+        var duplicatesByLogin = added.ToLookup(row => row.PossibleDuplicate?.Login);
         var paired = _pairedRowsByLogin.Select(pair => new LeftOut(pair.Value.Place, $"it adds ids to {pair.Key}") { IsRoutine = true });
         var note = NameList.Note("In the grade file, but not on the roster", added.Where(row => !row.IsTest).Select(row => row.Label));
-        return new Roster([.. _roster.Members.Select(student => Updated(student, added)), .. added])
+        return new Roster([.. _roster.Members.Select(student => Updated(student, duplicatesByLogin)), .. added])
         {
             ListsAllGroups = _roster.HasGroups ? _roster.ListsAllGroups : _gradeFile.ListsAllGroups,
             LeftOut = [.. _roster.LeftOut, .. _gradeFile.LeftOut, .. paired],
@@ -74,10 +75,10 @@ internal sealed class RosterMerger
         return (unpaired.Login, $"it is not clear whether {row.Place} and {unpaired.Place} are the same student");
     }
 
-    private RosterStudent Updated(RosterStudent student, List<RosterStudent> added)
+    private RosterStudent Updated(RosterStudent student, ILookup<string?, RosterStudent> duplicatesByLogin)
     {
         if (_pairedRowsByLogin.TryGetValue(student.Login, out var row)) return WithRow(student, row);
-        var duplicate = added.Find(other => other.PossibleDuplicate?.Login == student.Login);
+        var duplicate = duplicatesByLogin[student.Login].FirstOrDefault();
         return duplicate?.PossibleDuplicate is { } mark ? student with { PossibleDuplicate = (duplicate.Login, mark.Doubt) } : student;
     }
 
