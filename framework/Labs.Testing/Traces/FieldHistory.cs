@@ -3,7 +3,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The look-ups in a run's <see cref="FieldLog"/>. A path is its number, and a moment is the index of a step.</summary>
+/// <summary>The look-ups in a run's <see cref="FieldLog"/>, which records how the student's fields have changed.</summary>
+/// <remarks>A <i>path</i> stands for one value, such as <c>Store._table["k"].Version</c>, and is an index into <see cref="Paths"/>. A
+/// <i>step</i> is the changes that one node's code has made without a pause. A <i>moment</i> is an index into <see cref="Steps"/>, which
+/// has the steps of all nodes in order.</remarks>
 internal sealed class FieldHistory
 {
     /// <summary>The parent of all main objects.</summary>

@@ -69,7 +69,7 @@ public sealed class FieldListing(RunResult run)
         if (step.IsSummary)
             return $"at the end of the run; the changes since {TraceText.Time(_history.Log.FullAt!.Value)} were too many to record";
         string number = step.IsOfEvent ? $"event {step.Event}" : $"before event {step.Event}";
-        // Assignments are not traced, so this is only a line that ran in the same step.
+        // This line ran in the same step, but need not be the one that has made the change.
         string? line = step.Source is null ? null : $"near {step.Source}";
         string?[] parts = [number, Occasion(step), line];
         return string.Join(", ", parts.OfType<string>());

@@ -16,14 +16,14 @@ internal static partial class MessageSeries
         List<string> texts = [.. messages.Select(message => message.Value ?? "")];
         if (texts.TrueForAll(text => text == texts[0]))
             return ShortText.Of(texts[0]);
-        return Marked(texts.ConvertAll(ShortText.Whole)) is { } marked ? ShortText.Of(marked) : $"{ShortText.Of(texts[^1])} and others";
+        return Marked(texts.ConvertAll(ShortText.InReportNotation)) is { } marked ? ShortText.Of(marked) : $"{ShortText.Of(texts[^1])} and others";
     }
 
     /// <summary>Returns a text that is equal for messages that mean the same kind of thing. One type may carry all commands of a
     /// service, so it has the first names inside, and all Booleans and enums. A value without fields stands for itself.</summary>
     public static string FormOf(string message)
     {
-        string text = ShortText.Whole(message);
+        string text = ShortText.InReportNotation(message);
         var names = Name().Matches(text).Take(NamesOfForm).Select(name => name.Value);
         return names.Any() ? $"{string.Concat(names)} {RecordText.Flags(text)}" : text;
     }

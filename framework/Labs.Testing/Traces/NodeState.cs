@@ -43,7 +43,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
             return "absent";
         var parts = PartsOf(path);
         if (parts.Count == 0)
-            return Shorten(text is ['{' or '[', ..] ? ShortText.Whole(text) : text, Math.Max(length, LengthMin));
+            return Shorten(text is ['{' or '[', ..] ? ShortText.InReportNotation(text) : text, Math.Max(length, LengthMin));
 
         if (History.IsItem(parts[^1]))
         {

@@ -2,8 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds calls that only repeat the previous one, such as heartbeats without news. They have the same request, server and reply,
-/// and change no state.</summary>
+/// <summary>Finds the <see cref="RunIndex.Repeated"/> calls of a list of events, such as heartbeats without news.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RepeatedCalls
 {

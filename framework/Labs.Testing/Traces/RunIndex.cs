@@ -5,7 +5,7 @@ namespace Labs.Testing;
 
 /// <summary>The facts that span several events of a run: calls, causes, the conditions of nodes, and operations.</summary>
 /// <remarks>
-/// <para>A <i>traced</i> run records a flat list of events. This index is built once from that list, and joins the events of each call,
+/// <para>A traced run records a flat list of events. This index is built once from that list, and joins the events of each call,
 /// operation and node. The explanation of a failure, its picture and the quiz questions all read it. The other classes of this folder index
 /// the recorded fields of the student's objects, and turn events and values into text.</para>
 /// <para>A change must keep this rule: facts come from the members of an event, never from its text. So an event can be reworded without
@@ -53,7 +53,7 @@ public sealed class RunIndex
     /// <summary>The numbers of the events of all calls that only repeat the previous one, such as heartbeats without news. They have the
     /// same request, server and reply, and change no state. A reply that is late, unlike the one before it, is news.</summary>
     public IReadOnlySet<int> Repeated => field ??= Calls.GroupBy(call => (call.Caller, call.Target, call.Send.Type))
-        .SelectMany(link => link.Zip(link.Skip(1)))
+        .SelectMany(alike => alike.Zip(alike.Skip(1)))
         .Where(pair => IsPlain(pair.First) && IsPlain(pair.Second) && pair.First.Content == pair.Second.Content)
         .Where(pair => pair.Second.Answer!.Variant == EventVariant.None || pair.First.Answer!.Variant == EventVariant.Delayed)
         .Where(pair => pair.Second.Events.All(happened => happened.State is null))

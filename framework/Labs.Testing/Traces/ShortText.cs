@@ -5,41 +5,56 @@ using Labs.Checking.Models;
 namespace Labs.Testing;
 
 /// <summary>Shortens a student's messages and commands for a report. What says least is left out first.</summary>
+/// <remarks>The input is in the notation that <see cref="RecordText"/> describes, and the trace may have cut it already. A text that is too
+/// long first loses the types of its inner records, then parts of its longest values, and only at last its middle.</remarks>
 internal static partial class ShortText
 {
-    private const int LengthMax = 160;
-    private const int ItemMin = 28;
-    private const int ValueMin = 20;
-    private const int SavingMin = 10;
+    // The length to aim for. A record may stay twice as long, so that it keeps the names of all its fields.
+    private const int GoalLength = 160;
+    private const int LengthMax = 2 * GoalLength;
+
+    // Of a text that is longer still, this many characters stay after the dots.
     private const int TailLength = 35;
+
+    // The least room for a field's value, and for the only item of a list.
+    private const int ValueRoomMin = 20;
+    private const int ItemRoomMin = 28;
+
+    // A text that is at most so much too long is not worth a cut.
+    private const int Tolerance = 10;
 
     /// <summary>Shortens a record such as <c>Vote { Term = 3 }</c>, or a call with its arguments.</summary>
     public static string Of(string record)
     {
-        string text = WithoutCutList(LaterBytes().Replace(Whole(record), ""));
-        if (text.Length <= LengthMax + SavingMin)
-            return text;
-
-        text = MemberType().Replace(text, KeepQuoted);
-        string name = text.Split('(')[0];
-        var parts = text[name.Length..] is ['(', .. var inner, ')'] ? ValueParts.Split(inner) : [];
-        for (int length = LengthMax; text.Length > LengthMax && parts.Count > 0 && length >= ValueMin; length--)
-            text = $"{name}({CutAll(parts, length, isInJson: false)})";
-
-        // A record keeps the names of all its fields, unless there are very many.
-        const int Limit = 2 * LengthMax;
-        return text.Length <= Limit ? text : ContentText.Short(text, Limit - TailLength, TailLength);
+        string full = WithoutCutList(LaterBytes().Replace(InReportNotation(record), ""));
+        if (full.Length <= GoalLength + Tolerance)
+            return full;
+        string shorter = WithShorterValues(MemberType().Replace(full, KeepQuoted));
+        return shorter.Length <= LengthMax ? shorter : ContentText.Short(shorter, LengthMax - TailLength, TailLength);
     }
 
-    /// <summary>Gives a record, and any JSON in it, the notation of reports. No field is left out.</summary>
-    public static string Whole(string record)
+    /// <summary>Gives a record, and any JSON in it, the notation of reports. Records in lists lose their types, but no field is left out.
+    /// For example, <c>Add { Log = [Entry { Op = {"k":1} }] }</c> becomes <c>Add(Log=[(Op={k=1})])</c>.</summary>
+    public static string InReportNotation(string record)
     {
-        string text = RecordText.Compact(record);
-        text = InnerType().Replace(text, KeepQuoted);
-        return JsonName().Replace(text, WithoutQuotes);
+        // ItemType recognizes only the compact form.
+        string compact = RecordText.Compact(record);
+        return JsonName().Replace(ItemType().Replace(compact, KeepQuoted), WithoutQuotes);
     }
 
-    // The trace cuts a very long message, usually inside a list. The length of that list says more than its first characters.
+    // Gives all values the same room, and lowers it until the record fits. So the longest values are cut first.
+    private static string WithShorterValues(string record)
+    {
+        string name = record.Split('(')[0];
+        var fields = record[name.Length..] is ['(', .. var inner, ')'] ? ValueParts.Split(inner) : [];
+        string text = record;
+        for (int room = GoalLength; text.Length > GoalLength && fields.Count > 0 && room >= ValueRoomMin; room--)
+            text = $"{name}({CutAll(fields, room, isInJson: false)})";
+        return text;
+    }
+
+    // The trace cuts a very long message, usually inside a list. The length of that list says more than its first characters, so it
+    // becomes "[at least 61 items]". That includes the item in which the cut lies.
     private static string WithoutCutList(string text)
     {
         if (RecordText.BeforeCut(text) is not { } kept || RecordText.OpenListIn(kept) is not { } start)
@@ -49,6 +64,7 @@ internal static partial class ShortText
         return text[..start] + list + text[RecordText.EndOfList(text, start)..];
     }
 
+    // Three regexes also match a whole quoted text, so that nothing inside one is changed. This removes any other match.
     private static string KeepQuoted(Match match) => match.Groups["quoted"].Value;
 
     private static string WithoutQuotes(Match match)
@@ -58,62 +74,76 @@ internal static partial class ShortText
         return $"{(match.Value[0] == ',' ? ", " : "{")}{match.Groups["name"].Value}=";
     }
 
-    private static string CutAll(List<(string Label, string Value)> parts, int length, bool isInJson) =>
-        string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, length, isInJson)));
+    private static string CutAll(List<(string Label, string Value)> parts, int room, bool isInJson) =>
+        string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, room, isInJson)));
 
-    private static string Cut(string value, int length, bool isInJson = false)
+    // The first case that fits counts. Three of them recognize the size that Labs.Wire.Notation.Short writes after a value that it has cut.
+    private static string Cut(string value, int room, bool isInJson = false)
     {
-        if (value.Length <= length + SavingMin)
+        if (value.Length <= room + Tolerance)
             return value;
-        // Inside other JSON, an array is usually a list.
+
+        // A tuple, such as [7,"put",{Key=1}], keeps all its members. Inside other JSON, an array is usually a list.
         if (!isInJson && ValueParts.Of(value) is { } tuple && tuple.IsTuple())
-            return $"[{CutAll(tuple.Members, length, isInJson: true)}]";
+            return $"[{CutAll(tuple.Members, room, isInJson: true)}]";
         if (value.StartsWith('[') && value.EndsWith(']'))
-            return CutList(RecordText.Items(value), length);
+            return CutList(RecordText.Items(value), room);
+
+        // JSON with its size, such as {Key=1, ...} of 300 bytes, loses the size.
         if (value.StartsWith('{') && !value.EndsWith('}') && value.Contains('}'))
-            return Cut(value[..(value.LastIndexOf('}') + 1)], length);
+            return Cut(value[..(value.LastIndexOf('}') + 1)], room);
+
+        // Of other bytes, only "300 bytes" stays.
         if (value.EndsWith(" bytes", StringComparison.Ordinal))
             return string.Join(' ', value.Split(' ').TakeLast(2));
+
+        // A text with its size, such as "abcd"... 300 characters, keeps the size and less of its beginning.
         if (value.EndsWith(" characters", StringComparison.Ordinal) && value.LastIndexOf('"') is > 0 and int quote)
-            return value[..Math.Min(quote, length / 2)].TrimEnd('\\') + value[quote..];
+            return value[..Math.Min(quote, room / 2)].TrimEnd('\\') + value[quote..];
+
+        // An inner record, such as Command.Put(Key=1), keeps its kind and the names of its fields.
         if (RecordText.KindOf(value) is { Length: > 0 } kind)
-            return kind + Cut(value[kind.Length..], length);
-        // An inner record keeps the names of its fields, too.
+            return kind + Cut(value[kind.Length..], room);
         if (value is ['(' or '{', .. var inner, ')' or '}'] && ValueParts.Split(inner) is [{ Label.Length: > 0 }, ..] fields)
-            return $"{value[0]}{CutAll(fields, length, isInJson: value[0] == '{')}{value[^1]}";
-        int tail = length / 3;
-        return ContentText.Short(value, length - tail - 3, tail);
+            return $"{value[0]}{CutAll(fields, room, isInJson: value[0] == '{')}{value[^1]}";
+
+        // Anything else loses its middle.
+        int tail = room / 3;
+        return ContentText.Short(value, room - tail - "...".Length, tail);
     }
 
-    private static string CutList(IReadOnlyList<string> items, int length)
+    // Returns "[first, ... 19 more]" if that fits, and otherwise "[20 items]". A single item is cut instead.
+    private static string CutList(IReadOnlyList<string> items, int room)
     {
         int count = items.Sum(CountOf);
         if (count == 1)
-            return $"[{Cut(items[0], Math.Max(ItemMin, length - 2))}]";
+            return $"[{Cut(items[0], Math.Max(ItemRoomMin, room - "[]".Length))}]";
         string withFirst = $"[{items.ElementAtOrDefault(0)}, ... {count - 1} more]";
-        return withFirst.Length <= length ? withFirst : $"[{count} items]";
+        return withFirst.Length <= room ? withFirst : $"[{count} items]";
     }
 
+    // The item "... 59 more" counts as 59.
     private static int CountOf(string item)
     {
         var gap = Gap().Match(item);
         return gap.Success ? int.Parse(gap.Groups["count"].Value, CultureInfo.InvariantCulture) : 1;
     }
 
-    // Matches all but the first of some bytes that the trace has cut already.
+    // Matches all but the first six of some bytes that the trace has cut already.
     [GeneratedRegex(@"(?<=\b0x[0-9A-F]{12})[0-9A-F]+(?=\.\.\. )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LaterBytes();
 
-    // JSON gets the notation of records, which has spaces to wrap at.
+    // Matches {"Key": and ,"Key": in JSON. That gets the notation of records, which has spaces to wrap at.
     [GeneratedRegex("""[{,]"(?<name>[$\w]+)":|(?<quoted>"(?:[^"\\]|\\.)*")""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex JsonName();
 
+    // Matches the type of a record in a field, such as Entry in Last=Entry(Term=1).
     [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<==)[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex MemberType();
 
     // Matches the type of a record in a list, where all records usually have the same one.
     [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<=\[|\), )[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex InnerType();
+    private static partial Regex ItemType();
 
     [GeneratedRegex(@"\A\.\.\. (?<count>[0-9]{1,8}) more", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Gap();

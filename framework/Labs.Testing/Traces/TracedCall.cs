@@ -23,7 +23,7 @@ public sealed class TracedCall
     public string Target => Send.Peer!;
 
     /// <summary>Whether a server calls another one of its group.</summary>
-    public bool IsWithinGroup => TracedEvents.GroupOf(Caller) == TracedEvents.GroupOf(Target);
+    public bool IsWithinGroup => TracedEvents.AreInSameGroup(Caller, Target);
 
     /// <summary>The arrival of the request.</summary>
     public TraceEvent? Receive => First(EventKind.Receive);

@@ -3,7 +3,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>An operation of a client, or a call of the scenario whose result was wrong.</summary>
+/// <summary>A piece of work with a beginning: a client's operation, a worker's task, or a call of the scenario that is wrong or
+/// late.</summary>
 /// <param name="Begin">The event of its call.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TracedOperation(TraceEvent Begin)

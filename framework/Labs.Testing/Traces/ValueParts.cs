@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>A student's record, JSON object, tuple or list in the notation of reports, split into its members.</summary>
 /// <param name="Opening">The text before the first member, such as <c>Put(</c>.</param>
 /// <param name="Members">The members. A label is a name with its '=' or colon, and may be empty.</param>
-/// <param name="Closing">The closing bracket.</param>
 internal sealed partial record ValueParts(string Opening, List<(string Label, string Value)> Members, char Closing)
 {
     /// <summary>The member that stands for those which were cut off.</summary>
@@ -20,7 +19,8 @@ internal sealed partial record ValueParts(string Opening, List<(string Label, st
     /// <summary>The members without <see cref="Rest"/>.</summary>
     public List<(string Label, string Value)> Kept => Members[^1].Value == Rest ? Members[..^1] : Members;
 
-    /// <summary>Splits a value; null if it has no members. The length that follows cut JSON is dropped.</summary>
+    /// <summary>Splits a value; null if it has no brackets of its own. The length that follows cut JSON is dropped.</summary>
+    /// <remarks>Empty brackets have one empty member.</remarks>
     public static ValueParts? Of(string value)
     {
         int open = value.AsSpan().IndexOfAny("([{\"");

@@ -46,7 +46,7 @@ public sealed class ReportTextTests
             string whole = $"Request {{ Command = {json} }}";
 
             AssertCut(message, whole);
-            AssertCut(ShortText.Of(message), ShortText.Whole(whole));
+            AssertCut(ShortText.Of(message), ShortText.InReportNotation(whole));
             AssertCut(Describe(new Note(text)), $"Note {{ Text = \"{text}\" }}");
             AssertCut(Describe(new Request(Encoding.ASCII.GetBytes(text))), $"Request {{ Command = \"{text}\" }}");
             AssertCut(TraceText.Excerpt(text, length / 2), $"\"{text}\"");
