@@ -7,36 +7,29 @@ namespace Labs.Testing;
 /// <param name="Event">The event that shows it.</param>
 internal sealed record Evidence(string Text, TraceEvent Event)
 {
+    // What the row prints, in this order.
+
     /// <summary>The virtual time. It is before that of the event if the code ran without any event.</summary>
     public TimeSpan At { get; init; } = Event.At;
 
     /// <summary>The node's address; empty for a fact about several nodes, whose text has its own subject.</summary>
     public string Node { get; init; } = Event.IsAtNode() ? Event.Node : "";
 
-    public FactKind Kind { get; init; }
-
-    public EvidenceOrigin Origin { get; init; }
-
-    public Relevance Relevance { get; init; } = Relevance.Supporting;
-
-    /// <summary>A clause with its punctuation that follows the text, even if another finder's text tells of the same turn.</summary>
+    /// <summary>A clause that follows the text, such as <c>; so do servers 1 and 2</c>. Unlike the text, it can survive a merge.</summary>
     public string Sequel { get; init; } = "";
 
-    /// <summary>More about the same moment. Each text begins a new line.</summary>
+    /// <summary>More about the same fact. Each text begins a new line.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
-    /// <summary>The values that the turn has read; null if they are not told.</summary>
+    /// <summary>The values that the turn has read, such as <c>reads _term = 3</c>; null if they are not told.</summary>
     public string? Reads { get; init; }
 
-    /// <summary>The changes of fields that are listed after the details.</summary>
+    /// <summary>The changes of fields, such as <c>_term: 2 -> 3</c>.</summary>
     public IReadOnlyList<FieldChange> Changes { get; init; } = [];
 
-    /// <summary>All that is printed below the text.</summary>
+    /// <summary>The details, the reads and the changes, as the lines below the text.</summary>
     public IReadOnlyList<string> Lines =>
         [.. Details.Append(Reads).Append(Changes.Count == 0 ? null : FieldChange.Describe(Changes)).OfType<string>()];
-
-    /// <summary>The paths of the fields that it names.</summary>
-    public IReadOnlyList<int> Paths { get; init; } = [];
 
     /// <summary>A line of the submission that ran; null if none is known.</summary>
     public SourceLine? Source { get; init; } = Event.Source;
@@ -47,30 +40,13 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <inheritdoc cref="TraceEvent.Outer"/>
     public SourceLine? Outer { get; init; } = Event.Outer;
 
-    /// <summary>The row that counts it together with its neighbours, if it is in the middle of a list of calls; otherwise null.</summary>
-    public Evidence? CountedIn { get; init; }
+    // What decides whether the row is shown, and whether it is the lead. See Ranking and OwnEvidence.
 
-    /// <summary>The number of handlers between it and the failure's operation. Its text is indented as far.</summary>
-    public int Depth { get; init; }
+    public FactKind Kind { get; init; }
 
-    /// <summary>The rows that a verbose report has in its place; null if it folds nothing.</summary>
-    public IEnumerable<Evidence>? InFull { get; init; }
+    public Relevance Relevance { get; init; } = Relevance.Supporting;
 
-    /// <summary>Whether it is about a whole turn, whose <see cref="Source"/> has made the first change that the row lists. Without
-    /// changes, it is only one of the lines that ran.</summary>
-    public bool IsOfTurn { get; init; }
-
-    /// <summary>Whether it only says that the node's code has run.</summary>
-    public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, Step: null, Lines.Count: 0 };
-
-    /// <summary>The arrival, call or start that the text tells of; null if it tells of something else.</summary>
-    public TraceEvent? Input { get; init; }
-
-    /// <summary>The moment of the one step that the text tells of, such as the execution of a command; otherwise null.</summary>
-    public int? Step { get; init; }
-
-    /// <summary>Whether the failure's sentence speaks of it, so that the other rows make no sense without it.</summary>
-    public bool IsCited { get; init; }
+    public EvidenceOrigin Origin { get; init; }
 
     /// <summary>Whether it only tells what a handler has answered, without a wait.</summary>
     public bool IsPlainAnswer { get; init; }
@@ -78,14 +54,48 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether it is known to be among the failure's causes. Only <see cref="Ranking"/> decides that.</summary>
     public bool IsCause { get; init; }
 
+    // What the row is about. RowMerge makes one row of the facts with the same Step, and one of those with the same Node, At and Input.
+
+    /// <summary>The moment of the one step that the text tells of, such as the execution of a command; otherwise null.</summary>
+    public int? Step { get; init; }
+
+    /// <summary>The arrival, call or start that the text tells of; null if it tells of something else.</summary>
+    public TraceEvent? Input { get; init; }
+
+    /// <summary>Whether it is about a whole turn, even one without an input. Its <see cref="Source"/> has then made the first change that
+    /// the row lists. Without changes, that is only one of the lines that ran.</summary>
+    public bool IsOfTurn { get; init; }
+
+    /// <summary>Whether it only says that the node's code has run.</summary>
+    public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, Step: null, Lines.Count: 0 };
+
+    /// <summary>The <see cref="FieldHistory">paths</see> of the fields that it names. A merged row tells of each path only once.</summary>
+    public IReadOnlyList<int> Paths { get; init; } = [];
+
+    // How a report lays the row out.
+
+    /// <summary>Whether the failure's sentence speaks of it, so that the other rows make no sense without it.</summary>
+    public bool IsCited { get; init; }
+
+    /// <summary>The number of handlers between it and the failure's operation. Its text is indented as far.</summary>
+    public int Depth { get; init; }
+
+    /// <summary>For a row in the middle of a long list of calls, the summary that replaces the whole middle if the report is too long. All
+    /// rows of that middle have the same summary. It is null for other rows.</summary>
+    public Evidence? CountedIn { get; init; }
+
+    /// <summary>For a row that stands for several calls, the rows that a verbose report has in its place; otherwise null.</summary>
+    public IEnumerable<Evidence>? InFull { get; init; }
+
     /// <summary>Returns the same fact with one more detail.</summary>
     public Evidence And(string detail) => this with { Details = [.. Details, detail] };
 }
 
-/// <summary>The code that the text of some evidence can reveal. Details that name fields are always about the student's code.</summary>
+/// <summary>Whose code a row's text can reveal. A student may run on top of our solution of a lower lab, which must stay secret.</summary>
+/// <remarks>Details that name fields are always about the student's code.</remarks>
 internal enum EvidenceOrigin
 {
-    /// <summary>The text quotes a message, a call or a wait. So it is the student's or a lower lab's, as the event's lines are.</summary>
+    /// <summary>The text quotes a message, a call or a wait. It is hidden if the event's lines are not the student's.</summary>
     AnyLab,
 
     /// <summary>The text names only the student's methods and fields, even if a lower lab has called them.</summary>

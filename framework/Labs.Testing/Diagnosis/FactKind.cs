@@ -42,13 +42,14 @@ internal enum FactKind
     /// <summary>The first difference between two state machines at the same index.</summary>
     Divergence,
 
-    /// <summary>The change that has removed, overwritten or doubled the failure's key or value.</summary>
+    /// <summary>The change that has removed, overwritten or doubled the failure's key or value, or a write that has left a file half
+    /// done for its reader.</summary>
     Loss,
 
     /// <summary>The change that has brought back a value that was gone.</summary>
     Revival,
 
-    /// <summary>The last change of a key, if all servers agree on it and a read of it is wrong.</summary>
+    /// <summary>The write or the removal that has decided what a wrong read finds. It may itself be right.</summary>
     LastWrite,
 
     /// <summary>The arrival of the failure's value at a node that has gone on without it.</summary>

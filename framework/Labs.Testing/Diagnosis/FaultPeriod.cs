@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>The time in which a node has had a lasting fault, such as a pause.</summary>
 /// <param name="Begin">The event that has begun the fault.</param>
-/// <param name="End">The event that has ended it; null if it still holds at the failure's moment.</param>
+/// <param name="End">The event that has ended it; null if it still holds at the failure's focus event.</param>
 internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
 {
     // What a fault has held up or has made stale takes effect soon after its end.
@@ -14,7 +14,6 @@ internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
     public string Until => End is null ? "" : $", until {Wording.When(End)}";
 
     /// <summary>Finds the last period of one kind of fault. Returns null if it was over well before the failing work began.</summary>
-    /// <param name="scene">The failure.</param>
     /// <param name="changes">The events at which a node's fault begins, changes or ends, in order.</param>
     /// <param name="isFault">Whether the fault holds after such an event.</param>
     public static FaultPeriod? Last(FailureScene scene, IEnumerable<TraceEvent> changes, Func<TraceEvent, bool> isFault)

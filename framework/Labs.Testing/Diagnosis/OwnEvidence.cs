@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Removes the lines and the messages of other code, such as the reference solution of a lower lab, from evidence.</summary>
-/// <param name="index">The run.</param>
 /// <param name="isOwn">Whether a line is the student's.</param>
 internal sealed class OwnEvidence(RunIndex index, Func<SourceLine, bool> isOwn)
 {

@@ -3,19 +3,22 @@ using static Labs.Testing.FactKind;
 
 namespace Labs.Testing;
 
-/// <summary>Orders the facts by the kind of failure, and decides which of them are causes. The first cause may be the lead.</summary>
+/// <summary>Orders the facts by the failure's shape, and decides which of them are causes. The first cause may be the lead.</summary>
 /// <remarks>
-/// <para>A cause has a kind that ties it to such a failure, and lies in the failure's causal past.</para>
+/// <para>A cause has a kind that can explain this shape, lies in the failure's causal past, and is not a <see cref="Bystander"/>. For
+/// example, after a wrong result, the <see cref="Loss"/> of its key comes before the line that has made the <see cref="Result"/>.</para>
 /// <para>A report marks the lead with <c>&gt;</c>. To let a new kind of row get that mark, give it its own <see cref="FactKind"/>, and add
-/// that to the list of each kind of failure that it can explain. Then run the benchmark <c>marks</c>. If the row points at the bug in fewer
-/// than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
+/// that to the list of each shape of failure that it can explain. Then run the benchmark <c>marks</c>. If the row points at the bug in
+/// fewer than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
 /// </remarks>
 internal static class Ranking
 {
-    // In each list, an earlier kind is nearer to the bug.
+    // The kinds of fact that can explain each shape of failure. In each list, an earlier kind is nearer to the bug.
     private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Divergence, Loss, Delivery, LostRequest];
+    // A server that has got the demanded value needs no timer to get it, so LastTimer comes later here.
     private static readonly FactKind[] OfDemand = [StallingException, Wait, Divergence, Loss, Delivery, LastTimer, LostRequest];
     private static readonly FactKind[] OfBudget = [Undoing, FailingTurn];
+    private static readonly FactKind[] OfTrafficBudget = [Undoing, Traffic];
     private static readonly FactKind[] OfWrongResult =
         [Divergence, Loss, LostRequest, LastWrite, Undoing, AnswerSetter, LastSetter, Result];
     private static readonly FactKind[] OfWrongState =
@@ -25,20 +28,14 @@ internal static class Ranking
     /// <summary>Returns the facts that say something, the most relevant one first. Equally relevant facts keep their order.</summary>
     public static List<Evidence> Order(FailureScene scene, IReadOnlyList<Evidence> facts)
     {
-        var kinds = KindsFor(scene);
-        var telling = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
-        // A restart between two consents explains the failure, unless a probe names an earlier one. Any other reset is only a guess.
-        if (scene.FirstSymptom == scene.FailureEvent && telling.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start }))
-            telling = telling.ConvertAll(fact => fact.Kind is Other or FailingTurn ? fact with { Relevance = Relevance.Aside } : fact);
-        // The run doesn't show whether the answer is wrong, or the request, or the state from which the handler answers.
-        bool isChainOpen = MostTelling(Wait, telling).Any(end => end.IsPlainAnswer);
-        var causes = isChainOpen ? kinds.Except([Wait]).ToArray() : kinds;
-        var marked = telling.Select(fact => fact with { IsCause = !scene.MayBeFaultOfScenario && IsCause(fact) }).ToList();
-        var first = kinds.SelectMany(kind => MostTelling(kind, marked)).ToList();
-        return [.. first, .. marked.Except(first).OrderBy(fact => fact.Relevance)];
+        var kinds = KindsThatExplain(scene);
+        var informative = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
+        var weighed = IsExplainedByRestart(scene, informative) ? informative.ConvertAll(SetAsideIfGeneral) : informative;
+        var judged = WithCauses(scene, weighed, kinds);
 
-        bool IsCause(Evidence fact) =>
-            causes.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
+        // The facts that can explain the failure come first, in the order of their kinds. The others follow by relevance.
+        var explaining = kinds.SelectMany(kind => CandidatesOf(kind, judged)).ToList();
+        return [.. explaining, .. judged.Except(explaining).OrderBy(fact => fact.Relevance)];
     }
 
     /// <summary>Returns how far a cause points at the bug. The benchmark <c>marks</c> measures that on mutants.</summary>
@@ -57,16 +54,42 @@ internal static class Ranking
         _ => Trust.Turn,
     };
 
-    private static FactKind[] KindsFor(FailureScene scene)
+    private static FactKind[] KindsThatExplain(FailureScene scene) => scene.Shape switch
     {
-        // A server that has got the demanded value needs no timer to get it.
-        if (scene.IsStall)
-            return scene.Demand is null ? OfStall : OfDemand;
-        if (scene.Run.Failure?.Kind == FailureKind.Budget)
-            return scene.Run.Traffic is null ? OfBudget : [Undoing, Traffic];
-        if (!scene.IsJudged)
-            return OfFailedCode;
-        return scene.Operation is null ? OfWrongState : OfWrongResult;
+        FailureShape.Stall => OfStall,
+        FailureShape.UnmetDemand => OfDemand,
+        FailureShape.WrongResult => OfWrongResult,
+        FailureShape.WrongState => OfWrongState,
+        FailureShape.OverBudget => scene.Run.Traffic is null ? OfBudget : OfTrafficBudget,
+        _ => OfFailedCode,
+    };
+
+    // If a server votes, restarts, and votes for a rival, the restart explains the failure, unless there is an earlier symptom. A reset
+    // by any other turn is only a guess.
+    private static bool IsExplainedByRestart(FailureScene scene, List<Evidence> facts) =>
+        scene.FirstSymptom == scene.FailureEvent && facts.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start });
+
+    private static Evidence SetAsideIfGeneral(Evidence fact) =>
+        fact.Kind is Other or FailingTurn ? fact with { Relevance = Relevance.Aside } : fact;
+
+    // Sets IsCause of each fact.
+    private static List<Evidence> WithCauses(FailureScene scene, List<Evidence> facts, FactKind[] kinds)
+    {
+        // No wait is a cause if the chain ends in a handler's plain answer. The run doesn't show whether that answer is wrong, or the
+        // request, or the state from which the handler answers.
+        bool endsInPlainAnswer = CandidatesOf(Wait, facts).Any(end => end.IsPlainAnswer);
+        var causalKinds = endsInPlainAnswer ? kinds.Except([Wait]).ToArray() : kinds;
+        return facts.ConvertAll(fact => fact with { IsCause = !scene.MayBeFaultOfScenario && IsCause(fact) });
+
+        bool IsCause(Evidence fact) =>
+            causalKinds.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
+    }
+
+    // Returns the facts of one kind that can lead. Of a chain of waits, that is only the last link, which is nearest to the bug.
+    private static IEnumerable<Evidence> CandidatesOf(FactKind kind, List<Evidence> facts)
+    {
+        var found = facts.Where(fact => fact.Kind == kind && CanLead(fact));
+        return kind == Wait ? found.TakeLast(1) : found;
     }
 
     private static bool CanLead(Evidence fact)
@@ -74,13 +97,6 @@ internal static class Ranking
         // A link of a chain without a line is about the suite's own nodes and faults.
         bool isSuiteLink = fact is { Kind: Wait, Source: null };
         return fact.Relevance == Relevance.Supporting && !isSuiteLink;
-    }
-
-    private static IEnumerable<Evidence> MostTelling(FactKind kind, List<Evidence> facts)
-    {
-        var found = facts.Where(fact => fact.Kind == kind && CanLead(fact));
-        // The end of a chain is nearest to the bug.
-        return kind == Wait ? found.TakeLast(1) : found;
     }
 }
 

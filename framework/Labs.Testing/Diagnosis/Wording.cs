@@ -24,7 +24,7 @@ internal sealed class Wording(RunIndex index)
     public static IComparer<string> ByNumber { get; } = Comparer<string>.Create((one, other) =>
         one.Length == other.Length ? string.CompareOrdinal(one, other) : one.Length - other.Length);
 
-    /// <summary>Formats a moment, to the millisecond.</summary>
+    /// <summary>Formats a time, to the millisecond.</summary>
     public static string When(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.000} s");
 
     public static string When(TraceEvent happened) => When(happened.At);
@@ -99,7 +99,7 @@ internal sealed class Wording(RunIndex index)
     public string AlsoAtOthers(TraceEvent happened)
     {
         var alike = index.Events.Where(other => (other.At, other.Event, other.Variant) == (happened.At, happened.Event, happened.Variant));
-        var inGroup = alike.Select(other => other.Node).Where(node => TracedEvents.GroupOf(node) == TracedEvents.GroupOf(happened.Node));
+        var inGroup = alike.Select(other => other.Node).Where(node => TracedEvents.AreInSameGroup(node, happened.Node));
         List<string> others = [.. inGroup.Except([happened.Node])];
         string verb = others.Count == 1 ? "does" : "do";
         return others.Count == 0 ? "" : $"; so {verb} {Names(others)}";
