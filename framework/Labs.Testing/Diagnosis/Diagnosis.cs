@@ -4,16 +4,18 @@ namespace Labs.Testing;
 
 /// <summary>The explanation of a failed run, which reports, result files and pictures all show.</summary>
 /// <remarks>
-/// <para>It is made from a <i>traced</i> run, which has recorded its events. Each <i>finder</i> looks in those events for one kind of fact,
-/// called <i>evidence</i>. <see cref="Ranking"/> orders the facts, and decides which one a report marks as the likely cause, the
-/// <i>lead</i>. <c>framework/HOW-TO.md</c> has the steps to add a finder to <see cref="Finders"/>.</para>
+/// <para>Each <i>finder</i> looks in the run's events for one kind of fact, called <i>evidence</i>. <see cref="Ranking"/> orders the facts,
+/// and decides which one a report marks as the likely cause, the <i>lead</i>. <see cref="RowMerge"/> then makes one row of all facts about
+/// one turn. <c>framework/HOW-TO.md</c> has the steps to add a finder to <see cref="Finders"/>, and to reword a row.</para>
+/// <para>Every failure has one of six <see cref="FailureShape">shapes</see>: a stall, an unmet demand, a wrong result, a wrong state, a
+/// broken budget, or failed code. Most finders apply to only some shapes, and return nothing for the others. For the words <i>path</i>,
+/// <i>step</i> and <i>moment</i>, with which they speak of the student's fields, see <see cref="FieldHistory"/>.</para>
 /// <para>Correct runs are full of anomalies, such as a server that lags behind, so the most striking one often belongs to healthy code. So
 /// the search for a cause starts at the failure. For a timeout, <see cref="WaitChain"/> follows what the late operation waits for. For a
 /// failed check, <see cref="SliceFinder"/> follows the values that the failing code has read back to the code that set them.</para>
 /// <para>A change must keep this rule: evidence states only what the run has recorded, and is worded as something that happened, because
 /// most of it is about correct code. It never affects a verdict.</para>
 /// </remarks>
-/// <param name="Scene">What the failure is about.</param>
 /// <param name="Evidence">The facts, the most relevant one first.</param>
 internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evidence)
 {
@@ -33,12 +35,13 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         scene => new ValueFinder(scene).Find(),
         scene => new RoundFinder(scene).Find(),
         scene => new StallTurnFinder(scene).Find(),
+        scene => new DecisionFinder(scene).FindForRefusal(),
         scene => new SliceFinder(scene).Find(),
         scene => new ShardFinder(scene).Find(),
         DeliveryFinder.Find,
         scene => new EndStateFinder(scene).Find(),
         TurningPointFinder.Find,
-        scene => new SliceFinder(scene).OfCaller(),
+        scene => new DecisionFinder(scene).FindForCaller(),
         ClockFinder.Drift,
     ];
 

@@ -17,27 +17,28 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
     private readonly SuspicionRule _rule = new(scene);
 
     /// <summary>Lists the steps behind some events: the suspicious ones first, then the near ones, then the late ones.</summary>
-    /// <param name="actions">The events, the most important one first. Each of the others counts as one link further away.</param>
+    /// <param name="actions">The events, the most important one first. Each of the others counts as one read or message further
+    /// away.</param>
     public List<SliceStep> Behind(IReadOnlyList<TraceEvent> actions)
     {
         if (!_fields.IsWhole)
             return [];
         List<Point> points = [PointAt(actions[0])];
-        List<Link> links = [.. LossesReplacedBy(points[0].Turn)];
+        List<Dependency> dependencies = [.. LossesReplacedBy(points[0].Turn)];
         HashSet<int> followed = [];
         for (int distance = 1; distance <= DistanceMax; distance++)
         {
-            var found = points.SelectMany(point => LinksOf(point, distance)).ToList();
-            links.AddRange(found);
+            var found = points.SelectMany(point => DependenciesOf(point, distance)).ToList();
+            dependencies.AddRange(found);
 
             var others = distance == 1 ? actions.Skip(1) : [];
             var senders = points.Select(point => point.Turn.Sending(scene.Index)).OfType<TraceEvent>();
-            var setters = found.Select(link => link.Moment).Except(followed).ToList();
+            var setters = found.Select(dependency => dependency.Moment).Except(followed).ToList();
             followed.UnionWith(setters);
             points = [.. others.Concat(senders).Select(PointAt).Concat(setters.Select(PointAt)).Take(PointsOfDistanceMax)];
         }
 
-        var steps = links.GroupBy(link => link.Moment, ToStep);
+        var steps = dependencies.GroupBy(dependency => dependency.Moment, ToStep);
         var nearestFirst = steps.OrderBy(step => step.Suspicion).ThenBy(step => step.Distance);
         return [.. nearestFirst.ThenBy(SetsOnlyFlags).ThenByDescending(step => step.Moment)];
     }
@@ -46,55 +47,55 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
         step.Paths.All(path => new FieldChange(path, _fields.Before(step.Moment), _fields.After(step.Moment)).IsFlag);
 
     // A step is shown for its strongest reason, with all the paths that have this reason.
-    private static SliceStep ToStep(int moment, IEnumerable<Link> links)
+    private static SliceStep ToStep(int moment, IEnumerable<Dependency> dependencies)
     {
-        var ordered = links.OrderBy(link => link.Suspicion).ThenBy(link => link.Distance).ToList();
+        var ordered = dependencies.OrderBy(dependency => dependency.Suspicion).ThenBy(dependency => dependency.Distance).ToList();
         var best = ordered[0];
-        var paths = ordered.Where(link => link.Suspicion == best.Suspicion).Select(link => link.Path);
+        var paths = ordered.Where(dependency => dependency.Suspicion == best.Suspicion).Select(dependency => dependency.Path);
         return new SliceStep(moment, [.. paths.Distinct()], best.Suspicion, best.Distance);
     }
 
     private Point PointAt(TraceEvent action)
     {
         var turn = scene.Turns.Of(action);
-        return new Point(turn, reads.Before(action, turn));
+        return new Point(turn, reads.BeforeEvent(action, turn));
     }
 
     private Point PointAt(int moment)
     {
         var turn = scene.Turns.At(moment);
-        return new Point(turn, reads.UpTo(moment, turn));
+        return new Point(turn, reads.UpToStep(moment, turn));
     }
 
-    private IEnumerable<Link> LinksOf(Point point, int distance)
+    private IEnumerable<Dependency> DependenciesOf(Point point, int distance)
     {
-        var read = point.Reads.Where(one => !reads.IsRestless(one.Path)).Take(ReadsOfPointMax).ToList();
+        var read = point.Reads.Where(one => !reads.IsNoise(one.Path)).Take(ReadsOfPointMax).ToList();
         var lastChanges = read.Select(one => LastChangeOf(one, distance));
         var setbacks = read.Select(one => LastingSetbackOf(one, distance));
-        return lastChanges.Concat(setbacks).OfType<Link>();
+        return lastChanges.Concat(setbacks).OfType<Dependency>();
     }
 
     // The failing turn may set a value a second time, because a restart has lost the first one.
-    private IEnumerable<Link> LossesReplacedBy(Turn turn)
+    private IEnumerable<Dependency> LossesReplacedBy(Turn turn)
     {
         if (_rule.HasNewRole(turn))
             return [];
-        var replaced = FieldChange.In(turn, _fields).Where(change => !reads.IsRestless(change.Path)).Take(ReadsOfPointMax);
-        var links = replaced.Select(change => LastChangeOf(reads.Replaced(change), distance: 1)).OfType<Link>();
-        return links.Where(link => link.Suspicion == Suspicion.LostInRestart);
+        var replaced = FieldChange.In(turn, _fields).Where(change => !reads.IsNoise(change.Path)).Take(ReadsOfPointMax);
+        var lastChanges = replaced.Select(change => LastChangeOf(reads.Replaced(change), distance: 1)).OfType<Dependency>();
+        return lastChanges.Where(dependency => dependency.Suspicion == Suspicion.LostInRestart);
     }
 
     // A start matters only if it has lost the value.
-    private Link? LastChangeOf(FieldRead read, int distance)
+    private Dependency? LastChangeOf(FieldRead read, int distance)
     {
         if (read.Changes is not [.., int last])
             return null;
         var suspicion = _rule.Judge(last, read.Path);
-        return _fields.Steps[last].IsStart && suspicion == Suspicion.None ? null : new Link(last, read.Path, suspicion, distance);
+        return _fields.Steps[last].IsStart && suspicion == Suspicion.None ? null : new Dependency(last, read.Path, suspicion, distance);
     }
 
     // A number or a collection may have grown since it fell, and still be smaller than it was.
-    private Link? LastingSetbackOf(FieldRead read, int distance)
+    private Dependency? LastingSetbackOf(FieldRead read, int distance)
     {
         if (SizeOf(read.State, read.Path) is not { } size)
             return null;
@@ -105,7 +106,7 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
         if (suspicion > Suspicion.Undone)
             return null;
         bool isSetAfresh = read.Changes.Where(moment => moment > fall).Select(scene.Turns.At).Any(_rule.HasNewRole);
-        return isSetAfresh ? null : new Link(fall, read.Path, suspicion, distance);
+        return isSetAfresh ? null : new Dependency(fall, read.Path, suspicion, distance);
     }
 
     private long? SizeOf(NodeState state, int path)
@@ -118,11 +119,10 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
     private sealed record Point(Turn Turn, List<FieldRead> Reads);
 
     /// <summary>A change of one path, on which a point depends.</summary>
-    private sealed record Link(int Moment, int Path, Suspicion Suspicion, int Distance);
+    private sealed record Dependency(int Moment, int Path, Suspicion Suspicion, int Distance);
 }
 
 /// <summary>A step on which a failure depends.</summary>
-/// <param name="Moment">The step's moment.</param>
 /// <param name="Paths">The paths that it has changed, and that a later step has relied on.</param>
 /// <param name="Suspicion">What is unusual about these changes.</param>
 /// <param name="Distance">The number of reads and messages between the step and the failure, from 1.</param>

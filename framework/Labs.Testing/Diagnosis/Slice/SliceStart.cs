@@ -18,8 +18,8 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         // The check has refused a whole task, and not its last turn.
         if (scene.Task is { } task)
             return From(SliceGoal.Guess, [task.End]);
-        if (scene.OffendingEvent is { } breach)
-            return From(GoalFor(breach, scene), [ActionBehind(breach, scene), .. scene.Citations.Select(citation => citation.Event)]);
+        if (scene.OffendingEvent is { } offending)
+            return From(GoalFor(offending, scene), [ActionBehind(offending, scene), .. scene.Citations.Select(cited => cited.Event)]);
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.Followed is null)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
 
@@ -31,17 +31,17 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         new([.. actions.OfType<TraceEvent>().Where(TracedEvents.IsAtNode).DistinctBy(action => action.Id)], goal);
 
     // The first state of an incarnation shows what its constructor has done.
-    private static TraceEvent ActionBehind(TraceEvent breach, FailureScene scene)
+    private static TraceEvent ActionBehind(TraceEvent offending, FailureScene scene)
     {
-        var cause = breach.Event == EventKind.State ? scene.Index.CauseOf(breach) : null;
-        return cause is { Event: EventKind.Start, Incarnation: > 1 } && cause.At == breach.At ? cause : breach;
+        var cause = offending.Event == EventKind.State ? scene.Index.CauseOf(offending) : null;
+        return cause is { Event: EventKind.Start, Incarnation: > 1 } && cause.At == offending.At ? cause : offending;
     }
 
     // A check may cite a node's last message, although it has refused something that the node has done later.
-    private static SliceGoal GoalFor(TraceEvent breach, FailureScene scene)
+    private static SliceGoal GoalFor(TraceEvent offending, FailureScene scene)
     {
-        bool isPlainArrival = breach is { Event: EventKind.Receive or EventKind.Answer, State: null };
-        return isPlainArrival && breach.At < scene.FirstSymptom.At ? SliceGoal.Guess : SliceGoal.Action;
+        bool isPlainArrival = offending is { Event: EventKind.Receive or EventKind.Answer, State: null };
+        return isPlainArrival && offending.At < scene.FirstSymptom.At ? SliceGoal.Guess : SliceGoal.Action;
     }
 
     // The end of the chain is nearest to the cause. Its calls repeat, so the last message of each node has read the final values.

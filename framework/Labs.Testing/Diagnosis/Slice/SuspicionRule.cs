@@ -2,7 +2,9 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Decides what is unusual about one change of a value. That orders the rows, but blames nothing.</summary>
+/// <summary>Decides what is unusual about one change of a value.</summary>
+/// <remarks>That orders the rows. A value that an old message has undone can also become the lead, as
+/// <see cref="FactKind.Undoing"/>.</remarks>
 internal sealed class SuspicionRule(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;

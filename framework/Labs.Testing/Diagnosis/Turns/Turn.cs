@@ -3,8 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>All that a node's code has done at one instant, because of one input.</summary>
-/// <param name="Node">The node's address.</param>
-/// <param name="At">The virtual time.</param>
 /// <param name="Input">The message, call or start that made the code run; null for a timer, and if it is unknown.</param>
 /// <param name="Event">The input, or else the event at which a picture shows the turn.</param>
 /// <param name="Moments">The moments of the turn's steps; none if it has changed no field.</param>

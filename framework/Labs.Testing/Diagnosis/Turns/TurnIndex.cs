@@ -3,22 +3,27 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the turn to which an event or a change of fields belongs.</summary>
+/// <remarks>A turn is all that a node's code does at one instant because of one <i>input</i>: a request, a reply, a timeout, a start, or a
+/// call of one of its methods. A timer's turn has no input. The run doesn't record turns, so this class finds the input of each event and
+/// <see cref="FieldHistory">step</see>, and joins those with the same node, time and input.</remarks>
 internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
 {
     // An endless loop can have any number of events and steps at one instant.
     private const int LookBackMax = 500;
 
-    private readonly Dictionary<int, TraceEvent?> _inputs = [];
+    private readonly Dictionary<int, TraceEvent?> _inputOfEvent = [];
 
     private readonly ILookup<(string Node, TimeSpan At), int> _moments = Enumerable.Range(0, fields.Steps.Count)
         .Where(moment => !fields.Steps[moment].IsSummary)
         .ToLookup(moment => (fields.Steps[moment].Node, fields.Steps[moment].At));
 
     /// <summary>Returns the turn in which a node's event has happened.</summary>
+    /// <remarks>Only this method looks through a queue of requests. For a step of such a turn, <see cref="At"/> may give another
+    /// input.</remarks>
     public Turn Of(TraceEvent happened)
     {
         var input = InputOf(happened);
-        return OfQueue(input, happened) ?? Create(happened.Node, happened.At, input, happened);
+        return ThroughQueue(input, happened) ?? Create(happened.Node, happened.At, input, happened);
     }
 
     /// <summary>Returns the turn of a step.</summary>
@@ -37,19 +42,21 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return moments.Reverse().Take(LookBackMax).DistinctBy(moment => fields.Steps[moment].Event).Select(At);
     }
 
-    // A handler may only put its message into a queue. The first message wakes the loop, which then handles all that have arrived.
-    private Turn? OfQueue(TraceEvent? first, TraceEvent happened)
+    // A handler may only put its request into a queue. The first request wakes the loop, which then handles all that have arrived. So if
+    // A and B arrive, and the loop then logs a line, the trace has A as that line's cause. The turn gets the last request of A's type, B,
+    // as its input, and all steps since A. Returns null if the event is the handler's own, or if no second request has arrived.
+    private Turn? ThroughQueue(TraceEvent? first, TraceEvent happened)
     {
         // The trace may put a change of state before the arrival that has caused it.
         if (first?.Event != EventKind.Receive || first.Activity == happened.Activity || happened.Id < first.Id)
             return null;
         var between = Enumerable.Range(first.Id + 1, Math.Min(happened.Id - first.Id, LookBackMax)).Select(index.Find);
-        var last = between.LastOrDefault(one => one?.Event == EventKind.Receive && one.Node == first.Node && one.Type == first.Type);
+        var last = between.LastOrDefault(next => next?.Event == EventKind.Receive && next.Node == first.Node && next.Type == first.Type);
         if (last is null)
             return null;
         var moments = _moments[(first.Node, first.At)]
             .Where(moment => fields.Steps[moment].Event >= first.Id && fields.Steps[moment].Event <= happened.Id);
-        return new Turn(first.Node, first.At, last, last, [.. moments]);
+        return new Turn(first.Node, first.At, Input: last, Event: last, [.. moments]);
     }
 
     private Turn Create(string node, TimeSpan at, TraceEvent? input, TraceEvent shown)
@@ -58,24 +65,28 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return new Turn(node, at, input, input ?? shown, [.. moments]);
     }
 
+    // A step has the input of its event. Only the step that constructs the node belongs to a start.
     private TraceEvent? InputOf(FieldStep step)
     {
         if (!step.IsOfEvent || index.Find(step.Event) is not { } happened)
             return null;
-        if (!_inputs.ContainsKey(step.Event))
-            _inputs[step.Event] = InputOf(happened);
-        var input = _inputs[step.Event];
+        if (!_inputOfEvent.ContainsKey(step.Event))
+            _inputOfEvent[step.Event] = InputOf(happened);
+        var input = _inputOfEvent[step.Event];
         return input?.Event == EventKind.Start && !step.IsStart ? null : input;
     }
 
+    // The first of these that exists is the input: the event itself; the method that is running; the nearest input among the event's
+    // causes at the same node and instant.
     private TraceEvent? InputOf(TraceEvent happened)
     {
         if (IsInput(happened))
             return happened;
+        // The scenario's call returns directly after the method that it has called, and belongs to that method's turn.
         if (happened.Event == EventKind.Returned && index.Find(happened.Id - 1) is { Event: EventKind.Exit } exit)
             return InputOf(exit);
         var causes = index.CausesOf(happened).Take(LookBackMax).TakeWhile(cause => cause.At == happened.At && cause.Node == happened.Node);
-        var input = OpenCallAt(happened) ?? causes.FirstOrDefault(IsInput);
+        var input = EntryOfRunningMethod(happened) ?? causes.FirstOrDefault(IsInput);
         // What a constructor's tasks and timers do is not a part of the start.
         return input?.Event == EventKind.Start && input.Activity != happened.Activity ? null : input;
     }
@@ -83,8 +94,9 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     private static bool IsInput(TraceEvent happened) =>
         happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Timeout or EventKind.Start or EventKind.Enter;
 
-    // A call of the node's code is not among the causes of its events.
-    private TraceEvent? OpenCallAt(TraceEvent happened)
+    // A method's Enter is not among the causes of its events. So this looks back, within the scheduler's iteration, for one without an
+    // Exit.
+    private TraceEvent? EntryOfRunningMethod(TraceEvent happened)
     {
         HashSet<string?> returned = [];
         for (int number = happened.Id - 1; number > happened.Id - LookBackMax; number--)
