@@ -6,13 +6,28 @@ using Mono.Cecil.Rocks;
 namespace Labs.Testing;
 
 /// <summary>Marks the methods of a submission that implement a lab's contract, so that each call by the suite becomes an event.</summary>
-/// <remarks>Calls within one lab's assembly get another mark, which leaves them out.</remarks>
+/// <remarks>
+/// <para>Such a method is an <i>entry</i>, and a <i>mark</i> is a call of <see cref="SourceMarks"/>. In the assembly <c>Kv</c>, the entry
+/// <c>Task Put(string key)</c> begins like this:</para>
+/// <code>
+/// if (SourceMarks.BeginsStep(this, "Put"))             // MarkFieldStep
+///     SourceMarks.StepArgument(key);
+/// bool isEvent = SourceMarks.BeginsEntry("Kv:Put");    // MarkEntry
+/// if (isEvent)
+/// {
+///     SourceMarks.Argument("key", key);
+///     SourceMarks.EndsEntry();
+/// }
+/// </code>
+/// <para>Where the submission itself calls <c>Put</c>, <c>SourceMarks.CallsContract("Put")</c> comes first, and makes <c>isEvent</c>
+/// false.</para>
+/// </remarks>
 internal sealed class EntryWeaver(ModuleDefinition module)
 {
     // The types of the namespace System that can't be boxed, or whose content may be the student's own code.
-    private static readonly string[] Opaque = ["Object", "Func", "Action", "Predicate", "Lazy", "Span", "ReadOnlySpan"];
+    private static readonly string[] OpaqueTypes = ["Object", "Func", "Action", "Predicate", "Lazy", "Span", "ReadOnlySpan"];
 
-    private readonly HashSet<string> _declared =
+    private readonly HashSet<string> _contractSignatures =
         [.. module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf)];
 
     /// <summary>Whether a type is in the contract of a lab.</summary>
@@ -25,11 +40,11 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         // The entries come first, because their lines are found by offset.
         foreach (var method in methods.Where(IsEntry))
             MarkEntry(method);
-        // This mark comes first in the method, so that the changes before a call don't count as those of its event.
+        // Each mark is inserted at the start, so this one runs first. Then the changes before a call don't count as those of its event.
         foreach (var method in methods.Where(method => IsEntry(method) && !method.DeclaringType.IsValueType))
-            MarkStep(method);
+            MarkFieldStep(method);
         foreach (var method in methods)
-            MarkOwnCalls(method.Body);
+            MarkCallsBySubmission(method.Body);
     }
 
     private static IEnumerable<TypeDefinition> ContractsOf(TypeDefinition type) =>
@@ -41,25 +56,26 @@ internal sealed class EntryWeaver(ModuleDefinition module)
 
     private static string SignatureOf(MethodReference method) => $"{NameOf(method)}/{method.Parameters.Count}";
 
+    // The compiler generates this method for each record.
     private static bool IsRecord(TypeDefinition type) => type.Methods.Any(method => method.Name == "PrintMembers");
 
     // Only plain data is shown, because reading anything else might change the run.
-    private static bool IsShown(TypeReference type)
+    private static bool IsPlainData(TypeReference type)
     {
         if (type.IsByReference || type.IsRequiredModifier || type.ContainsGenericParameter)
             return false;
-        if (type is GenericInstanceType generic && !generic.GenericArguments.All(IsShown))
+        if (type is GenericInstanceType generic && !generic.GenericArguments.All(IsPlainData))
             return false;
         if (IsOfContract(type))
             return type.Resolve() is { } definition && (definition.IsEnum || IsRecord(definition));
         string name = type.GetElementType().Name.Split('`')[0];
         if (type.Namespace.StartsWith("System.Collections.", StringComparison.Ordinal))
             return !name.Contains("Enumera", StringComparison.Ordinal);
-        return type.Namespace == "System" && !Opaque.Contains(name);
+        return type.Namespace == "System" && !OpaqueTypes.Contains(name);
     }
 
     private bool IsEntry(MethodDefinition? method) =>
-        method is { IsVirtual: true, IsGetter: false } && _declared.Contains(SignatureOf(method));
+        method is { IsVirtual: true, IsGetter: false } && _contractSignatures.Contains(SignatureOf(method));
 
     private bool CallsContract(Instruction call)
     {
@@ -71,57 +87,58 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             && !callee.Name.StartsWith("get_", StringComparison.Ordinal);
     }
 
-    private void MarkOwnCalls(MethodBody body)
+    private void MarkCallsBySubmission(MethodBody body)
     {
         foreach (var call in body.Instructions.Where(CallsContract).ToList())
         {
             body.SimplifyMacros();
             var callee = (MethodReference)call.Operand;
-            // Between two labs, only the calls that deliver or execute something are worth an event.
-            bool mayBeShown = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
-            var name = mayBeShown ? LoadName(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
+            // Between two labs, only the calls that deliver or execute something are worth an event. "Kv:Put" leaves the call out
+            // only if the entry is in the assembly Kv, whereas "Put" leaves it out in any assembly.
+            bool isEventInOtherLab = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
+            var name = isEventInOtherLab ? LoadNameWithAssembly(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
             body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
     }
 
-    private void MarkStep(MethodDefinition method)
+    // A step is a stretch of code for which a traced run records the changes of the student's fields.
+    private void MarkFieldStep(MethodDefinition method)
     {
-        var instructions = method.Body.Instructions;
+        var originalStart = method.Body.Instructions[0];
         List<Instruction> marks =
         [
             Instruction.Create(OpCodes.Ldarg_0),
             Instruction.Create(OpCodes.Ldstr, NameOf(method)),
             Call(nameof(SourceMarks.BeginsStep)),
-            Instruction.Create(OpCodes.Brfalse, instructions[0]),
+            Instruction.Create(OpCodes.Brfalse, originalStart),
         ];
-        foreach (var parameter in method.Parameters.Where(parameter => IsShown(parameter.ParameterType)))
+        foreach (var parameter in method.Parameters.Where(parameter => IsPlainData(parameter.ParameterType)))
         {
             marks.Add(Instruction.Create(OpCodes.Ldarg, parameter));
             marks.Add(Instruction.Create(OpCodes.Box, parameter.ParameterType));
             marks.Add(Call(nameof(SourceMarks.StepArgument)));
         }
 
-        for (int i = 0; i < marks.Count; i++)
-            instructions.Insert(i, marks[i]);
+        InsertAtStart(method, marks);
     }
 
     private void MarkEntry(MethodDefinition method)
     {
-        var isShown = method.Body.AddVariable(module.TypeSystem.Boolean);
+        var isEvent = method.Body.AddVariable(module.TypeSystem.Boolean);
         var result = method.ReturnType;
-        if (ReturnWeaver.IsTask(result) || (result.MetadataType != MetadataType.Void && IsShown(result)))
-            new ReturnWeaver(module).MarkExits(method, NameOf(method), isShown);
+        if (ReturnWeaver.IsTask(result) || (result.MetadataType != MetadataType.Void && IsPlainData(result)))
+            new ReturnWeaver(module).MarkExits(method, NameOf(method), isEvent);
 
-        var instructions = method.Body.Instructions;
+        var originalStart = method.Body.Instructions[0];
         List<Instruction> marks =
         [
-            LoadName(method),
+            LoadNameWithAssembly(method),
             Call(nameof(SourceMarks.BeginsEntry)),
             Instruction.Create(OpCodes.Dup),
-            Instruction.Create(OpCodes.Stloc, isShown),
-            Instruction.Create(OpCodes.Brfalse, instructions[0]),
+            Instruction.Create(OpCodes.Stloc, isEvent),
+            Instruction.Create(OpCodes.Brfalse, originalStart),
         ];
-        foreach (var parameter in method.Parameters.Where(parameter => IsShown(parameter.ParameterType)))
+        foreach (var parameter in method.Parameters.Where(parameter => IsPlainData(parameter.ParameterType)))
         {
             marks.Add(Instruction.Create(OpCodes.Ldstr, parameter.Name));
             marks.Add(Instruction.Create(OpCodes.Ldarg, parameter));
@@ -130,11 +147,17 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         }
 
         marks.Add(Call(nameof(SourceMarks.EndsEntry)));
-        for (int i = 0; i < marks.Count; i++)
-            instructions.Insert(i, marks[i]);
+        InsertAtStart(method, marks);
     }
 
-    private Instruction LoadName(MethodReference method) =>
+    // Unlike InsertBefore, this leaves jumps to the first instruction as they are, so a loop doesn't repeat the marks.
+    private static void InsertAtStart(MethodDefinition method, List<Instruction> marks)
+    {
+        for (int i = 0; i < marks.Count; i++)
+            method.Body.Instructions.Insert(i, marks[i]);
+    }
+
+    private Instruction LoadNameWithAssembly(MethodReference method) =>
         Instruction.Create(OpCodes.Ldstr, $"{module.Assembly.Name.Name}:{NameOf(method)}");
 
     private Instruction Call(string mark) => Instruction.Create(OpCodes.Call, module.ImportMethod(typeof(SourceMarks), mark));

@@ -17,6 +17,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
     public static bool IsBytes(TypeReference type) => type.FullName == "System.ReadOnlyMemory`1<System.Byte>";
 
     /// <summary>Marks the place at which each async method completes its task.</summary>
+    /// <remarks>In C#: <c>SourceMarks.Completes(file, line, ""); builder.SetResult(result); SourceMarks.Completed();</c></remarks>
     public void MarkAsyncMethods()
     {
         foreach (var method in module.MethodsWithBody().Where(method => method.DebugInformation.StateMachineKickOffMethod is not null))
@@ -27,15 +28,18 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
             var line = TrackLine(method);
             var end = body.Instructions.Last(CompletesTask);
             body.InsertAfter(end, [Call(nameof(SourceMarks.Completed))]);
-            body.InsertBefore(end, [.. Place(method, line), Instruction.Create(OpCodes.Ldstr, ""), Call(nameof(SourceMarks.Completes))]);
+            var noMethodName = Instruction.Create(OpCodes.Ldstr, "");
+            body.InsertBefore(end, [.. LoadFileAndLine(method, line), noMethodName, Call(nameof(SourceMarks.Completes))]);
         }
     }
 
     /// <summary>Marks each return of a method of a lab's contract.</summary>
+    /// <remarks>In C#, <c>return result;</c> becomes <c>if (isEvent) SourceMarks.Exits(result, hasResult, file, line, name); return
+    /// result;</c>. The result is on top of the stack, and each mark takes a copy of it.</remarks>
     /// <param name="method">The method, which returns a value or a task.</param>
     /// <param name="name">Its name in events.</param>
-    /// <param name="isShown">The variable that says whether this call of the method is an event.</param>
-    public void MarkExits(MethodDefinition method, string name, VariableDefinition isShown)
+    /// <param name="isEvent">The variable that says whether this call of the method is an event.</param>
+    public void MarkExits(MethodDefinition method, string name, VariableDefinition isEvent)
     {
         var line = TrackLine(method);
         var type = method.ReturnType;
@@ -44,7 +48,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
             var after = Instruction.Create(OpCodes.Nop);
             // A task's result is an event even if the submission has called itself, because no other event shows why that call has ended.
             Instruction[] guard =
-                IsTask(type) ? [] : [Instruction.Create(OpCodes.Ldloc, isShown), Instruction.Create(OpCodes.Brfalse, after)];
+                IsTask(type) ? [] : [Instruction.Create(OpCodes.Ldloc, isEvent), Instruction.Create(OpCodes.Brfalse, after)];
             bool hasResult = !IsTask(type) || type.IsGenericInstance;
             method.Body.InsertBefore(end,
             [
@@ -53,7 +57,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
                 Instruction.Create(OpCodes.Dup),
                 Instruction.Create(OpCodes.Box, type),
                 Instruction.Create(OpCodes.Ldc_I4, hasResult ? 1 : 0),
-                .. Place(method, line),
+                .. LoadFileAndLine(method, line),
                 Instruction.Create(OpCodes.Ldstr, name),
                 Call(nameof(SourceMarks.Exits)),
                 after,
@@ -64,7 +68,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
     private static bool CompletesTask(Instruction instruction) => instruction.Operand is MethodReference { Name: "SetResult" } callee
         && callee.DeclaringType.Name is "AsyncTaskMethodBuilder" or "AsyncTaskMethodBuilder`1";
 
-    private static Instruction[] Place(MethodDefinition method, VariableDefinition line)
+    private static Instruction[] LoadFileAndLine(MethodDefinition method, VariableDefinition line)
     {
         string file = method.DebugInformation.SequencePoints.FirstOrDefault()?.Document.Url ?? "";
         return [Instruction.Create(OpCodes.Ldstr, file), Instruction.Create(OpCodes.Ldloc, line)];
@@ -72,7 +76,8 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
 
     private static bool IsBrace(SequencePoint point) => point.StartLine == point.EndLine && point.EndColumn == point.StartColumn + 1;
 
-    // A finally block runs after the return, and must not hide its line.
+    // A finally block runs after the return, and must not hide its line. The offsets are those of the compiler's output; an
+    // instruction that a weaver has added has the offset 0.
     private static bool IsInFinally(MethodBody body, Instruction instruction) => body.ExceptionHandlers.Any(handler =>
         handler.HandlerType == ExceptionHandlerType.Finally
         && instruction.Offset >= handler.HandlerStart.Offset && instruction.Offset < (handler.HandlerEnd?.Offset ?? int.MaxValue));
@@ -105,10 +110,11 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
         return variable;
     }
 
+    // In C#: SourceMarks.ReturnsBytes(result, file, line, name). It runs even if the call is no event.
     private Instruction[] ReturnsBytes(MethodDefinition method, string name, VariableDefinition line) =>
     [
         Instruction.Create(OpCodes.Dup),
-        .. Place(method, line),
+        .. LoadFileAndLine(method, line),
         Instruction.Create(OpCodes.Ldstr, name),
         Call(nameof(SourceMarks.ReturnsBytes)),
     ];

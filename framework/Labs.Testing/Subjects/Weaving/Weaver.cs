@@ -59,15 +59,18 @@ internal sealed class Weaver(ModuleDefinition target)
         }
     }
 
+    // The passes edit one module, so their order matters. Lines are found by the offsets of the compiler's instructions, which added
+    // ones lack. And InsertBefore turns an instruction into the first added one, so a pass finds its places before it changes them.
     private static SubmissionAssembly Rewrite(ModuleDefinition module, bool isReference)
     {
+        // The passes that find lines by offset come first.
         SourceMarkWeaver.Weave(module);
         new ReturnWeaver(module).MarkAsyncMethods();
         new EntryWeaver(module).Weave();
         var weaver = new Weaver(module);
         foreach (var method in module.MethodsWithBody())
-            weaver.Weave(method);
-        // No run shows the fields or the lines of a reference solution.
+            weaver.AddGuards(method);
+        // Fields come after the guards, so that they don't change the count of steps. No run shows those of a reference solution.
         if (!isReference)
             new FieldWeaver(module).Weave();
         new LineEndWeaver(module).Weave();
@@ -115,7 +118,8 @@ internal sealed class Weaver(ModuleDefinition target)
         }
     }
 
-    private void Weave(MethodDefinition method)
+    // This class's own pass: it counts calls and loops, redirects the console, and checks uses of the base library.
+    private void AddGuards(MethodDefinition method)
     {
         var body = method.Body;
         RedirectConsole(body);
@@ -156,6 +160,8 @@ internal sealed class Weaver(ModuleDefinition target)
         });
     }
 
+    // For example, JsonSerializer.Serialize<T>(value) gets JsonContent.Check<T>() before it. An overload that takes a Type gets
+    // JsonContent.Refuse(), because its type isn't known here.
     private void CheckBeforeJson(MethodBody body)
     {
         foreach (var use in body.Instructions.ToArray())
@@ -170,6 +176,7 @@ internal sealed class Weaver(ModuleDefinition target)
         }
     }
 
+    // For example, 'new T()' gets RandomGuard.Check<T>() before it, because T might be Random, whose own seed differs in each run.
     private void CheckBeforeCreating(MethodBody body)
     {
         foreach (var use in body.Instructions.ToArray())
