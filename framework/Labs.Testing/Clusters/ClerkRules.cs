@@ -10,13 +10,12 @@ namespace Labs.Testing;
 internal sealed class ClerkRules(VersionedHistory history)
 {
     // After a longer wait, a clerk may have decided to send again just as the reply came.
-    private static readonly TimeSpan Prompt = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PromptReturnMax = TimeSpan.FromMilliseconds(10);
 
     private readonly List<ClientOperation> _maybes = [];
 
     /// <summary>Runs an operation, and checks its result.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="run">Begins the operation at once, and returns what the clerk has said about a put.</param>
+    /// <param name="run">Adds the operation to the history before its first wait, and returns what the clerk has said about a put.</param>
     public async Task WatchAsync(NodeHandle client, Func<Task<OperationResult>> run)
     {
         var before = CallsOf(client.Node);
@@ -26,32 +25,35 @@ internal sealed class ClerkRules(VersionedHistory history)
     }
 
     /// <summary>Counts a client's calls so far.</summary>
-    public static (long Sent, long Delivered, long Answered) CallsOf(SimulatedNode node) =>
-        (node.CallsSent, node.CallsDelivered, node.CallsAnswered);
+    public static CallCounts CallsOf(SimulatedNode node) => new(node.CallsSent, node.CallsDelivered, node.CallsAnswered);
 
     /// <summary>Checks an operation that has just returned, given the client's calls before it began.</summary>
-    public void Check(SimulatedNode node, (long, long, long) before, ClientOperation operation, OperationResult result)
+    public void Check(SimulatedNode node, CallCounts before, ClientOperation operation, OperationResult result)
     {
-        var (sent, delivered, answered) = before;
         // A clerk may remember that a version is outdated.
-        if (node.CallsAnswered == answered && !(result == OperationResult.Version && operation.Version < operation.Floor))
+        bool needsNoReply = result == OperationResult.Version && operation.Version < operation.VersionKnownAtCall;
+        if (node.CallsAnswered == before.Answered && !needsNoReply)
             throw Unsafe(operation, "but no reply has reached the client since the call", "answer-from-nowhere");
         if (result == OperationResult.Maybe)
-            CheckMaybe(operation, node.CallsSent - sent, node.CallsDelivered - delivered);
+            CheckMaybe(operation, node.CallsSent - before.Sent, node.CallsDelivered - before.Delivered);
         else if (operation.Kind == OperationKind.Get || result == OperationResult.Ok)
             CheckAfterMaybes(operation);
     }
 
+    // Maybe is right only if the clerk has sent a put again, and the server has refused that request because the key had another version.
+    // For example, the first request succeeds, its reply is lost, and the second is refused. Each step here rules that out in one way.
     private void CheckMaybe(ClientOperation put, long sent, long delivered)
     {
-        if (sent < 2 && put.Returned - put.Called < Prompt)
+        if (sent < 2 && put.Returned - put.Called < PromptReturnMax)
             throw Unsafe(put, "but the clerk has sent only one request, so it knows the result", "maybe");
         var puts = history.Operations.Where(other => other.Kind == OperationKind.Put && other.Key == put.Key && !other.IsRefused).ToList();
         if (!puts.Exists(other => other.Version == 0))
             throw Unsafe(put, "but the key doesn't exist, so no request of this put was executed", "maybe");
-        if (put.Version > put.Floor)
+        // The remaining checks need a key that had reached the put's version at the call. Otherwise, it may have been refused as too high.
+        if (put.Version > put.VersionKnownAtCall)
             return;
-        if (delivered < 2 && !history.WasDuplicatedDuring(put) && !puts.Exists(other => other != put && other.Version == put.Version))
+        bool mayHaveArrivedTwice = delivered >= 2 || history.WasDuplicatedDuring(put);
+        if (!mayHaveArrivedTwice && !puts.Exists(other => other != put && other.Version == put.Version))
             throw Unsafe(put, "but only one of its requests has arrived, and the key still had this version", "maybe");
         _maybes.Add(put);
     }
@@ -63,6 +65,9 @@ internal sealed class ClerkRules(VersionedHistory history)
             throw Unsafe(maybe, $"but the key kept this version, so none of its requests can have been refused: later, {later} and is told {later.ResultText}", "maybe");
     }
 
-    private FailureException Unsafe(ClientOperation operation, string why, string anchor) =>
-        history.Unsafe($"{operation} and is told {operation.ResultText}, {why}", anchor, operation);
+    private FailureException Unsafe(ClientOperation operation, string why, string checkId) =>
+        history.Unsafe($"{operation} and is told {operation.ResultText}, {why}", checkId, operation);
+
+    /// <summary>How many calls a client has sent, how many have reached their target, and how many were answered.</summary>
+    internal readonly record struct CallCounts(long Sent, long Delivered, long Answered);
 }

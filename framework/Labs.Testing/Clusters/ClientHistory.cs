@@ -19,12 +19,12 @@ public class ClientHistory
     private const int WaitingMax = 3;
 
     private readonly List<ClientOperation> _operations = [];
-    private readonly Dictionary<NodeHandle, List<bool>> _lines = [];
+    private readonly Dictionary<NodeHandle, List<bool>> _isSlotTaken = [];
     private readonly World _world;
     private readonly Func<string, string> _see;
 
     // The model of the last check; null if an operation has returned since.
-    private SequentialModel? _checked;
+    private SequentialModel? _checkedModel;
 
     /// <summary>Creates a history whose failures name the lab's rules.</summary>
     /// <param name="world">The world that the clients run in.</param>
@@ -38,7 +38,7 @@ public class ClientHistory
     /// <summary>Creates a history without a model, as suites did before release 1.4.0. Only <see cref="Check"/> checks it.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ClientHistory(World world, Func<string, Rule> ruleOf)
-        : this(world, anchor => $"see {ruleOf(anchor).See}") => Rules = ruleOf;
+        : this(world, checkId => $"see {ruleOf(checkId).See}") => Rules = ruleOf;
 
     /// <inheritdoc cref="ClientHistory(World, Func{string, Rule})"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -50,6 +50,7 @@ public class ClientHistory
     /// <summary>The keys of all operations, in the order of their first calls.</summary>
     public IReadOnlyList<string> Keys => [.. _operations.Select(operation => operation.Key).Distinct()];
 
+    // Returns the rule for a check's id. It is null in a suite without rules, whose failures only end with the link from _see.
     private protected Func<string, Rule>? Rules { get; init; }
 
     /// <summary>Records that a client is about to call an operation.</summary>
@@ -58,7 +59,7 @@ public class ClientHistory
     /// <param name="key">The key.</param>
     /// <param name="value">The value that it puts or appends.</param>
     public ClientOperation Begin(NodeHandle client, OperationKind kind, string key, string? value = null) =>
-        Add(new ClientOperation(client, TakeLine(client), kind, key, _world.NextMoment()) { Value = value });
+        Add(new ClientOperation(client, TakeSlot(client), kind, key, _world.NextMoment()) { Value = value });
 
     /// <summary>Records that an operation has returned.</summary>
     /// <param name="operation">The operation.</param>
@@ -71,12 +72,12 @@ public class ClientHistory
         End(operation);
         if (operation.Kind != OperationKind.Get)
         {
-            Note(operation, "done");
+            NoteResult(operation, "done");
             return value ?? "";
         }
 
         operation.Value = value;
-        Note(operation, $"\"{value}\"");
+        NoteResult(operation, $"\"{value}\"");
         return value ?? throw Unsafe($"{operation} and is told null; the value of a missing key is the empty string", "wrong-answer");
     }
 
@@ -85,11 +86,11 @@ public class ClientHistory
     /// <exception cref="FailureException">The operations are not linearizable.</exception>
     public void Check(SequentialModel model)
     {
-        if (_checked is not null && _checked == model)
+        if (_checkedModel is not null && _checkedModel == model)
             return;
-        _checked = model;
+        _checkedModel = model;
         var operations = _operations.Select(operation => operation.ToOperation());
-        Expect.Linearizable(_world, model, operations, seen => Describe(seen, "not-linearizable"), found: Note);
+        Expect.Linearizable(_world, model, operations, seen => Describe(seen, "not-linearizable"), found: NoteContradiction);
     }
 
     /// <summary>Whether the operations of all clients are linearizable.</summary>
@@ -125,7 +126,8 @@ public class ClientHistory
 
     /// <summary>Ends the run because a client got a wrong answer, which is a failure under any faults.</summary>
     /// <param name="what">A description of the wrong answer, in a sentence.</param>
-    /// <param name="anchor">The handout's section that explains the failure.</param>
+    /// <param name="anchor">The id of the check, such as <c>wrong-answer</c>. It selects the rule; in a suite without rules, the
+    /// README's section.</param>
     /// <param name="about">The operations that prove the failure, to mark in the picture of the run.</param>
     /// <returns>The exception to throw.</returns>
     public FailureException Unsafe(string what, string anchor, params ClientOperation[] about)
@@ -158,13 +160,13 @@ public class ClientHistory
     }
 
     /// <summary>Returns the handout's section that explains a failure.</summary>
-    internal string See(string anchor) => _see(anchor);
+    internal string See(string checkId) => _see(checkId);
 
     /// <summary>Returns the rule of a check; null if the suite has no rules.</summary>
-    internal Rule? RuleOf(string anchor) => Rules?.Invoke(anchor);
+    internal Rule? RuleOf(string checkId) => Rules?.Invoke(checkId);
 
     /// <summary>Creates the exception for an answer that the scenario didn't expect.</summary>
-    internal FailureException Wrong(string what, string anchor) => new(FailureKind.Safety, Describe(what, anchor));
+    internal FailureException Wrong(string what, string checkId) => new(FailureKind.Safety, Describe(what, checkId));
 
     // A write without a result can't be wrong itself. It is the last read that shows it as lost or doubled.
     private IEnumerable<ClientOperation> ReadAfter(ClientOperation[] about)
@@ -175,7 +177,8 @@ public class ClientHistory
         return reads.OrderBy(read => read.Returned).TakeLast(1);
     }
 
-    private Violation Describe(string what, string anchor) => RuleOf(anchor)?.Describe(what) ?? Violation.Read($"{what}; {_see(anchor)}");
+    private Violation Describe(string what, string checkId) =>
+        RuleOf(checkId)?.Describe(what) ?? Violation.Read($"{what}; {_see(checkId)}");
 
     private protected void CheckAtAnyEnd(SequentialModel? model) => _world.AtAnyEnd(() =>
     {
@@ -187,24 +190,24 @@ public class ClientHistory
     {
         _operations.Add(operation);
         if (_world.Tester.IsLogging)
-            operation.Events = (Note(operation, EventKind.Invoke, $"{operation}"), 0);
+            operation.Events = (AddEvent(operation, EventKind.Invoke, $"{operation}"), 0);
         return operation;
     }
 
     private protected void End(ClientOperation operation)
     {
-        (operation.Returned, _checked) = (_world.NextMoment(), null);
-        _lines[operation.Client][operation.Line] = false;
+        (operation.Returned, _checkedModel) = (_world.NextMoment(), null);
+        _isSlotTaken[operation.Client][operation.Slot] = false;
     }
 
-    private protected void Note(ClientOperation operation, string result)
+    private protected void NoteResult(ClientOperation operation, string result)
     {
         operation.ResultText = result;
         if (_world.Tester.IsLogging)
-            operation.Events = (operation.Events.Began, Note(operation, EventKind.Return, $"{operation}, and is told {result}"));
+            operation.Events = (operation.Events.Began, AddEvent(operation, EventKind.Return, $"{operation}, and is told {result}"));
     }
 
-    private int Note(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
+    private int AddEvent(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
         _world.NoteOperation(TraceEvent.Of(_world.Now, operation.Client.Node.Address, kind, text) with
         {
             Type = operation.Key,
@@ -222,7 +225,7 @@ public class ClientHistory
         });
 
     // Shows the evidence in the trace: the place of each operation in the longest legal order, and the operation that doesn't fit.
-    private void Note(Contradiction found)
+    private void NoteContradiction(Contradiction found)
     {
         if (!_world.Tester.IsLogging)
             return;
@@ -241,22 +244,22 @@ public class ClientHistory
         if (!_world.Tester.IsLogging)
             return;
         string result = operation.Returned is null ? "" : $", and is told {operation.ResultText}";
-        Note(operation, kind, $"{text}: {operation}{result}", operation.Events.Ended, place);
+        AddEvent(operation, kind, $"{text}: {operation}{result}", operation.Events.Ended, place);
     }
 
-    // A client may have several pending operations. An operation that a crash ended keeps its line.
-    private protected int TakeLine(NodeHandle client)
+    // Each pending operation of a client has a slot, which is the lowest free number. One that a crash has ended keeps its slot.
+    private protected int TakeSlot(NodeHandle client)
     {
-        if (!_lines.TryGetValue(client, out var lines))
-            _lines.Add(client, lines = []);
-        int free = lines.IndexOf(false);
+        if (!_isSlotTaken.TryGetValue(client, out var isTaken))
+            _isSlotTaken.Add(client, isTaken = []);
+        int free = isTaken.IndexOf(false);
         if (free < 0)
         {
-            free = lines.Count;
-            lines.Add(true);
+            free = isTaken.Count;
+            isTaken.Add(true);
         }
 
-        lines[free] = true;
+        isTaken[free] = true;
         return free;
     }
 }

@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>One operation of a client on a key, from its call to its return.</summary>
 public sealed class ClientOperation
 {
-    internal ClientOperation(NodeHandle client, int line, OperationKind kind, string key, TimeSpan called) =>
-        (Client, Life, Line, Kind, Key, Called) = (client, client.Node.Incarnation, line, kind, key, called);
+    internal ClientOperation(NodeHandle client, int slot, OperationKind kind, string key, TimeSpan called) =>
+        (Client, Life, Slot, Kind, Key, Called) = (client, client.Node.Incarnation, slot, kind, key, called);
 
     /// <summary>The client.</summary>
     public NodeHandle Client { get; }
@@ -36,13 +36,13 @@ public sealed class ClientOperation
     internal string ResultText { get; set; } = "";
 
     /// <summary>The highest version of the key that any client knew at the time of the call.</summary>
-    internal long Floor { get; init; }
+    internal long VersionKnownAtCall { get; init; }
 
     /// <summary>The client's incarnation at the time of the call.</summary>
     internal int Life { get; }
 
     /// <summary>The operation's index among the client's concurrent operations.</summary>
-    internal int Line { get; }
+    internal int Slot { get; }
 
     /// <summary>The trace events at which it began and ended; 0 if there is none.</summary>
     internal (int Began, int Ended) Events { get; set; }
@@ -61,7 +61,7 @@ public sealed class ClientOperation
 
     internal Operation ToOperation() => new(Client.Id, Kind, Key, Called.Ticks, Returned?.Ticks)
     {
-        Line = Line,
+        Line = Slot,
         Value = Value,
         Version = Version ?? 0,
         Result = Result,

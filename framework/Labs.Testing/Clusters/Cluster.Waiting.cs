@@ -2,15 +2,23 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <content>Waits with a time limit. Each wait has two forms. One takes a rule, which is a requirement of the lab's README. The other
-/// takes a time and a link to the README, for labs that define no rules. If a rule is only <i>advice</i>, exceeding its limit costs no
-/// points, and the scenario goes on where it can. Don't add or move an <c>await</c>: see the comment in Cluster.cs.</content>
+/// <content>
+/// <para>Waits with a time limit. Each wait has two forms. One takes a rule, which is a requirement of the lab's README. The other takes a
+/// time and a link to the README, for labs that define no rules. Don't add or move an <c>await</c>: see the comment in Cluster.cs.</para>
+/// <para>A wait's deadline is its start, plus its usual limit, plus the <see cref="Grace"/> of a large trial, plus the extension for failed
+/// elections. For example, a wait of 5 s with a grace of 2 s and no elections ends after 7 s. The last two parts can grow during the wait.
+/// With real processes, a wait has no such deadline.</para>
+/// <para>If the rule is only <i>advice</i>, the three loops differ at the deadline. <see cref="PollAsync"/> ends the faults and returns.
+/// <see cref="WaitAsync"/> ends the faults and waits once more. <see cref="AskAsync"/> has no answer to return, so it throws.</para>
+/// </content>
 public abstract partial class Cluster
 {
+    private static readonly TimeSpan LimitOfRealProcesses = TimeSpan.FromDays(1);
+
     private readonly List<Wait> _waits = [];
 
     // The nodes that had what the scenario waits for when it last looked. Only a traced run fills this in.
-    private string[] _reached = [];
+    private string[] _nodesOnTime = [];
 
     /// <summary>The newest wait that has not ended; null if there is none.</summary>
     internal Wait? OpenWait => _waits.LastOrDefault();
@@ -27,7 +35,7 @@ public abstract partial class Cluster
     /// <param name="task">The task.</param>
     public Task WithinAsync(TimeRule rule, string what, string of, Task task)
     {
-        var limit = Apply(rule);
+        var limit = StartLimit(rule);
         return WaitAsync(limit, what, of, task, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({of})"));
     }
 
@@ -43,7 +51,7 @@ public abstract partial class Cluster
     /// <param name="holds">The condition.</param>
     public Task UntilAsync(TimeRule rule, string what, string of, Func<bool> holds)
     {
-        var limit = Apply(rule);
+        var limit = StartLimit(rule);
         return PollAsync(limit, what, of, holds, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({of})"));
     }
 
@@ -61,7 +69,7 @@ public abstract partial class Cluster
     /// <returns>The right answer.</returns>
     public Task<T> UntilAsync<T>(TimeRule rule, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null)
     {
-        var limit = Apply(rule);
+        var limit = StartLimit(rule);
         return AskAsync(limit, what, ask, isRight, answer => TimedOut(limit.Extend(rule, Grace), WithAnswer(what, answer, describe)));
     }
 
@@ -84,7 +92,7 @@ public abstract partial class Cluster
         var having = nodes.ToLookup(has, node => node.Node);
         bool haveAll = !having.Contains(false);
         waits.NoteLacking(having[false], state);
-        _reached = haveAll ? [] : [.. having[true].Select(node => node.Address)];
+        _nodesOnTime = haveAll ? [] : [.. having[true].Select(node => node.Address)];
         return haveAll;
     }
 
@@ -120,13 +128,13 @@ public abstract partial class Cluster
     /// <param name="rule">The rule with the time limit.</param>
     /// <param name="start">The time at which the wait began.</param>
     /// <param name="what">A description of what the scenario has waited for. It must be the same in every trial.</param>
-    protected void NoteEndOfWait(TimeRule rule, TimeSpan start, string what) => Done(what, LimitSince(rule, start));
+    protected void NoteEndOfWait(TimeRule rule, TimeSpan start, string what) => NoteSuccess(what, LimitSince(rule, start));
 
     /// <summary>Counts the elections since a time that have followed a failed one, for a budget that includes their messages.</summary>
     public int CountRepeatedElections(TimeSpan since) => ElectionLog.CountRepeatsSince(since);
 
     /// <summary>Creates the exception for a wait that took too long.</summary>
-    protected virtual Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(LimitOf(rule), what));
+    protected virtual Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(UsualLimitOf(rule), what));
 
     /// <summary>Creates the exception for a wait that took too long, and that belongs to no rule.</summary>
     protected virtual Exception TimedOut(TimeSpan within, string what, string see) =>
@@ -145,7 +153,8 @@ public abstract partial class Cluster
             : TimedOut(patience, $"{What} ({operation})", history.See("no-answer"));
     }
 
-    private protected WaitLimit Apply(TimeRule rule)
+    // Notes that the trial has applied the rule, and returns the limit of a wait that begins now.
+    private protected WaitLimit StartLimit(TimeRule rule)
     {
         ArgumentNullException.ThrowIfNull(rule);
         rule.ApplyIn(World);
@@ -154,41 +163,42 @@ public abstract partial class Cluster
 
     private protected WaitLimit FromNow(TimeSpan within) => new(within, World.Now);
 
-    private WaitLimit LimitSince(TimeRule rule, TimeSpan start) => new(LimitOf(rule), start, rule.AllowsForElections ? ElectionLog : null);
+    private WaitLimit LimitSince(TimeRule rule, TimeSpan start) =>
+        new(UsualLimitOf(rule), start, rule.AllowsForElections ? ElectionLog : null);
 
-    private static TimeSpan LimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
+    private static TimeSpan UsualLimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
 
     private protected async Task PollAsync(WaitLimit limit, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(holds);
         using var wait = BeginWait($"{what} ({of})", limit.Usual, timedOut);
-        _reached = [];
+        _nodesOnTime = [];
         while (!holds())
         {
-            if (!IsReal && IsPast(limit))
+            if (HasTimedOut(limit))
             {
-                NoteReached();
+                NoteNodesOnTime();
                 var error = timedOut();
                 // In the first part of a search's ending, even advice throws: the search catches it, and skips the rest of that part.
-                if (EndingRepair is not null || AdviceIn(error) is not { } advice)
-                    throw Overdue(wait, error);
-                Repair(advice);
+                if (EndingRepair is not null || BrokenAdviceIn(error) is not { } advice)
+                    throw NoteTimeout(wait, error);
+                EndFaultsAfter(advice);
                 return;
             }
 
             await PassAsync(NextPoll(limit.Start));
-            _reached = [];
+            _nodesOnTime = [];
         }
 
-        Done(what, limit);
+        NoteSuccess(what, limit);
     }
 
-    private void NoteReached()
+    private void NoteNodesOnTime()
     {
-        if (_reached.Length == 0)
+        if (_nodesOnTime.Length == 0)
             return;
-        var note = TraceEvent.Of(World.Now, "tester", EventKind.Note, $"not late: {string.Join(", ", _reached)}");
-        World.Kernel.Trace.Record(note with { Variant = EventVariant.Summary, Wait = new WaitDetail { Nodes = _reached } });
+        var note = TraceEvent.Of(World.Now, "tester", EventKind.Note, $"not late: {string.Join(", ", _nodesOnTime)}");
+        World.Kernel.Trace.Record(note with { Variant = EventVariant.Summary, Wait = new WaitDetail { Nodes = _nodesOnTime } });
     }
 
     private static string WithAnswer<T>(string what, T answer, Func<T, string>? describe) =>
@@ -200,24 +210,26 @@ public abstract partial class Cluster
         using var wait = BeginWait($"{what} ({of})", limit.Usual, timedOut);
         World.Kernel.Waits?.Await(task);
         // The trial may become large, and elections may fail, while this wait is under way.
-        for (var left = Limit(limit.Usual); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
+        var left = AllowedTime(limit.Usual);
+        while (await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task)
         {
             var extension = limit.Extension();
-            left = limit.Start + Limit(limit.Usual + extension) - World.Now;
-            if (left > TimeSpan.Zero && Grace + extension > TimeSpan.Zero)
+            left = limit.Start + AllowedTime(limit.Usual + extension) - World.Now;
+            bool hasDeadlineMoved = left > TimeSpan.Zero && Grace + extension > TimeSpan.Zero;
+            if (hasDeadlineMoved)
                 continue;
             var error = timedOut();
-            if (AdviceIn(error) is not { } advice)
-                throw Overdue(wait, error);
+            if (BrokenAdviceIn(error) is not { } advice)
+                throw NoteTimeout(wait, error);
             // The operation is still under way, so its client can't begin the final reads. Without the faults, it must return.
-            Repair(advice);
+            EndFaultsAfter(advice);
             var violation = new Violation($"even after the end of all faults, {advice.Text}", advice.See);
             await WaitAsync(FromNow(limit.Usual), what, of, task, () => new FailureException(FailureKind.Liveness, violation));
             return;
         }
 
         ended.Cancel();
-        Done(what, limit);
+        NoteSuccess(what, limit);
         await task;
     }
 
@@ -231,20 +243,21 @@ public abstract partial class Cluster
             var answer = await ask();
             if (isRight(answer))
             {
-                Done(what, limit);
+                NoteSuccess(what, limit);
                 return answer;
             }
 
-            if (!IsReal && IsPast(limit))
-                throw Overdue(wait, timedOut(answer));
+            if (HasTimedOut(limit))
+                throw NoteTimeout(wait, timedOut(answer));
             await PassAsync(NextPoll(limit.Start));
         }
     }
 
-    private Violation? AdviceIn(Exception error) =>
+    // Returns null if the timeout is a failure that costs points, or no failure of the submission at all.
+    private Violation? BrokenAdviceIn(Exception error) =>
         error is FailureException late && !World.Kernel.Judge.Counts(late) ? late.Violation : null;
 
-    private void Repair(Violation advice)
+    private void EndFaultsAfter(Violation advice)
     {
         World.Kernel.Judge.NoteAdvice(advice);
         World.WaitingFor = null;
@@ -254,8 +267,9 @@ public abstract partial class Cluster
             return;
         }
 
-        // The scenario's later checks may rely on the faults, or on the wait. If one of them fails, the trial is only unchecked.
-        World.Kernel.Judge.AddFault(() => "progress after an advisory timeout").Inject(happens: false);
+        // The scenario's later checks may rely on the faults, or on the wait. So the judge is told that something was left out of this
+        // run: if one of those checks fails, the trial is only unchecked.
+        World.Kernel.Judge.AddFault(() => "progress after an advisory timeout").Suppress();
         EndFaults();
     }
 
@@ -268,17 +282,20 @@ public abstract partial class Cluster
         return wait;
     }
 
-    private Exception Overdue(Wait wait, Exception error)
+    private Exception NoteTimeout(Wait wait, Exception error)
     {
         if (wait.Event is not null)
             World.Kernel.Waits!.TimeOut(wait.Event, error);
         return error;
     }
 
-    // A large trial may wait for many minutes, and each look at its data is costly. So it looks less often the longer it has waited.
+    // A large trial may wait for many minutes, and each look at its data is costly. So it looks less often the longer it has waited:
+    // it pauses for a twentieth of the time so far.
     private TimeSpan NextPoll(TimeSpan start) => Grace == TimeSpan.Zero
         ? PollInterval
         : TimeSpan.FromTicks(Math.Max(PollInterval.Ticks, (World.Now - start).Ticks / 20));
+
+    private bool HasTimedOut(WaitLimit limit) => !IsReal && IsPast(limit);
 
     private bool IsPast(WaitLimit limit)
     {
@@ -288,7 +305,7 @@ public abstract partial class Cluster
     }
 
     // A large trial has more time, so its waits say nothing about the margin of a limit.
-    private void Done(string what, WaitLimit limit)
+    private void NoteSuccess(string what, WaitLimit limit)
     {
         World.WaitingFor = null;
         if (Grace == TimeSpan.Zero)
@@ -300,7 +317,7 @@ public abstract partial class Cluster
         ? $"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}"
         : $"the time is up for {what}");
 
-    private TimeSpan Limit(TimeSpan within) => IsReal ? TimeSpan.FromDays(1) : within + Grace;
+    private TimeSpan AllowedTime(TimeSpan within) => IsReal ? LimitOfRealProcesses : within + Grace;
 
     /// <summary>A wait of the scenario. It is in the list of open waits until it is disposed.</summary>
     internal sealed record Wait(List<Wait> Open, string What, TimeSpan Limit, Func<Exception>? TimedOut, TraceEvent? Event) : IDisposable

@@ -15,8 +15,8 @@ namespace Labs.Testing;
 /// <para>A lab derives its own cluster, which starts the student's servers and adds what its scenarios do with them. Labs whose servers
 /// form one group of equals derive from <see cref="Cluster{TServer}"/>, which can also partition, crash and restart them.</para>
 /// <para>Everything that varies comes from the trial's seed: use <see cref="RandomFor"/>.</para>
-/// <para>A <i>search</i> is a scenario with random steps. Some of its trials are <i>large</i>: stress tests with many operations or much
-/// data, in which waits may get more time.</para>
+/// <para>Some trials of a search are <i>large</i>: stress tests with many operations or much data, in which waits may get more
+/// time.</para>
 /// </remarks>
 public abstract partial class Cluster
 {
@@ -57,7 +57,8 @@ public abstract partial class Cluster
     /// <summary>The network's behaviour at the start of a trial and after all faults.</summary>
     public NetworkProfile Reliable { get; }
 
-    /// <summary>A network that loses one request in ten and one reply in ten, and takes up to 26 ms for a request.</summary>
+    /// <summary>A network that loses messages. Unless the lab gives its own, it loses one request in ten and one reply in ten, and takes
+    /// up to 26 ms for a request.</summary>
     public NetworkProfile Unreliable { get; }
 
     /// <summary>The time limit for clients' operations that begin from now on; <see langword="null"/> if they only have to end after the

@@ -156,7 +156,7 @@ public abstract class Cluster<TServer> : Cluster
     /// <param name="holds">The condition.</param>
     public Task UntilAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<bool> holds)
     {
-        var limit = Apply(rule);
+        var limit = StartLimit(rule);
         return PollAsync(limit, what, Name(needed), holds, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({Name(needed)})", needed));
     }
 

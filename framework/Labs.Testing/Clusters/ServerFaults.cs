@@ -33,7 +33,7 @@ public sealed class ServerFaults<TServer>(Cluster<TServer> cluster)
             server.Crash();
     }
 
-    /// <summary>Plans the crash of a server at one of its next twenty effects, such as sending or saving.</summary>
+    /// <summary>Plans the crash of a server at one of its next nineteen effects, such as sending or saving.</summary>
     public void CrashAtEffect(Random random)
     {
         var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;

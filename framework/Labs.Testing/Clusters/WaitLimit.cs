@@ -12,7 +12,6 @@ internal readonly record struct WaitLimit(TimeSpan Usual, TimeSpan Start, Electi
     public TimeSpan Extension() => LastRestart()?.At - Start ?? TimeSpan.Zero;
 
     /// <summary>Returns the wait's rule with the limit that holds now, in whole tenths of a second for its message.</summary>
-    /// <param name="rule">The rule.</param>
     /// <param name="grace">The time that a large trial adds.</param>
     public TimeRule Extend(TimeRule rule, TimeSpan grace)
     {

@@ -157,7 +157,7 @@ public sealed class SharedCheckTests
         public Client Took(long sent, long delivered, long answered = 1)
         {
             var last = History.Operations[^1];
-            History.Clerks!.Check(Node, (-sent, -delivered, -answered), last, last.Result);
+            History.Clerks!.Check(Node, new(-sent, -delivered, -answered), last, last.Result);
             return this;
         }
     }
