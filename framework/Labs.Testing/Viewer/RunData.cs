@@ -5,25 +5,34 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Writes the data of a run for the script of its page. Columns and unique texts make it small and fast to read.</summary>
-/// <param name="page">The page.</param>
+/// <remarks>
+/// <para>The keys become properties of the class <c>Run</c> in <c>Scripts/run.js</c>, so a script reads <c>data["silent"]</c> as
+/// <c>run.silent</c>. A page can open an older picture for comparison, so keep the meaning of each key.</para>
+/// <para>Most values are indexes. <see cref="TextIndex"/> gives one into <c>texts</c>, and <see cref="EventIndex"/> one into the columns.
+/// For example, event <c>i</c> is at the node <c>texts[node[i]]</c>. Lines in <c>code</c> are numbered from 1, and 0 means none.</para>
+/// </remarks>
 internal sealed class RunData(RunPage page)
 {
     private const int StoryMax = 200;
     private const int AccusedMax = 3;
     private const int SilentMax = 6;
+    private const int NoEvent = -1;
 
-    private readonly Dictionary<string, int> _texts = new(StringComparer.Ordinal) { [""] = 0 };
+    // The name under which suites show how much of its log a server has applied.
+    private const string AppliedState = "applied";
+
+    private readonly Dictionary<string, int> _textIndexes = new(StringComparer.Ordinal) { [""] = 0 };
 
     // A long run repeats a few names and messages many thousand times.
-    private readonly Dictionary<string, int> _names = new(StringComparer.Ordinal);
-    private readonly Dictionary<(EventKind Kind, string Text), int> _rows = [];
+    private readonly Dictionary<string, int> _nameIndexes = new(StringComparer.Ordinal);
+    private readonly Dictionary<(EventKind Kind, string Text), int> _rowTextIndexes = [];
     private readonly OrderedDictionary<string, long[]> _columns = new(StringComparer.Ordinal);
     private readonly SourceExcerpts _code = new(page);
     private readonly Wording _words = new(RunIndex.Of(page.Result.Run));
 
     private RunResult Run => page.Result.Run;
 
-    private int First => Run.Trace is [var first, ..] ? first.Id : 1;
+    private int FirstEventId => Run.Trace is [var first, ..] ? first.Id : 1;
 
     /// <summary>Returns the sentences of a run's story. Single messages and operations are included only if the run was shrunk.</summary>
     public static IReadOnlyList<StorySentence> StoryOf(RunResult run)
@@ -47,14 +56,15 @@ internal sealed class RunData(RunPage page)
             AddNodes(data, scene.Index);
             AddPanels(data, scene, focus);
             AddEvidence(data, diagnosis);
-            data["firstLanes"] = List(NodeColumns.AtOpening(diagnosis), node => NameOf(node));
+            // The nodes that the page shows when it opens.
+            data["firstLanes"] = ArrayOf(NodeColumns.AtOpening(diagnosis), node => NameIndex(node));
             if (scene.Fields.Fields.Any())
-                data["fields"] = new FieldData(Run, TextOf, _code).ToJson(scene);
+                data["fields"] = new FieldData(Run, TextIndex, _code).ToJson(scene);
         }
 
         // The other parts have filled these two lists.
         data["code"] = _code.All();
-        data["texts"] = List(_texts.Keys, text => _code.WithPaths(text));
+        data["texts"] = ArrayOf(_textIndexes.Keys, text => _code.WithPaths(text));
         json.WriteStartObject();
         foreach (var (name, value) in data)
         {
@@ -86,48 +96,56 @@ internal sealed class RunData(RunPage page)
             ["verdict"] = verdict,
             ["reason"] = (advice is null ? "" : AdviceLayout.Title) + (violation.Cause ?? violation).Text,
             ["rule"] = violation.RuleText(),
+            // If the reason is an earlier cause, the failure that followed from it.
             ["after"] = violation.Cause is null ? "" : ReasonWords.Sequel(verdict, violation),
             ["see"] = violation.FirstSection() ?? "",
             ["details"] = _code.WithPaths(Run.Failure?.Details ?? ""),
-            ["hint"] = List(hint, line => line),
+            // The lines of the README's section that "see" names.
+            ["hint"] = ArrayOf(hint, line => line),
             ["console"] = page.Result.Console,
             ["hash"] = Run.TraceHash.ToString("x16"),
+            // What the passing run, with which the reader can compare this one, leaves out.
             ["without"] = page.Passing?.Without ?? "",
-            ["replays"] = List(page.Replays, line => line),
-            ["story"] = List(StoryOf(Run).SkipLast(1), sentence =>
-                new JsonArray(Math.Max(0, sentence.Event - First), sentence.At.TotalSeconds, _code.WithPaths(sentence.Text))),
-            ["first"] = First,
+            ["replays"] = ArrayOf(page.Replays, line => line),
+            ["story"] = ArrayOf(StoryOf(Run).SkipLast(1), sentence =>
+                new JsonArray(Math.Max(0, sentence.Event - FirstEventId), sentence.At.TotalSeconds, _code.WithPaths(sentence.Text))),
+            ["first"] = FirstEventId,
         };
     }
 
     // Each column has a number for each event. Times and events are written as differences, because small numbers take less space.
     private void AddEvents(JsonObject data, RunIndex index, RunFocus focus)
     {
-        long before = 0;
+        long previousTicks = 0;
         var losses = index.Events.Where(lost => lost.Event == EventKind.Lost).ToLookup(lost => lost.Cause, lost => lost.Value);
-        Column("at", happened => -before + (before = happened.At.Ticks));
-        Column("node", happened => NameOf(happened.Node));
-        Column("kind", happened => TextOf(happened.Kind));
-        Column("text", happened => RowOf(happened));
+        Column("at", TicksSincePrevious);
+        Column("node", happened => NameIndex(happened.Node));
+        Column("kind", happened => TextIndex(happened.Kind));
+        Column("text", happened => RowTextIndex(happened));
+        // The distance back to the cause, or 0 if there is none; and back to the first event of the call.
         Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id);
-        Column("call", happened => happened.Call == 0 ? -1 : happened.Id - happened.Call);
-        Column("peer", happened => NameOf(happened.Peer));
-        Column("type", happened => TextOf(happened.Type));
+        Column("call", happened => happened.Call == 0 ? NoEvent : happened.Id - happened.Call);
+        Column("peer", happened => NameIndex(happened.Peer));
+        Column("type", happened => TextIndex(happened.Type));
         Column("repeated", happened => index.Repeated.Contains(happened.Id) ? 1 : 0);
         Column("hidden", happened => focus.IsHidden(happened) ? 1 : 0);
         Column("arrives", happened => happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Late ? 1 : 0);
         Column("turns", happened => IsTurningPoint(happened) ? 1 : 0);
         Column("delayed", happened => happened.Variant == EventVariant.Delayed ? 1 : 0);
-        Column("fate", happened => TextOf(losses[happened.Id].LastOrDefault()));
+        // Why the message that an event has sent was lost; the empty text if it was not.
+        Column("fate", happened => TextIndex(losses[happened.Id].LastOrDefault()));
         Column("source", happened => _code.NumberOf(happened.Source));
         Column("caller", happened => _code.NumberOf(happened.Caller ?? happened.Outer));
-        // For each event with a change of state: its place, the count of values, and the name, text and role of each value.
-        data["state"] = List(
-            index.Events.Where(happened => happened.State is not null).SelectMany(happened => happened.State!
-                .SelectMany(value => new[] { TextOf(value.Name), TextOf(StateText(value)), (int)value.Role })
-                .Prepend(happened.State!.Count).Prepend(Place(happened))),
-            number => number);
-        data["looks"] = List(index.Events.DistinctBy(happened => happened.Kind), happened => Look(happened, EventLook.Of(happened.Event)));
+        data["state"] = ArrayOf(index.Events.Where(happened => happened.State is not null).SelectMany(StateNumbers), number => number);
+        var firstOfEachKind = index.Events.DistinctBy(happened => happened.Kind);
+        data["looks"] = ArrayOf(firstOfEachKind, happened => Look(happened, EventLook.Of(happened.Event)));
+
+        long TicksSincePrevious(TraceEvent happened)
+        {
+            long ticks = happened.At.Ticks - previousTicks;
+            previousTicks = happened.At.Ticks;
+            return ticks;
+        }
 
         void Column(string name, Func<TraceEvent, long> value) => _columns[name] = [.. index.Events.Select(value)];
 
@@ -142,43 +160,54 @@ internal sealed class RunData(RunPage page)
         };
     }
 
+    // A change of state is written as its event, the count of its values, and then the name, text and role of each value.
+    private IEnumerable<int> StateNumbers(TraceEvent change) => change.State!
+        .SelectMany(value => new[] { TextIndex(value.Name), TextIndex(StateText(value)), (int)value.Role })
+        .Prepend(change.State!.Count).Prepend(EventIndex(change));
+
     private void AddNodes(JsonObject data, RunIndex index)
     {
-        data["nodes"] = List(NodeColumns.Of(index), node => NameOf(node));
-        data["conditions"] = List(index.Nodes, node => new JsonArray(NameOf(node), List(index.ConditionsOf(node), now => new JsonObject
+        data["nodes"] = ArrayOf(NodeColumns.Of(index), node => NameIndex(node));
+        // For each node, its conditions in the order of time. Each lasts from its event until the next one's.
+        data["conditions"] = ArrayOf(index.Nodes, node => new JsonArray(NameIndex(node), ConditionsOf(node)));
+        data["operations"] = ArrayOf(index.Operations, operation => new JsonObject
         {
-            ["from"] = Place(now.Since),
+            ["from"] = EventIndex(operation.Begin),
+            ["to"] = operation.End is { } end ? EventIndex(end) : NoEvent,
+            ["place"] = operation.Place,
+            ["isWrong"] = operation.IsWrong,
+        });
+
+        JsonArray ConditionsOf(string node) => ArrayOf(index.ConditionsOf(node), now => new JsonObject
+        {
+            ["from"] = EventIndex(now.Since),
             ["up"] = !now.IsDown,
             ["paused"] = now.IsPaused,
             ["cut"] = NodeColumns.IsCutOff(index, now),
             ["epoch"] = now.Epoch?.Text ?? "",
             ["role"] = (int)now.Role,
-        })));
-        data["operations"] = List(index.Operations, operation => new JsonObject
-        {
-            ["from"] = Place(operation.Begin),
-            ["to"] = operation.End is { } end ? Place(end) : -1,
-            ["place"] = operation.Place,
-            ["isWrong"] = operation.IsWrong,
         });
     }
 
     private void AddPanels(JsonObject data, FailureScene scene, RunFocus focus)
     {
         var index = scene.Index;
-        data["violation"] = Place(scene.FirstSymptom);
-        data["breaking"] = Place(scene.OffendingEvent ?? scene.FirstSymptom);
+        // The event at which the failure first showed, and the one that broke the rule, which is the same if no other is known.
+        data["violation"] = EventIndex(scene.FirstSymptom);
+        data["breaking"] = EventIndex(scene.OffendingEvent ?? scene.FirstSymptom);
         data["isBrokenByEvent"] = scene.OffendingEvent is not null;
         // Each await throws an exception again, and only the first time shows its line.
-        var thrown = index.Events.Take(Place(scene.FirstSymptom)).Reverse().TakeWhile(happened => happened.Event == EventKind.Throw);
+        var thrown = index.Events.Take(EventIndex(scene.FirstSymptom)).Reverse().TakeWhile(happened => happened.Event == EventKind.Throw);
         bool hasStack = Run.Failure?.Details.Split('\n').Any(StudentFrames.Has) == true;
-        data["thrown"] = hasStack ? Place(thrown.LastOrDefault() ?? scene.FirstSymptom) : -1;
-        data["accused"] = List(scene.Suspects().Take(AccusedMax), operation => new JsonObject
+        data["thrown"] = hasStack ? EventIndex(thrown.LastOrDefault() ?? scene.FirstSymptom) : NoEvent;
+        // The operations that may have caused the failure, each with its events.
+        data["accused"] = ArrayOf(scene.Suspects().Take(AccusedMax), operation => new JsonObject
         {
             ["title"] = $"{(operation.End is null ? "Without an answer" : "From call to return")}: {TitleOf(operation.Begin, index)}",
-            ["steps"] = List(focus.StepsOf(operation), step => Place(step)),
+            ["steps"] = ArrayOf(focus.StepsOf(operation), step => EventIndex(step)),
         });
-        data["silent"] = List(focus.SilentLinks(NodeColumns.Of(index)).Take(SilentMax), send => Place(send));
+        // The last request on each link that is silent at the end of a stall.
+        data["silent"] = ArrayOf(focus.SilentLinks(NodeColumns.Of(index)).Take(SilentMax), send => EventIndex(send));
     }
 
     private void AddEvidence(JsonObject data, Diagnosis diagnosis)
@@ -186,25 +215,25 @@ internal sealed class RunData(RunPage page)
         var scene = diagnosis.Scene;
         var steps = new StepEvents(scene.Index);
         var rows = Diagnosis.InOrderOfTime(diagnosis.ChooseRows());
-        data["evidence"] = List(rows, evidence => new JsonObject
+        data["evidence"] = ArrayOf(rows, evidence => new JsonObject
         {
             ["at"] = Wording.When(evidence.At),
-            ["node"] = NameOf(evidence.Node),
+            ["node"] = NameIndex(evidence.Node),
             ["text"] = evidence.Text + evidence.Sequel,
-            ["details"] = List(evidence.Lines, text => text),
-            ["event"] = Place(EventOf(evidence)),
+            ["details"] = ArrayOf(evidence.Lines, text => text),
+            ["event"] = EventIndex(EventOf(evidence)),
             ["source"] = _code.NumberOf(evidence.Source),
             ["outer"] = _code.NumberOf(evidence.Source is null ? null : evidence.Outer),
-            ["paths"] = List(evidence.Paths, path => path),
+            ["paths"] = ArrayOf(evidence.Paths, path => path),
             ["depth"] = evidence.Depth,
             ["isLead"] = evidence == diagnosis.Lead,
         });
-        // Nothing happens in the event of a timeout or of a broken budget.
         data["isStall"] = scene.Chain is { Links.Count: > 0 };
-        // Without a known cause, a stall's picture opens where progress has stopped.
+        // "opening" is the event that the page selects first. Nothing happens in the event of a timeout or of a broken budget, so those
+        // open at the lead; without one, where progress has stopped.
         var lastLink = scene.Chain?.Links.LastOrDefault(link => link.Source is not null);
         var first = diagnosis.Lead ?? lastLink ?? diagnosis.Shown.FirstOrDefault();
-        data["opening"] = Place(scene.OffendingEvent is null && first is not null ? EventOf(first) : scene.FirstSymptom);
+        data["opening"] = EventIndex(scene.OffendingEvent is null && first is not null ? EventOf(first) : scene.FirstSymptom);
 
         TraceEvent EventOf(Evidence evidence) => evidence.IsOfTurn ? steps.ResultOf(evidence.Event) : evidence.Event;
     }
@@ -221,27 +250,28 @@ internal sealed class RunData(RunPage page)
 
     private string StateText(StateValue value) => value.Role == StateRole.Cut ? _words.In(value.Text) : Wording.Records(value.Text);
 
-    private int NameOf(string? node)
+    private int NameIndex(string? node)
     {
         node ??= "";
-        if (!_names.ContainsKey(node))
-            _names[node] = TextOf(_words.In(node));
-        return _names[node];
+        if (!_nameIndexes.ContainsKey(node))
+            _nameIndexes[node] = TextIndex(_words.In(node));
+        return _nameIndexes[node];
     }
 
-    private int RowOf(TraceEvent happened)
+    // Only the text of a message is reused. Other rows can depend on more than their event's kind and text.
+    private int RowTextIndex(TraceEvent happened)
     {
         var key = (happened.Event, happened.Text);
-        if (happened.Peer is null || !_rows.ContainsKey(key))
-            _rows[key] = TextOf(RowText(happened));
-        return _rows[key];
+        if (happened.Peer is null || !_rowTextIndexes.ContainsKey(key))
+            _rowTextIndexes[key] = TextIndex(RowText(happened));
+        return _rowTextIndexes[key];
     }
 
     // A turning point is a restart, a crash, or a change of any state except the progress of the log and the links.
     private static bool IsTurningPoint(TraceEvent happened) =>
         happened is { Event: EventKind.Crash } or { Event: EventKind.Start, Variant: not EventVariant.None }
         || (happened.State ?? []).Any(value =>
-            value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not "applied" });
+            value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not AppliedState });
 
     // The row already has the other node, and less punctuation lets most messages fit.
     private string RowText(TraceEvent happened) => happened switch
@@ -261,14 +291,14 @@ internal sealed class RunData(RunPage page)
     private string RowText(TraceEvent happened, Violation? found) =>
         found?.Text == happened.Text ? _words.In(found).Text : _words.In(happened.Text);
 
-    private static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode?> convert) => new([.. items.Select(convert)]);
+    private static JsonArray ArrayOf<T>(IEnumerable<T> items, Func<T, JsonNode?> convert) => new([.. items.Select(convert)]);
 
-    private int Place(TraceEvent happened) => happened.Id - First;
+    private int EventIndex(TraceEvent happened) => happened.Id - FirstEventId;
 
-    private int TextOf(string? text)
+    private int TextIndex(string? text)
     {
-        if (!_texts.TryGetValue(text ??= "", out int number))
-            _texts.Add(text, number = _texts.Count);
+        if (!_textIndexes.TryGetValue(text ??= "", out int number))
+            _textIndexes.Add(text, number = _textIndexes.Count);
         return number;
     }
 }

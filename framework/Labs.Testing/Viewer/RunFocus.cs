@@ -9,15 +9,18 @@ internal sealed class RunFocus(FailureScene scene)
 
     private readonly RunIndex _index = scene.Index;
 
-    private bool HasWaited => scene.IsStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
+    // An event of the kind Expects or Pending shows that the scenario was waiting for something.
+    private bool HasStalledInWait => scene.IsStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
 
     /// <summary>Returns the cause that the picture shows.</summary>
     public TraceEvent? CauseOf(TraceEvent happened)
     {
+        // If the failed check has cited events as its proof, the first of them is the cause of the failure.
         bool isCited = happened == scene.FailureEvent && scene.Citations.Count > 0;
         var cause = isCited ? scene.Citations[0].Event : _index.CauseOf(happened);
         // Operations that begin at once don't cause each other.
-        while (happened.Event is EventKind.Invoke or EventKind.Deviates && cause?.Event == EventKind.Invoke)
+        bool isBegunByScenario = happened.Event is EventKind.Invoke or EventKind.Deviates;
+        while (isBegunByScenario && cause?.Event == EventKind.Invoke)
             cause = _index.CauseOf(cause);
         // A failure without a cause, such as a timeout, gets the suite's last sentence.
         return cause ?? (happened.Event == EventKind.Failure ? _index.Last(EventKind.Story) : null);
@@ -32,28 +35,35 @@ internal sealed class RunFocus(FailureScene scene)
     };
 
     /// <summary>Returns the steps of an operation: its effects, the causes of its return, and the crashes in between.</summary>
-    /// <remarks>A request that left before the call is a step, too, if its reply led to the return.</remarks>
+    /// <remarks>For example, a put's steps are its call, its request, the server's reply and its return. A request that left before the
+    /// call is a step, too, if its reply led to the return.</remarks>
     public TraceEvent[] StepsOf(TracedOperation operation)
     {
         var (begin, end) = (operation.Begin, operation.End ?? _index.Events[^1]);
-        var causes = CausesOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();
-        if (CausesOf(end).ElementAtOrDefault(causes.Count) is { Event: EventKind.Answer } answer && answer.Node == begin.Node)
-            causes.Add(answer);
-        var earlier = causes.Select(_index.CallOf).Where(call => call?.Caller == begin.Node && call.Send.Id < begin.Id)
+        var causes = CausesBetween(begin, end);
+        var earlierRequests = causes.Select(_index.CallOf).Where(call => call?.Caller == begin.Node && call.Send.Id < begin.Id)
             .Select(call => call!.Send);
-        var crashes = _index.Events.Where(one => one.Event == EventKind.Crash && one.Id > begin.Id && one.Id < end.Id);
-        return
-        [
-            .. _index.EffectsOf(begin).TakeWhile(effect => effect.Id < end.Id).Concat(causes).Concat(earlier).Concat(crashes)
-                .Concat([begin, end]).Where(step => !IsHidden(step)).DistinctBy(step => step.Id).OrderBy(step => step.Id),
-        ];
+        var crashes = _index.Events.Where(crash => crash.Event == EventKind.Crash && crash.Id > begin.Id && crash.Id < end.Id);
+        var effects = _index.EffectsOf(begin).TakeWhile(effect => effect.Id < end.Id);
+        var steps = effects.Concat(causes).Concat(earlierRequests).Concat(crashes).Concat([begin, end]);
+        return [.. steps.Where(step => !IsHidden(step)).DistinctBy(step => step.Id).OrderBy(step => step.Id)];
     }
 
     /// <summary>Returns the last request of each link that is silent at the end of a stall, the longest silence first.</summary>
     /// <remarks>If a check has failed without a wait, no link was awaited, so there are none.</remarks>
-    public IEnumerable<TraceEvent> SilentLinks(IReadOnlyCollection<string> callers) => !HasWaited ? [] : _index.Calls
+    public IEnumerable<TraceEvent> SilentLinks(IReadOnlyCollection<string> callers) => !HasStalledInWait ? [] : _index.Calls
         .Where(call => callers.Contains(call.Caller)).GroupBy(call => (call.Caller, call.Target), (_, link) => link.Last().Send)
         .Where(last => _index.Events[^1].At - last.At > Silence).OrderBy(last => last.Id);
+
+    // Follows the causes of the end back to the beginning. One earlier cause counts, too, if it is a reply that the same node has got.
+    private List<TraceEvent> CausesBetween(TraceEvent begin, TraceEvent end)
+    {
+        var causes = CausesOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();
+        var earlier = CausesOf(end).ElementAtOrDefault(causes.Count);
+        if (earlier is { Event: EventKind.Answer } && earlier.Node == begin.Node)
+            causes.Add(earlier);
+        return causes;
+    }
 
     private IEnumerable<TraceEvent> CausesOf(TraceEvent happened)
     {

@@ -6,7 +6,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Collects the lines of code that a picture refers to, each with the text around it.</summary>
-/// <param name="page">The page.</param>
 internal sealed partial class SourceExcerpts(RunPage page)
 {
     private const int Before = 4;
