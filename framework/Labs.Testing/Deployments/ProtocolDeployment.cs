@@ -4,11 +4,15 @@ using Labs.Framework;
 namespace Labs.Testing;
 
 /// <summary>The deployment of a declared protocol: the prompt gives requests to servers, and they print their upcalls and views.</summary>
+/// <remarks>For example, the user types <c>broadcast 1 hello</c>. <see cref="StartCommands"/> runs in the client's process, and sends a
+/// <see cref="TypedRequest"/> to server 1. In that server's process, <see cref="PerformAsync"/> reads the inputs and calls the student's
+/// code. Each input has a <i>word</i>, which is its type and syntax.</remarks>
 internal sealed class ProtocolDeployment(Type type) : Deployment
 {
     private static readonly (FaultKind Kind, Harm Harm)[] RealFaults =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
+    // In a simulation, Labs chooses the value of a NewNumber. At the prompt, the user types it.
     private static readonly StepWord<int> TypedNumber = StepWord.Number(1, int.MaxValue);
 
     private readonly ProtocolDeclaration _protocol = Declare(type, Subject.None, servers: 3);
@@ -25,8 +29,8 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     public override int ServersDefault => _protocol.GroupSizes[0];
 
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults => RealFaults
-        .Where(one => _protocol.Faults.HasFlag(one.Harm))
-        .GroupBy(one => one.Kind, one => Ladder.NameOf(_protocol, one.Harm))
+        .Where(fault => _protocol.Faults.HasFlag(fault.Harm))
+        .GroupBy(fault => fault.Kind, fault => Ladder.NameOf(_protocol, fault.Harm))
         .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
 
     public override string Weakness => "its README doesn't allow this fault";
@@ -64,9 +68,10 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         return reply ?? new CommandReply(CommandOutcome.NotDone, $"server {id} has not answered; 'status' shows the servers");
     };
 
+    // NewNumber and OtherServer are single objects of a declaration, so an input is recognized as one of them by reference.
     private List<int> NewNumbersIn(TypedRequest typed)
     {
-        var words = _protocol.Requests.First(one => one.Name == typed.Name).Words;
+        var words = _protocol.Requests.First(declared => declared.Name == typed.Name).Words;
         var read = typed.Inputs.Where((_, i) => ReferenceEquals(words[i], _protocol.NewNumber)).Select(TypedNumber.Read);
         return [.. read.Where(number => number.IsRight).Select(number => number.Value)];
     }
@@ -76,11 +81,12 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
 
     private static async Task<CommandReply> PerformAsync(ProtocolDeclaration protocol, object server, int id, TypedRequest typed)
     {
-        var request = protocol.Requests.First(one => one.Name == typed.Name);
+        var request = protocol.Requests.First(declared => declared.Name == typed.Name);
         object?[] inputs = new object?[request.Words.Length];
         foreach (var (i, text) in typed.Inputs.Index())
         {
             var word = ReferenceEquals(request.Words[i], protocol.NewNumber) ? TypedNumber : request.Words[i];
+            // A text needs no quotation marks at the prompt, so the second try adds them.
             bool fits = word.TryRead(text, out inputs[i]) || word.TryRead(StepWord.Text.Write(text), out inputs[i]);
             if (!fits)
                 return new CommandReply(CommandOutcome.Invalid, $"'{text}' doesn't fit into {typed.Name}; write {word.Expected}");

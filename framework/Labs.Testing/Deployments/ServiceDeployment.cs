@@ -8,7 +8,9 @@ using Labs.Framework;
 namespace Labs.Testing;
 
 /// <summary>The deployment of a declared service, which <see cref="Deployment.Find"/> returns if the suite has no other.</summary>
-/// <remarks>Operations pass between processes, and into history files, with their input as JSON.</remarks>
+/// <remarks>Operations pass between processes, and into history files, with their input as JSON: see <see cref="Encode"/>. The field
+/// <c>_service</c> is declared without a submission, and only describes the service. So a method that starts a node declares it again, with
+/// the submission and the real number of servers.</remarks>
 public sealed class ServiceDeployment : Deployment
 {
     private static readonly JsonSerializerOptions Json = new()
@@ -43,7 +45,7 @@ public sealed class ServiceDeployment : Deployment
     /// <inheritdoc/>
     public override int ServersDefault => _service.GroupSizes[0];
 
-    /// <inheritdoc/>
+    /// <summary>The names of the declared nodes that are neither servers nor clients.</summary>
     public override IReadOnlyList<string> Coordinators => [.. _service.Given.Select(given => given.Name)];
 
     /// <inheritdoc/>
@@ -57,9 +59,9 @@ public sealed class ServiceDeployment : Deployment
 
     /// <inheritdoc/>
     public override IReadOnlyList<ServiceCommand> Commands => [.. _service.Operations.Select(operation => new ServiceCommand(
-        string.Join(' ', Typed(operation).Select(ParameterOf).Prepend(operation.Name)),
+        string.Join(' ', TypedWordsOf(operation).Select(ParameterOf).Prepend(operation.Name)),
         $"calls the clerk's operation {operation.Name}",
-        EndsWithText: Typed(operation) is [.., { HasTexts: true, IsKey: false }]))];
+        EndsWithText: TypedWordsOf(operation) is [.., { HasTexts: true, IsKey: false }]))];
 
     /// <summary>Whether a load uses only new keys, so that it can run on the disks of an earlier run.</summary>
     public bool HasOnlyNewKeys => _service.HasOnlyTextKeys;
@@ -87,8 +89,8 @@ public sealed class ServiceDeployment : Deployment
         object clerk = service.Clients.Start(node);
         return async asked =>
         {
-            var (operation, input) = Read(asked);
-            var answer = await service.Operations.First(own => own.Name == operation.Name).CallAsync(clerk, input);
+            var (operation, input) = Decode(asked);
+            var answer = await service.Operations.First(declared => declared.Name == operation.Name).CallAsync(clerk, input);
             _known.Learn(node.Id, operation, input, answer);
             return InModel(asked) with { Value = answer.Text };
         };
@@ -98,7 +100,7 @@ public sealed class ServiceDeployment : Deployment
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) => async call =>
     {
-        var operation = _service.Operations.First(one => one.Name == call.Name);
+        var operation = _service.Operations.First(declared => declared.Name == call.Name);
         object?[] input = new object?[operation.Words.Count];
         foreach (var ((i, word), typed) in operation.Words.Index().Where(one => !one.Item.IsCaller).Zip(call.Arguments))
         {
@@ -108,7 +110,7 @@ public sealed class ServiceDeployment : Deployment
         }
 
         long start = node.Clock.GetTimestamp();
-        var done = await perform(Write(operation, operation.CalledBy(node.Id, input)));
+        var done = await perform(Encode(operation, operation.CalledBy(node.Id, input)));
         return new CommandReply(CommandOutcome.Done, FormattableString.Invariant($"{done.Value} ({node.Clock.GetElapsedTime(start).TotalMilliseconds:0.0} ms)"));
     };
 
@@ -117,7 +119,7 @@ public sealed class ServiceDeployment : Deployment
     {
         var first = _service.Operations.OrderBy(operation => operation.Role)
             .FirstOrDefault(one => one.Outcomes(_service.Initial, FinalReads.ExampleOf(one.Words)).Length > 0, _service.Operations[0]);
-        return Write(first, FinalReads.ExampleOf(first.Words));
+        return Encode(first, FinalReads.ExampleOf(first.Words));
     }
 
     /// <summary>Lets a client of a load test call operations without a pause. The last client to stop reads what is stored.</summary>
@@ -128,13 +130,13 @@ public sealed class ServiceDeployment : Deployment
     /// <param name="isOver">Whether the load has ended.</param>
     public Task LoadAsync(INode node, Func<Operation, Task<Operation>> perform, string prefix, int? readsPercent, Func<bool> isOver) =>
         (_load ??= new ServiceLoad(_service, _known, prefix, readsPercent))
-            .RunAsync(node, async (one, input) => (await perform(Write(one, one.CalledBy(node.Id, input)))).Value, isOver);
+            .RunAsync(node, async (one, input) => (await perform(Encode(one, one.CalledBy(node.Id, input)))).Value, isOver);
 
     /// <summary>Turns an operation from another process, or from a file, into one that <see cref="Model"/> can check.</summary>
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
     public Operation InModel(Operation operation)
     {
-        var (declared, input) = Read(operation);
+        var (declared, input) = Decode(operation);
         var entry = declared.Begin(0, input, 0);
         return operation with { Key = entry.Key, Meaning = entry.Meaning };
     }
@@ -143,7 +145,7 @@ public sealed class ServiceDeployment : Deployment
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
     public Operation InModelWithEarlierTexts(Operation operation)
     {
-        var (declared, input) = Read(operation);
+        var (declared, input) = Decode(operation);
         var entry = InModel(operation);
         return entry with { Meaning = entry.Meaning! with { Outcomes = Outcomes } };
 
@@ -156,25 +158,27 @@ public sealed class ServiceDeployment : Deployment
 
     internal static string ParameterOf(IStepWord word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
 
-    private static IStepWord[] Typed(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
+    // A word is the type and syntax of one input. The user types all but the caller's number, which the client adds.
+    private static IStepWord[] TypedWordsOf(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
 
     private static Declaration Declare(Type type, Subject subject, int servers) =>
         ((IDeclared)DeclaredSuite.Create(type, subject, servers)).Declaration;
 
-    private static Operation Write(ServiceOperation operation, object?[] input) => new(0, OperationKind.Defined, "", 0, null)
+    // For example, put("a", 1) has the name put and the input "a", 1. InModel adds the key, and the meaning that the checker needs.
+    private static Operation Encode(ServiceOperation operation, object?[] input) => new(0, OperationKind.Defined, "", 0, null)
     {
         Name = operation.Name,
         Input = string.Join(", ", input.Zip(operation.Words, (value, word) => JsonSerializer.Serialize(value, word.Type, Json))),
     };
 
-    private (ServiceOperation Operation, object?[] Input) Read(Operation written)
+    private (ServiceOperation Operation, object?[] Input) Decode(Operation encoded)
     {
-        ArgumentNullException.ThrowIfNull(written);
-        var operation = _service.Operations.FirstOrDefault(one => one.Name == written.Name) ?? throw new FormatException(
-            $"{Model.Name} has no op '{ContentText.Short(written.Name ?? "")}'; write one of {string.Join(", ", _service.Operations.Select(one => one.Name))}");
+        ArgumentNullException.ThrowIfNull(encoded);
+        var operation = _service.Operations.FirstOrDefault(declared => declared.Name == encoded.Name) ?? throw new FormatException(
+            $"{Model.Name} has no op '{ContentText.Short(encoded.Name ?? "")}'; write one of {string.Join(", ", _service.Operations.Select(one => one.Name))}");
         try
         {
-            var values = JsonSerializer.Deserialize<JsonElement[]>($"[{written.Input}]")!;
+            var values = JsonSerializer.Deserialize<JsonElement[]>($"[{encoded.Input}]")!;
             if (values.Length == operation.Words.Count)
                 return (operation, [.. values.Zip(operation.Words, (value, word) => value.Deserialize(word.Type, Json))]);
         }

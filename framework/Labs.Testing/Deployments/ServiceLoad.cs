@@ -16,6 +16,7 @@ internal sealed class ServiceLoad
     // Operations such as dequeue come more often than the other changes, so that the state stays small.
     private const int TakingPercent = 65;
 
+    private const int FirstCallsRemembered = KeysAtOnce * KeysAtOnce;
     private const int RememberedMax = 1000;
 
     private readonly Declaration _service;
@@ -23,11 +24,15 @@ internal sealed class ServiceLoad
     private readonly string _prefix;
     private readonly int _readsPercent;
     private readonly ILookup<(OperationRole Role, bool IsObserver), ServiceOperation> _operations;
-    private readonly List<string> _changing = [];
-    private readonly HashSet<string> _keys = [];
-    private readonly List<PastCall> _remembered = [];
-    private int _begun;
-    private int _clients;
+
+    // The key of each change that is under way.
+    private readonly List<string> _keysBeingChanged = [];
+
+    // The final reads repeat inputs of these calls: the first few, and the first with each combination of keys.
+    private readonly HashSet<string> _keyCombinations = [];
+    private readonly List<PastCall> _rememberedCalls = [];
+    private int _callsBegun;
+    private int _runningClients;
 
     public ServiceLoad(Declaration service, KnownResults known, string prefix, int? readsPercent)
     {
@@ -41,50 +46,64 @@ internal sealed class ServiceLoad
     public async Task RunAsync(INode node, Func<ServiceOperation, object?[], Task<string?>> call, Func<bool> isOver)
     {
         var dice = new Dice(node.Random);
-        var words = new WordDice(dice, _service.Timeout, keys => keys is null ? $"{_begun}" : NextKey(dice));
-        for (_clients++; !isOver();)
+        var words = new WordDice(dice, _service.Timeout, keys => keys is null ? $"{_callsBegun}" : NextKey(dice));
+        _runningClients++;
+        while (!isOver())
         {
-            if (Next(dice) is not { } operation || words.Draw(operation.PlanWords) is not { } drawn || !await TryAsync(operation, drawn))
+            var operation = DrawOperation(dice);
+            object?[]? drawn = operation is null ? null : words.Draw(operation.PlanWords);
+            bool hasCalled = drawn is not null && await TryCallAsync(operation!, drawn);
+            if (!hasCalled)
                 await node.Delay(1.Milliseconds());
         }
 
-        if (--_clients == 0)
+        _runningClients--;
+        if (_runningClients == 0)
         {
             var usable = _operations.SelectMany(some => some).ToHashSet();
-            await new FinalReads(
-                _service, _remembered, dice, (one, input) => usable.Contains(one) ? call(one, input) : Task.FromResult<string?>(null))
-                .RunAsync();
+            await new FinalReads(_service, _rememberedCalls, dice, CallIfUsableAsync).RunAsync();
+
+            Task<string?> CallIfUsableAsync(ServiceOperation operation, object?[] input) =>
+                usable.Contains(operation) ? call(operation, input) : Task.FromResult<string?>(null);
         }
 
-        async Task<bool> TryAsync(ServiceOperation operation, object?[] drawn)
+        async Task<bool> TryCallAsync(ServiceOperation operation, object?[] drawn)
         {
             object?[] input = _known.Resolve(node.Id, operation, drawn);
             var (key, isChange) = (operation.KeyOf(input) ?? "", operation.Role != OperationRole.Read);
-            if (isChange && _changing.Count(other => other == key) >= ChangesAtOnceMax)
+            if (isChange && _keysBeingChanged.Count(other => other == key) >= ChangesAtOnceMax)
                 return false;
-            bool hasNewKeys = _keys.Add(string.Join('\n', new Arguments(input).KeysFor([.. operation.Words])));
-            if ((hasNewKeys || _begun < KeysAtOnce * KeysAtOnce) && _remembered.Count < RememberedMax)
-                _remembered.Add(new PastCall(operation, input));
-            _begun++;
+            bool hasNewKeys = _keyCombinations.Add(string.Join('\n', new Arguments(input).KeysFor([.. operation.Words])));
+            if ((hasNewKeys || _callsBegun < FirstCallsRemembered) && _rememberedCalls.Count < RememberedMax)
+                _rememberedCalls.Add(new PastCall(operation, input));
+            _callsBegun++;
             if (isChange)
-                _changing.Add(key);
+                _keysBeingChanged.Add(key);
             await call(operation, input);
             if (isChange)
-                _changing.Remove(key);
+                _keysBeingChanged.Remove(key);
             return true;
         }
     }
 
-    private string NextKey(Dice dice) =>
-        $"{_prefix}{(_service.HasOnlyTextKeys ? _begun / OperationsPerKeys * KeysAtOnce : 0) + dice.Between(0, KeysAtOnce - 1)}";
-
-    private ServiceOperation? Next(Dice dice)
+    // The first 1,000 calls use the keys 0 to 4, the next 1,000 use 5 to 9, and so on, if new keys leave the old state alone.
+    private string NextKey(Dice dice)
     {
-        ServiceOperation[] reads = [.. _operations[(OperationRole.Read, true)]], taking = [.. _operations[(OperationRole.Update, true)]];
-        ServiceOperation[] others = [.. _operations[(OperationRole.Write, false)], .. _operations[(OperationRole.Update, false)]];
-        var some = reads.Length > 0 && dice.Chance(_readsPercent) ? reads
-            : taking.Length > 0 && (others.Length == 0 || dice.Chance(TakingPercent)) ? taking
-            : others;
-        return some.Length == 0 ? null : dice.Pick(some);
+        int firstKey = _service.HasOnlyTextKeys ? _callsBegun / OperationsPerKeys * KeysAtOnce : 0;
+        return $"{_prefix}{firstKey + dice.Between(0, KeysAtOnce - 1)}";
+    }
+
+    // An observer is an operation that tells something about the state: a read, or an update that takes only keys, such as dequeue.
+    private ServiceOperation? DrawOperation(Dice dice)
+    {
+        ServiceOperation[] reads = [.. _operations[(OperationRole.Read, IsObserver: true)]];
+        if (reads.Length > 0 && dice.Chance(_readsPercent))
+            return dice.Pick(reads);
+        ServiceOperation[] taking = [.. _operations[(OperationRole.Update, IsObserver: true)]];
+        ServiceOperation[] others =
+            [.. _operations[(OperationRole.Write, IsObserver: false)], .. _operations[(OperationRole.Update, IsObserver: false)]];
+        if (taking.Length > 0 && (others.Length == 0 || dice.Chance(TakingPercent)))
+            return dice.Pick(taking);
+        return others.Length == 0 ? null : dice.Pick(others);
     }
 }

@@ -4,8 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>The plans that an instructor has added to a lab's tests, and that students don't get.</summary>
 /// <remarks>
-/// <para>A <i>search</i> is a scenario with random steps, and a <i>plan</i> is a file with the steps of one of its runs. The build embeds
-/// the plans of the lab's hidden folder in the tests' assembly. Each becomes a scenario with one trial, named after its file.</para>
+/// <para>The build embeds the plans of the lab's hidden folder in the tests' assembly. Each becomes a scenario with one trial, named after
+/// its file.</para>
 /// <para>A change must keep this rule: a plan without an entry in <c>lab.json</c> is an error, because it would silently give no points.
 /// The exception is a plan whose search is <i>dropped</i>: it belongs to a part of the lab that the course leaves out.</para>
 /// </remarks>

@@ -26,7 +26,6 @@ internal static class LastChange
 {
     /// <summary>Returns the release, such as "1.7.0"; null if none of the six marks names one for the scenario.</summary>
     /// <param name="lab">The scenario's lab.</param>
-    /// <param name="scenario">The scenario.</param>
     /// <param name="changedIn">The scenario's <see cref="ScenarioAttribute.ChangedIn"/>, if it has one.</param>
     /// <param name="isDeclaredLab">Whether the framework generates scenarios for the lab.</param>
     public static string? Of(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)

@@ -2,8 +2,7 @@ namespace Labs.Testing;
 
 /// <summary>Makes a scenario from a plan's file.</summary>
 /// <remarks>
-/// <para>A <i>search</i> is a scenario with random steps, and a <i>plan</i> is a file with the steps of one of its runs. The file names
-/// its search. The new scenario runs the code of that search, but with the file's seed and steps.</para>
+/// <para>The file names its search. The new scenario runs the code of that search, but with the file's seed and steps.</para>
 /// <para>A plan is either a student's own test, or <i>hidden</i>: an instructor's test, which gives points. People edit these files, so
 /// each error must name the file.</para>
 /// </remarks>
@@ -41,7 +40,7 @@ internal static class PlanScenario
             throw new LabException($"{file.Path}: {search.Name} has at most {search.Servers} servers; change the line 'servers'.");
 
         // Following creates the new scenario. It keeps the line number of each step, for messages about a wrong step.
-        return search.Following(file, plan.Attempt, plan.Lines, hiddenEntry);
+        return search.ForSavedPlan(file, plan.Attempt, plan.Lines, hiddenEntry);
     }
 
     /// <summary>Parses a plan's file.</summary>

@@ -2,8 +2,8 @@ namespace Labs.Testing;
 
 /// <summary>Runs one trial of a scenario under a debugger: the one that a report has shown last.</summary>
 /// <remarks>
-/// <para>The trial runs only once, untraced and unprobed, so each breakpoint is hit in one pass. No file is written, because a picture of
-/// code that isn't woven would lack its lines.</para>
+/// <para>The trial runs untraced and unprobed, so each breakpoint is hit in one pass, unless an exception of the suite makes it run again.
+/// No file is written, because a picture of code that isn't woven would lack its lines.</para>
 /// <para><see cref="ShownFailure.Keep"/> passes each trial that a report shows to <see cref="ShownTrials"/>, which chooses the one to
 /// debug. This class is called by a test, or by <c>labs/DebugEntry.cs</c>, which is the program that F5 starts.</para>
 /// </remarks>
@@ -14,7 +14,6 @@ namespace Labs.Testing;
 internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttribute? entry, TextWriter output)
 {
     /// <summary>Runs the trial.</summary>
-    /// <param name="scenario">The scenario.</param>
     /// <param name="subject">The submission, without weaving.</param>
     /// <param name="seed">The seed that the student has asked for; null for the trial that was shown.</param>
     /// <returns>The report; null if the trial has passed.</returns>

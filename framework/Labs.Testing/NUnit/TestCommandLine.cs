@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>Writes the commands that run some tests of a lab, to paste into a shell in the repository's root.</summary>
-/// <param name="Lab">The lab.</param>
 /// <param name="Models">The lower labs that models replace.</param>
 internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
 {
@@ -42,29 +41,31 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
         string With(string filter) => $"{ForAll()} --filter {ShellWord.Quote(filter)}";
     }
 
-    // The plainest filters come first.
+    // In a filter, bare words select the names that contain them, 'Name!~word' those that don't, and '&' joins two conditions.
+    // The plainest filters come first: an excerpt that no other name contains, then the exact name, then two conditions.
     private static IEnumerable<string> Filters(string name, string[] others) =>
-        UniqueExcerpts(name, others).Append($"Name={name}").Concat(Pairs(name, others));
+        UniqueExcerpts(name, others).Append($"Name={name}").Concat(TwoConditions(name, others));
 
     private static IEnumerable<string> UniqueExcerpts(string name, string[] others) =>
-        Excerpts(name).Where(words => !others.Any(other => Has(other, words)));
+        Excerpts(name).Where(words => !others.Any(other => Contains(other, words)));
 
-    // Windows needs the spaces to keep the quotation marks.
-    private static IEnumerable<string> Pairs(string name, string[] others) =>
+    // The first condition also selects some rivals, which the second leaves out. For example, 'Leader_is & Name!~again' tells
+    // Leader_is_elected from Leader_is_elected_again. Without the spaces around '&', Windows would not keep the quotation marks.
+    private static IEnumerable<string> TwoConditions(string name, string[] others) =>
         from words in Excerpts(name).Append($".{name.Split('_')[0]}_")
-        let rivals = Array.FindAll(others, other => Has(other, words))
+        let rivals = Array.FindAll(others, other => Contains(other, words))
         from second in UniqueExcerpts(name, rivals).Concat(Exclusions(name, rivals))
         select $"{words} & {second}";
 
     // A name may be a part of longer ones, so these conditions exclude one of their words.
     private static IEnumerable<string> Exclusions(string name, string[] rivals) =>
         from word in rivals.Take(1).SelectMany(rival => rival.Split('_').Skip(1))
-        where !Has(name, word) && rivals.All(rival => rival.Contains(word, StringComparison.Ordinal))
+        where !Contains(name, word) && rivals.All(rival => rival.Contains(word, StringComparison.Ordinal))
         select $"Name!~{word}";
 
-    private static bool Has(string name, string words) => name.Contains(words, StringComparison.OrdinalIgnoreCase);
+    private static bool Contains(string name, string words) => name.Contains(words, StringComparison.OrdinalIgnoreCase);
 
-    // Those from the beginning come first, and among them the longest. A single word might match the name of a class.
+    // The excerpts of A_b_c are A_b_c, A_b and b_c, in this order. A single word might match the name of a class.
     private static IEnumerable<string> Excerpts(string name)
     {
         string[] words = name.Split('_');

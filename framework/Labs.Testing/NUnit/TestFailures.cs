@@ -13,23 +13,25 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     // One bug can break many rules, and each replay makes the student wait.
     private const int ReportsMax = 4;
 
-    // These reports are made without a replay, so that all of them can be compared.
-    private readonly List<FailureReport> _all = [];
-    private readonly List<FailureReport> _reported = [];
+    // These reports are brief, which means made without a replay, so that all of them can be compared. The first list has each
+    // failure, and the second only those whose test got a whole report.
+    private readonly List<FailureReport> _allFailures = [];
+    private readonly List<FailureReport> _reportedInFull = [];
 
     /// <summary>The whole report of the failure to fix first; null if no test has failed.</summary>
     public FailureReport? First { get; private set; }
 
     /// <summary>The report of an untraced run for each failed scenario.</summary>
-    public IReadOnlyList<FailureReport> All => _all;
+    public IReadOnlyList<FailureReport> All => _allFailures;
 
     /// <summary>Fails a test with the whole report of an untraced run.</summary>
     public static void Fail(TestResult test, FailureReport report) =>
         test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clue: null));
 
     /// <summary>Returns a few lines about the failures other than the first.</summary>
-    public List<ReportLine> Others() =>
-        First is null ? [] : new FailureOverview(_all) { First = _all.First(brief => brief.Scenario == First.Scenario) }.OtherLines();
+    public List<ReportLine> Others() => First is null
+        ? []
+        : new FailureOverview(_allFailures) { First = _allFailures.First(brief => brief.Scenario == First.Scenario) }.OtherLines();
 
     /// <summary>Fails the test of a scenario that lacks a usable class of the submission.</summary>
     public void Add(Scenario scenario, SubjectException error, TestResult test)
@@ -38,10 +40,10 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         if (error.IsUnwritten)
             violation = violation with { Topic = ViolationTopic.MissingClass };
         var report = FailureReport.Of(scenario, TrialResult.WithoutRun(0, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero)));
-        if (ComesFirst(report))
+        if (IsFirstToFix(report))
             First = report;
-        _all.Add(report);
-        _reported.Add(report);
+        _allFailures.Add(report);
+        _reportedInFull.Add(report);
         test.SetResult(ResultState.Failure, error.Message);
     }
 
@@ -49,22 +51,13 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     public void Add(FailedTest failed, TestResult test)
     {
         var brief = failed.Report() with { PathFor = place.PathFor };
-        _all.Add(brief);
-        var alike = _reported.Find(earlier => HaveSameCause(earlier, brief));
-        bool hasRoom = brief.IsUnwritten || _reported.Count(earlier => !earlier.IsUnwritten) < ReportsMax;
-        if (alike is null && (hasRoom || ComesFirst(brief)))
-        {
-            Report(failed, brief, test);
-            return;
-        }
-
-        ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(picture: null, isLast: false);
-        if (alike is null)
-            test.SetResult(ResultState.Failure, MessageOf([new("", brief.Headline), new("", "Run this test alone for its whole report.")]));
-        else if (brief.IsUnwritten)
-            test.SetResult(ResultState.Ignored, $"Needs {CodePlace.In(brief.Details)?.Method ?? "missing code"}.");
+        _allFailures.Add(brief);
+        var alike = _reportedInFull.Find(earlier => HaveSameCause(earlier, brief));
+        bool hasRoom = brief.IsUnwritten || _reportedInFull.Count(earlier => !earlier.IsUnwritten) < ReportsMax;
+        if (alike is null && (hasRoom || IsFirstToFix(brief)))
+            ReportInFull(failed, brief, test);
         else
-            test.SetResult(ResultState.Failure, ReferenceTo(alike));
+            ReportInShort(failed, brief, alike, test);
     }
 
     // Any message takes a row or two in a terminal, and dozens of them would push the report far up. The summary counts these tests.
@@ -90,19 +83,33 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         return clue is null ? null : $"   at Clue.WasSeenHere() in {clue.File}:line {clue.Line}";
     }
 
-    private bool ComesFirst(FailureReport brief) => new FailureOverview([.. _reported, brief]).First.Scenario == brief.Scenario;
+    // The overview decides the order, so that the summary and the tests agree on it.
+    private bool IsFirstToFix(FailureReport brief) =>
+        new FailureOverview([.. _reportedInFull, brief]).First.Scenario == brief.Scenario;
 
-    private void Report(FailedTest failed, FailureReport brief, TestResult test)
+    private void ReportInShort(FailedTest failed, FailureReport brief, FailureReport? alike, TestResult test)
+    {
+        // This writes the file from which a debugger takes the trial.
+        ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(picture: null, isLast: false);
+        if (alike is null)
+            test.SetResult(ResultState.Failure, MessageOf([new("", brief.Headline), new("", "Run this test alone for its whole report.")]));
+        else if (brief.IsUnwritten)
+            test.SetResult(ResultState.Ignored, $"Needs {CodePlace.In(brief.Details)?.Method ?? "missing code"}.");
+        else
+            test.SetResult(ResultState.Failure, ReferenceTo(alike));
+    }
+
+    private void ReportInFull(FailedTest failed, FailureReport brief, TestResult test)
     {
         var shown = ShownFailure.Of(failed.Scenario, brief, () => replay.Run(failed.Scenario, failed.Shown), place);
-        bool comesFirst = ComesFirst(brief);
+        bool isFirstToFix = IsFirstToFix(brief);
         string? picture = shown.Draw();
-        shown.Keep(picture, isLast: comesFirst);
+        shown.Keep(picture, isLast: isFirstToFix);
         if (picture is not null)
             TestContext.AddTestAttachment(Path.Combine(place.Root!, picture), "The run as a picture");
         test.SetResult(ResultState.Failure, MessageOf(shown.Lines()), StackTraceOf(shown.Report, shown.ClueLine()));
-        _reported.Add(brief);
-        if (comesFirst)
+        _reportedInFull.Add(brief);
+        if (isFirstToFix)
             First = shown.Report with { ShrinkCommand = shown.ShrinkCommand };
     }
 }

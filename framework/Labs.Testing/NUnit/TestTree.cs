@@ -16,7 +16,7 @@ internal static class TestTree
             if (tested.IsMine)
                 AddPlans(root, tested.ReadPlans());
             else
-                Arrange(root, tested);
+                ArrangeLabTests(root, tested);
         }
         catch (Exception error) when (error is LabException or SubjectException)
         {
@@ -26,22 +26,27 @@ internal static class TestTree
         }
     }
 
-    // Leaves one test for each part whose interface is missing, and puts all tests in the order of the handout.
-    private static void Arrange(TestAssembly root, TestedSuite tested)
+    // The generated tests are added first, so that they are ordered with the others. The plans are added last, and stay as they are.
+    private static void ArrangeLabTests(TestAssembly root, TestedSuite tested)
     {
         var suite = tested.Load(weave: false);
-        if (suite.Scenarios.Where(scenario => scenario.IsDeclared).ToList() is [_, ..] ladder)
-            Add(root, $"{suite.Lab.Assembly}.Ladder", ladder.Select(scenario => (scenario.Name, scenario.Part)));
+        AddIfAny(root, $"{suite.Lab.Assembly}.Ladder", suite.Scenarios.Where(scenario => scenario.IsDeclared));
         var tests = ScenariosIn(root).ToDictionary(test => test.Name);
-        foreach (string name in tests.Keys.Except(suite.Scenarios.Select(scenario => scenario.Name)))
-            Remove(tests[name]);
+        foreach (string notInSuite in tests.Keys.Except(suite.Scenarios.Select(scenario => scenario.Name)))
+            Remove(tests[notInSuite]);
         // With a filter, NUnit may have found only some tests.
         Scenario[] found = [.. suite.Scenarios.Where(scenario => tests.ContainsKey(scenario.Name))];
-        Order(found.Select(scenario => tests[scenario.Name]));
-        foreach (var part in Missing(found, tested).GroupBy(scenario => scenario.Part))
-            Fold(part.Key, [.. part.Select(scenario => tests[scenario.Name])]);
-        if (suite.Scenarios.Where(scenario => scenario.Plan is not null).ToList() is [_, ..] plans)
-            Add(root, typeof(Plans).FullName!, plans.Select(scenario => (scenario.Name, scenario.Part)));
+        PutInOrder(found.Select(scenario => tests[scenario.Name]));
+        foreach (var part in OfUnwrittenParts(found, tested).GroupBy(scenario => scenario.Part))
+            CollapseToOneTest(part.Key, [.. part.Select(scenario => tests[scenario.Name])]);
+        AddIfAny(root, typeof(Plans).FullName!, suite.Scenarios.Where(scenario => scenario.Plan is not null));
+    }
+
+    private static void AddIfAny(TestAssembly root, string fixtureName, IEnumerable<Scenario> scenarios)
+    {
+        var tests = scenarios.Select(scenario => (scenario.Name, scenario.Part)).ToList();
+        if (tests.Count > 0)
+            Add(root, fixtureName, tests);
     }
 
     private static void AddPlans(TestAssembly root, IReadOnlyList<MyPlan> plans)
@@ -52,7 +57,7 @@ internal static class TestTree
             Add(root, typeof(Plans).FullName!, plans.Select(plan => (plan.Name, "")));
     }
 
-    // Adds scenarios that have no method.
+    // Adds scenarios that have no method. NUnit needs one, so each of them gets the placeholder Plans.Run.
     private static void Add(TestAssembly root, string fixtureName, IEnumerable<(string Name, string Part)> scenarios)
     {
         root.RunState = RunState.Runnable;
@@ -75,21 +80,24 @@ internal static class TestTree
         : test.Tests.SelectMany(ScenariosIn);
 
     // NUnit runs the tests of a fixture together. So a class gets another fixture wherever the handout comes back to it.
-    private static void Order(IEnumerable<TestMethod> tests)
+    // For example, the order A.x, B.y, A.z needs three fixtures: A, B, and a second one for A.
+    private static void PutInOrder(IEnumerable<TestMethod> tests)
     {
-        HashSet<ITest> begun = [];
-        TestSuite? previous = null, fixture = null;
+        HashSet<ITest> usedOriginals = [];
+        TestSuite? previousOriginal = null, fixture = null;
         // NUnit wraps each test in a suite for its method.
-        foreach (var (place, test) in tests.Select(test => test.Parent as ParameterizedMethodSuite ?? (Test)test).Index())
+        foreach (var (position, test) in tests.Select(test => test.Parent as ParameterizedMethodSuite ?? (Test)test).Index())
         {
-            var own = (TestSuite)test.Parent!;
-            if (fixture is null || own != previous)
+            var original = (TestSuite)test.Parent!;
+            if (fixture is null || original != previousOriginal)
             {
-                (previous, fixture) = (own, begun.Add(own) ? own : FixtureBeside(own));
-                fixture.Properties.Set(PropertyNames.Order, place);
+                bool isFirstUse = usedOriginals.Add(original);
+                fixture = isFirstUse ? original : FixtureBeside(original);
+                previousOriginal = original;
+                fixture.Properties.Set(PropertyNames.Order, position);
             }
 
-            own.Tests.Remove(test);
+            original.Tests.Remove(test);
             fixture.Add(test);
         }
     }
@@ -101,7 +109,7 @@ internal static class TestTree
         return fixture;
     }
 
-    private static IEnumerable<Scenario> Missing(Scenario[] scenarios, TestedSuite tested)
+    private static IEnumerable<Scenario> OfUnwrittenParts(Scenario[] scenarios, TestedSuite tested)
     {
         if (Array.TrueForAll(scenarios, scenario => scenario.Needs is null))
             return [];
@@ -110,7 +118,7 @@ internal static class TestTree
     }
 
     // The console shows only the name of a skipped test.
-    private static void Fold(string part, TestMethod[] tests)
+    private static void CollapseToOneTest(string part, TestMethod[] tests)
     {
         tests[0].Name = $"Part_{part}_is_not_written_yet";
         tests[0].FullName = $"{tests[0].ClassName}.{tests[0].Name}";

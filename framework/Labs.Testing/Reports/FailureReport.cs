@@ -6,8 +6,8 @@ namespace Labs.Testing;
 /// <summary>The report of a failed scenario: what is wrong, what led to it, what to read, and how to repeat it.</summary>
 /// <remarks>
 /// <para>This record holds the facts, and <see cref="ReportLayout"/> turns them into lines. It is built in two stages. The trial's result
-/// gives the reason. If the trial is then repeated as a <i>traced</i> run, which records its events, <see cref="WithEventsOf"/> adds the
-/// evidence. The other classes of this folder word reasons and advice, and group failures that seem to have the same bug.</para>
+/// gives the reason. If the trial is then repeated as a traced run, <see cref="WithEventsOf"/> adds the evidence.
+/// The other classes of this folder word reasons and advice, and group failures that seem to have the same bug.</para>
 /// <para>A change must keep this rule: a report is usable after the first stage alone, because a traced run can exceed its limits or take
 /// another course.</para>
 /// </remarks>
@@ -22,10 +22,12 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
 
     private readonly string _sentence = Reason;
 
+    // ---- The facts of the trial's result ---------------------------------------------------------------------------------------
+
     /// <summary>The parts of the reason. If they are not given, they are read from the reason and the details.</summary>
     public Violation Violation { get => field ?? Violation.Read(_sentence, Details); init; }
 
-    /// <summary>A description of the failure.</summary>
+    /// <summary>The text of <see cref="Violation"/>. Setting it discards the parts, which are then read from the new text.</summary>
     public string Reason { get => Violation.ToString(); init => (_sentence, Violation) = (value, null!); }
 
     /// <summary>The trial's seed.</summary>
@@ -40,6 +42,20 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The number of failed trials, such as '3 of 17 trials failed'; empty for a single run.</summary>
     public string Count { get; init; } = "";
 
+    /// <summary>The share of the scenario's trials that failed in this way, from 0 to 1.</summary>
+    public double Share { get; init; }
+
+    /// <summary>The submission's line that failed, and its callers. If they are not given, they are read from the details.</summary>
+    internal IReadOnlyList<CodePlace> Places { get => field ?? [.. CodePlace.WithCallersIn(Details)]; init; }
+
+    /// <summary>The hash of the run's trace; null if another run of the trial would end at another event.</summary>
+    internal ulong? TraceHash { get; init; }
+
+    /// <inheritdoc cref="ShownTrial.LoadCutoff"/>
+    internal long? LoadCutoff { get; init; }
+
+    // ---- The evidence of a traced run ------------------------------------------------------------------------------------------
+
     /// <summary>The last exception that a server threw, with its place; empty if there was none, or if it is the failure itself.</summary>
     public string Thrown { get; init; } = "";
 
@@ -47,11 +63,23 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// if the run is untraced.</summary>
     public StallClue? Why { get; init; }
 
-    /// <summary>The share of the scenario's trials that failed in this way, from 0 to 1.</summary>
-    public double Share { get; init; }
+    /// <summary>What the scenario was doing when the run went wrong; by default from the diagnosis; null if unknown.</summary>
+    internal string? During { get => field ?? Diagnosis?.Scene.During?.Text; init; }
 
-    /// <summary>Whether the details name a line of the submission, as those of an exception or an endless loop do.</summary>
-    public bool HasLine => !IsUnwritten && Places.Count > 0;
+    /// <summary>The file and line of <see cref="During"/>, or else of the scenario, from the repository's root; null if there is
+    /// none.</summary>
+    internal string? TestPlace { get => field ?? Source?.PlaceOf(Diagnosis?.Scene.During); init; }
+
+    /// <summary>Whether the submission has written to the console, which a report doesn't show.</summary>
+    internal bool HasPrinted { get; init; }
+
+    /// <summary>The explanation; null if the run is untraced.</summary>
+    internal Diagnosis? Diagnosis { get; init; }
+
+    /// <summary>Sentences that say what the explanation lacks.</summary>
+    internal IReadOnlyList<string> Notes { get; init; } = [];
+
+    // ---- The reader's paths, commands and sources ------------------------------------------------------------------------------
 
     /// <summary>The file with the picture of the run; null if there is none.</summary>
     public string? Picture { get; init; }
@@ -72,6 +100,20 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>Returns the text of a line of the submission; null if it is unknown.</summary>
     public Func<CodePlace, string?> TextOf { get; init; } = static _ => null;
 
+    /// <summary>Converts the path of a handout's page into one that the reader can open.</summary>
+    internal Func<string, string> PagePathFor { get; init; } = static path => path;
+
+    /// <summary>The scenario's code; null if reports don't name it.</summary>
+    internal TestSource? Source { get; init; }
+
+    /// <summary>The command that shrinks the last failure, if that is this one; otherwise null.</summary>
+    internal string? ShrinkCommand { get; init; }
+
+    // ---- Conclusions from the properties above ---------------------------------------------------------------------------------
+
+    /// <summary>Whether the details name a line of the submission, as those of an exception or an endless loop do.</summary>
+    public bool HasLine => !IsUnwritten && Places.Count > 0;
+
     /// <summary>Whether the submission lacks code that the scenario needs: a method throws <see cref="NotImplementedException"/>, or a
     /// handler or a class is missing.</summary>
     public bool IsUnwritten => Violation.IsUnwritten();
@@ -88,45 +130,14 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <inheritdoc cref="ReasonWords.Headline"/>
     internal string Headline => TraceText.Plain(ReasonWords.Headline(Kind, Violation));
 
-    /// <summary>Converts the path of a handout's page into one that the reader can open.</summary>
-    internal Func<string, string> PagePathFor { get; init; } = static path => path;
-
-    /// <summary>The scenario's code; null if reports don't name it.</summary>
-    internal TestSource? Source { get; init; }
-
-    /// <summary>What the scenario was doing when the run went wrong; null if that is unknown.</summary>
-    internal string? During { get => field ?? Diagnosis?.Scene.During?.Text; init; }
-
-    /// <summary>The file and line of that story, or else of the scenario, from the repository's root; null if there is none.</summary>
-    internal string? TestPlace { get => field ?? Source?.PlaceOf(Diagnosis?.Scene.During); init; }
-
-    /// <summary>Whether the submission has written to the console, which a report doesn't show.</summary>
-    internal bool HasPrinted { get; init; }
-
-    /// <summary>The explanation; null if the run is untraced.</summary>
-    internal Diagnosis? Diagnosis { get; init; }
-
-    /// <summary>The command that shrinks the last failure, if that is this one; otherwise null.</summary>
-    internal string? ShrinkCommand { get; init; }
-
-    /// <summary>The submission's line that failed, and its callers. If they are not given, they are read from the details.</summary>
-    internal IReadOnlyList<CodePlace> Places { get => field ?? [.. CodePlace.WithCallersIn(Details)]; init; }
-
     internal BugKey Bug => BugKey.Of(Kind, Violation, Places);
 
     /// <summary>The line that editors and annotations offer if there is no exception; null if none is likely to have the bug.</summary>
     internal SourceLine? ClueLine => new CodeQuote(PathFor, TextOf).LineOfBug(Diagnosis);
 
-    /// <summary>Sentences that say what the explanation lacks.</summary>
-    internal IReadOnlyList<string> Notes { get; init; } = [];
-
-    /// <summary>The hash of the run's trace; null if another run of the trial would end at another event.</summary>
-    internal ulong? TraceHash { get; init; }
-
-    /// <inheritdoc cref="ShownTrial.LoadCutoff"/>
-    internal long? LoadCutoff { get; init; }
-
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
+
+    // ---- Methods ---------------------------------------------------------------------------------------------------------------
 
     /// <summary>Whether a trial that failed in this way ends by itself, and is the same each time, so that its events are useful.</summary>
     /// <param name="kind">The kind of failure, as <see cref="Word"/> writes it.</param>

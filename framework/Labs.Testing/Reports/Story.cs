@@ -11,8 +11,8 @@ public static class Story
     private const int SentencesMax = 40;
     private const int SentencesFirst = 10;
 
-    // The end of these faults is mentioned only if their beginning was.
-    private static readonly Dictionary<EventKind, string[]> Ends = new()
+    // The kinds of deviations that an event ends. Such an end is mentioned only if a beginning was.
+    private static readonly Dictionary<EventKind, string[]> FaultsEndedBy = new()
     {
         [EventKind.Heal] = ["cut", "isolate", "partition", "latency"],
         [EventKind.Resume] = ["pause"],
@@ -25,15 +25,17 @@ public static class Story
     {
         var sentences = Sentences(run);
         List<string> lines = [.. sentences.Select((one, i) => $"{i + 1,3}. {TraceText.Time(one.At)}  {TraceText.Plain(one.Text)}")];
-        int wrong = WrongAnswer(run);
-        int later = sentences.SkipLast(1).Count(sentence => sentence.Event > wrong);
+        int wrongAnswer = WrongAnswerEvent(run);
+        int failureLine = lines.Count - 1;
+        int later = sentences.Take(failureLine).Count(sentence => sentence.Event > wrongAnswer);
         if (later > 1)
-            Replace(lines.Count - 1 - later, later, " after the wrong answer; the scenario checks the answers only at its end");
+            Collapse(failureLine - later, later, " after the wrong answer; the scenario checks the answers only at its end");
+        // A long story keeps its first 10 and its last 30 lines.
         if (lines.Count > SentencesMax)
-            Replace(SentencesFirst, lines.Count - SentencesMax, "");
+            Collapse(SentencesFirst, lines.Count - SentencesMax, "");
         return lines;
 
-        void Replace(int first, int count, string remark)
+        void Collapse(int first, int count, string remark)
         {
             lines.RemoveRange(first, count);
             lines.Insert(first, $"     ... {count} more{remark}");
@@ -70,52 +72,63 @@ public static class Story
     }
 
     // Returns the number of the return that fits into no legal order; a number after all events if there is none.
-    private static int WrongAnswer(RunResult run) => run.Failure?.Violation.Topic == ViolationTopic.Order
+    private static int WrongAnswerEvent(RunResult run) => run.Failure?.Violation.Topic == ViolationTopic.Order
         && RunIndex.Of(run).Last(EventKind.Conflict) is { Cause: > 0 and int answer } ? answer : int.MaxValue;
 
-    // Deviations are in the order of the trace, which contains them, too. The beginning of a long trace may be missing.
+    // A fault begins with a deviation, and ends with an event. The trace has an event Deviates for each deviation, in the same order. But
+    // the beginning of a long trace may be missing, so the deviations that are left over come first.
     private static IEnumerable<StorySentence> SentencesBeforeEnd(RunResult run)
     {
-        var begun = new HashSet<string>();
+        var openFaults = new HashSet<string>();
         // The events after which a node could reach more or fewer others.
-        var changing = run.Trace.Where(happened => happened.CutOff is not null).Select(happened => happened.Cause).ToHashSet();
-        int kept = run.Trace.Count(happened => happened.Event == EventKind.Deviates);
-        var ahead = new Queue<Deviation>(run.Deviations);
-        while (ahead.Count > kept)
+        var changingReach = run.Trace.Where(happened => happened.CutOff is not null).Select(happened => happened.Cause).ToHashSet();
+        int deviationsInTrace = run.Trace.Count(happened => happened.Event == EventKind.Deviates);
+        var untold = new Queue<Deviation>(run.Deviations);
+        while (untold.Count > deviationsInTrace)
         {
-            if (Begin(0) is { } sentence)
-                yield return sentence;
+            var sentence = TellDeviation(untold.Dequeue(), eventId: 0, openFaults);
+            if (sentence is { } told)
+                yield return told;
         }
 
         foreach (var happened in run.Trace)
         {
-            var sentence = happened.Event == EventKind.Deviates ? Begin(happened.Id)
-                : Sentence(happened) is { } text ? new StorySentence(happened.At, text, happened.Id) : null;
-            if (sentence is { } found && IsMentioned(happened))
-                yield return found;
-        }
-
-        StorySentence? Begin(int id)
-        {
-            var deviation = ahead.Dequeue();
-            bool isNoise = DeviationKinds.IsNoise(deviation.Key) || DeviationKinds.IsOperation(deviation.Key);
-            if (!isNoise)
-                begun.Add(deviation.Key);
-            return DeviationKinds.IsLasting(deviation.Key)
-                ? null
-                : new StorySentence(deviation.At, deviation.Text, id) { IsNoise = isNoise };
-        }
-
-        bool IsMentioned(TraceEvent happened)
-        {
             // Scenarios also reconnect nodes that were not cut off.
-            if (happened.Event == EventKind.Join)
-                return changing.Contains(happened.Id);
-            if (!Ends.TryGetValue(happened.Event, out string[]? beginnings))
-                return true;
-            return begun.RemoveWhere(key => beginnings.Contains(DeviationKinds.Of(key))
-                && (happened.Event == EventKind.Heal || key.Contains($" {happened.Node} ", StringComparison.Ordinal))) > 0;
+            if (happened.Event == EventKind.Join && !changingReach.Contains(happened.Id))
+                continue;
+            var sentence = happened.Event == EventKind.Deviates
+                ? TellDeviation(untold.Dequeue(), happened.Id, openFaults)
+                : TellEvent(happened, openFaults);
+            if (sentence is { } told)
+                yield return told;
         }
+    }
+
+    // Adds a fault's key to the open ones. Returns null for a deviation that lasts for the whole run.
+    private static StorySentence? TellDeviation(Deviation deviation, int eventId, HashSet<string> openFaults)
+    {
+        bool isNoise = DeviationKinds.IsNoise(deviation.Key) || DeviationKinds.IsOperation(deviation.Key);
+        if (!isNoise)
+            openFaults.Add(deviation.Key);
+        return DeviationKinds.IsLasting(deviation.Key)
+            ? null
+            : new StorySentence(deviation.At, deviation.Text, eventId) { IsNoise = isNoise };
+    }
+
+    // Removes the open faults that the event ends: a Heal those of all nodes, and another event those whose key names its node.
+    private static StorySentence? TellEvent(TraceEvent happened, HashSet<string> openFaults)
+    {
+        if (Sentence(happened) is not { } text)
+            return null;
+        if (FaultsEndedBy.TryGetValue(happened.Event, out string[]? kinds))
+        {
+            int ended = openFaults.RemoveWhere(key => kinds.Contains(DeviationKinds.Of(key))
+                && (happened.Event == EventKind.Heal || key.Contains($" {happened.Node} ", StringComparison.Ordinal)));
+            if (ended == 0)
+                return null;
+        }
+
+        return new StorySentence(happened.At, text, happened.Id);
     }
 
 #pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.

@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Lays out a diagnosis as rows in the order of time. Each row has a time, a node and one fact.</summary>
-/// <param name="diagnosis">The diagnosis.</param>
 /// <param name="code">The submission's lines.</param>
 internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 {

@@ -6,10 +6,12 @@ namespace Labs.Testing;
 /// debugger.</summary>
 /// <remarks>
 /// <para>Every command and <c>dotnet test</c> show failures through this class. It starts from the failure that was graded, and repeats the
-/// trial as a <i>traced</i> run, which records its events. If that run fails in the same way, its events give the picture and the
+/// trial as a traced run. If that run fails in the same way, its events give the picture and the
 /// <i>timeline</i>, which lists what led to the failure.</para>
 /// <para>A change must keep this rule: all code that explains a failure runs inside <see cref="Guarded"/>. So if that code has a bug, the
 /// reader still gets the failure's reason, with a note.</para>
+/// <para>So each method that explains can change <see cref="Report"/>, and their order matters. Call <see cref="Draw"/> first, which adds
+/// the picture's path; then <see cref="Keep"/>; and <see cref="Lines"/> last, so that the lines have the path and all notes.</para>
 /// </remarks>
 internal sealed class ShownFailure
 {
@@ -41,8 +43,7 @@ internal sealed class ShownFailure
         ? _place.ShrinkCommand
         : null;
 
-    /// <summary>Shows a failure. If its events can be useful, it is repeated first.</summary>
-    /// <param name="scenario">The scenario.</param>
+    /// <summary>Shows a failure that has only run untraced. If its events can be useful, it is repeated first.</summary>
     /// <param name="graded">The failure that counts, from an untraced run.</param>
     /// <param name="replay">Runs the trial again as a traced run; null to show it untraced.</param>
     /// <param name="place">The place where it is read.</param>
@@ -58,7 +59,6 @@ internal sealed class ShownFailure
     }
 
     /// <summary>Shows a failure that was repeated as a traced run.</summary>
-    /// <param name="scenario">The scenario.</param>
     /// <param name="graded">The failure that counts, from an untraced run.</param>
     /// <param name="replayed">The second run.</param>
     /// <param name="place">The place where it is read.</param>
@@ -73,13 +73,13 @@ internal sealed class ShownFailure
         if (IsSameRun(scenario, graded, replayed))
             shown.Explain(replayed);
         else if (replayed.Run.Trace.Count == 0)
-            shown.Note($"there is no timeline: the run could not be repeated with its events; {place.AdviceForSlowReplay}");
+            shown.AddNote($"there is no timeline: the run could not be repeated with its events; {place.AdviceForSlowReplay}");
         else
-            shown.Note("there is no timeline: the run with events took another course; does reading or logging your state change it?");
+            shown.AddNote("there is no timeline: the run with events took another course; does reading or logging your state change it?");
         return shown;
     }
 
-    /// <summary>Shows a traced run. It may have passed.</summary>
+    /// <summary>Shows a traced run that has no earlier run to be compared with. It may have passed.</summary>
     public static ShownFailure OfRun(Scenario scenario, TrialResult traced, ReportPlace place, RunOrigin? origin) =>
         OfReplay(scenario, FailureReport.WithoutEvents(scenario, traced), traced, place, origin);
 
@@ -91,12 +91,13 @@ internal sealed class ShownFailure
     /// <param name="prefix">The words before the title.</param>
     /// <param name="isVerbose">Whether to show all that is known.</param>
     /// <param name="count">The number of failed trials, if more have run since the failure was found.</param>
-    public List<ReportLine> Lines(string prefix = "", bool isVerbose = false, string? count = null) => LayOut(report =>
-        new ReportLayout(report with { Count = count ?? report.Count }) { Prefix = prefix, IsVerbose = isVerbose }.Lines());
+    public List<ReportLine> Lines(string prefix = "", bool isVerbose = false, string? count = null) =>
+        WithOrWithoutDiagnosis(report =>
+            new ReportLayout(report with { Count = count ?? report.Count }) { Prefix = prefix, IsVerbose = isVerbose }.Lines());
 
     /// <summary>Returns the report without its reason and its commands, for a command that prints these itself.</summary>
     public List<ReportLine> Body(bool isVerbose = false) =>
-        LayOut(report => new ReportLayout(report with { Commands = [] }) { IsVerbose = isVerbose }.Body());
+        WithOrWithoutDiagnosis(report => new ReportLayout(report with { Commands = [] }) { IsVerbose = isVerbose }.Body());
 
     /// <inheritdoc cref="FailureReport.ClueLine"/>
     public SourceLine? ClueLine() => Guarded(TimelinePart, () => Report.ClueLine);
@@ -105,9 +106,10 @@ internal sealed class ShownFailure
     /// <returns>The timeline with its notes and the rule, and the line to look at first; null if no line is known.</returns>
     public (List<ReportLine> Lines, SourceLine? Line) OwnTimeline()
     {
-        var own = LayOut(report => report with { Diagnosis = report.Diagnosis?.OnlyAbout(_place.IsOwn), Why = null, Thrown = "" });
-        var rows = Guarded(TimelinePart, () => new ReportLayout(own).Timeline());
-        var line = rows is null ? null : Guarded(TimelinePart, () => own.ClueLine);
+        var ownPart = WithOrWithoutDiagnosis(report =>
+            report with { Diagnosis = report.Diagnosis?.OnlyAbout(_place.IsOwn), Why = null, Thrown = "" });
+        var rows = Guarded(TimelinePart, () => new ReportLayout(ownPart).Timeline());
+        var line = rows is null ? null : Guarded(TimelinePart, () => ownPart.ClueLine);
         var layout = new ReportLayout(Report);
         return ([.. rows ?? [], .. layout.Notes(), .. layout.Rule()], line);
     }
@@ -165,7 +167,7 @@ internal sealed class ShownFailure
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            Note($"there is no {part}: Labs failed while making it ({error.GetType().Name}); your points are not affected");
+            AddNote($"there is no {part}: Labs failed while making it ({error.GetType().Name}); your points are not affected");
             return null;
         }
     }
@@ -187,16 +189,17 @@ internal sealed class ShownFailure
         Report = explained;
         bool expectsFields = !_scenario.IsHidden && replayed.Run.Failure?.Kind != FailureKind.Nondeterministic;
         if (expectsFields && replayed.Run.Fields is null)
-            Note($"your fields are left out: reading them failed or took too long; {_place.AdviceForSlowReplay}");
+            AddNote($"your fields are left out: reading them failed or took too long; {_place.AdviceForSlowReplay}");
     }
 
-    private T LayOut<T>(Func<FailureReport, T> layOut)
+    // If the code throws with the diagnosis, the report loses that for good, and the code runs again.
+    private T WithOrWithoutDiagnosis<T>(Func<FailureReport, T> use)
         where T : class
     {
-        if (Report.Diagnosis is not null && Guarded(TimelinePart, () => layOut(Report)) is { } whole)
+        if (Report.Diagnosis is not null && Guarded(TimelinePart, () => use(Report)) is { } whole)
             return whole;
         Report = Report with { Diagnosis = null, Why = null, Thrown = "" };
-        return layOut(Report);
+        return use(Report);
     }
 
     private byte[]? PageIn(string? folder) => Run is not { } run ? null : Guarded("picture", () =>
@@ -234,5 +237,5 @@ internal sealed class ShownFailure
         };
     }
 
-    private void Note(string text) => Report = Report with { Notes = [.. Report.Notes.Union([text])] };
+    private void AddNote(string text) => Report = Report with { Notes = [.. Report.Notes.Union([text])] };
 }

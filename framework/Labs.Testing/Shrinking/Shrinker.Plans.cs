@@ -18,29 +18,37 @@ public sealed partial class Shrinker
         _best = Best with { Attempt = Best.Attempt with { Schedule = Best.Attempt.Schedule with { Keys = keys } } };
     }
 
+    // First all noise of the seed goes at once, and then all steps that happen within another one. Then single steps and groups take
+    // turns. The number of groups grows with the square of the steps, so only a short plan tries them. The other deviations come last.
     private void ReducePlan()
     {
-        Try([Without(DeviationKinds.IsNoise)]);
-        Try([Without(key => PlanStep.Of(key) is { IsAtPoint: true })]);
+        AdoptSmaller([Without(DeviationKinds.IsNoise)]);
+        AdoptSmaller([Without(key => PlanStep.Of(key) is { IsAtPoint: true })]);
         do
         {
-            Thin(DeviationKinds.IsStep);
+            DropInHalves(DeviationKinds.IsStep);
         }
-        while (!IsSpent && Steps.Count <= StepsForPairsMax && (Try([.. Ranges(Steps)]) || Try([.. Pairs(Steps)])));
+        while (!IsSpent && Steps.Count <= StepsForPairsMax && DropGroupOfSteps());
         DropKinds();
-        Thin(_ => true);
+        DropInHalves(_ => true);
     }
 
-    private IEnumerable<Attempt> Ranges(List<string> steps) =>
+    private bool DropGroupOfSteps() => AdoptSmaller([.. WithoutRanges(Steps)]) || AdoptSmaller([.. WithoutDistantPairs(Steps)]);
+
+    // The longest range comes first, and none includes the last step. Of the steps a, b, c and d, it leaves out abc, ab and bc.
+    private IEnumerable<Attempt> WithoutRanges(List<string> steps) =>
         from length in Enumerable.Range(2, Math.Max(0, steps.Count - 2)).Reverse()
         from start in Enumerable.Range(0, steps.Count - length)
         select WithoutAll(steps.GetRange(start, length));
 
-    private IEnumerable<Attempt> Pairs(List<string> steps) =>
+    // Neighbours count as a range. Of the steps a, b, c and d, it leaves out ac, ad and bd.
+    private IEnumerable<Attempt> WithoutDistantPairs(List<string> steps) =>
         from first in Enumerable.Range(0, steps.Count)
         from second in Enumerable.Range(first + 2, Math.Max(0, steps.Count - first - 2))
         select WithoutAll([steps[first], steps[second]]);
 
+    // The steps 2, 5 and 9 become 1, 2 and 3, and a text that ends with "of step 5" then ends with "of step 2". A reference to a step
+    // that was left out gets the number 0, which no step has.
     private static List<string> Renumbered(IReadOnlyList<string> keys)
     {
         var numbers = PlanStep.In(keys).Index().ToDictionary(step => step.Item.Number, step => step.Index + 1);

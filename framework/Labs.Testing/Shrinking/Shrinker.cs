@@ -17,12 +17,12 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, int attemptsMax = 4000)
 {
-    private const int Variations = 8;
+    private const int VariationsPerPart = 8;
     private const int PartsMax = 8;
     private const int PartMin = 2;
 
-    private Violation? _cutAfter;
-    private int _variations;
+    private Violation? _violationAtLastCut;
+    private int _variationsTried;
     private Finding? _best;
 
     /// <summary>Called for each smaller run.</summary>
@@ -69,7 +69,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
         }
 
         Reduce();
-        Vary();
+        ReduceWithOtherRandomNumbers();
         return first;
     }
 
@@ -78,7 +78,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
     {
         CutEnd(key => DeviationKinds.IsNoise(key) || DeviationKinds.IsOperation(key));
         CutEnd(key => !DeviationKinds.IsNoise(key) && !DeviationKinds.IsOperation(key));
-        _cutAfter = Best.Failure.Violation;
+        _violationAtLastCut = Best.Failure.Violation;
     }
 
     // A suite often checks the answers long after the wrong one. Leaving out what came later can't change that answer, whereas leaving out
@@ -86,19 +86,21 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
     private void CutEnd(Func<string, bool> isInScope)
     {
         var scope = Best.Keys.Where(isInScope).ToList();
-        for (var (least, most) = (0, scope.Count); least < most && !IsSpent;)
+        var (least, most) = (0, scope.Count);
+        while (least < most && !IsSpent)
         {
             int kept = (least + most) / 2;
-            (least, most) = Try([WithoutAll(scope[kept..])]) ? (least, kept) : (kept + 1, most);
+            bool stillFails = AdoptSmaller([WithoutAll(scope[kept..])]);
+            (least, most) = stillFails ? (least, kept) : (kept + 1, most);
         }
     }
 
     private void Reduce()
     {
         DropKinds();
-        Thin(key => !DeviationKinds.IsOperation(key));
-        Try([Without(DeviationKinds.IsOperation)]);
-        Thin(DeviationKinds.IsOperation);
+        DropInHalves(key => !DeviationKinds.IsOperation(key));
+        AdoptSmaller([Without(DeviationKinds.IsOperation)]);
+        DropInHalves(DeviationKinds.IsOperation);
         // After some operations are left out, other deviations may be unnecessary, too.
         int before;
         do
@@ -120,18 +122,19 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
                 return;
             Func<string, bool>[] groups = [key => !DeviationKinds.IsOperation(key), DeviationKinds.IsNoise];
             var parts = kinds.Select(kind => (Func<string, bool>)(key => DeviationKinds.Of(key) == kind));
-            if (!Try([.. groups.Concat(parts).Select(Without).Where(IsSmaller)]))
+            if (!AdoptSmaller([.. groups.Concat(parts).Select(Without).Where(IsSmaller)]))
                 return;
         }
         while (!IsSpent);
     }
 
-    private void Thin(Func<string, bool> isInScope)
+    // Delta debugging: for 16 deviations, it tries to leave out ranges of 8, then of 4, of 2, and single ones.
+    private void DropInHalves(Func<string, bool> isInScope)
     {
         for (int length = (Best.Keys.Count(isInScope) + 1) / 2; length > 1 && !IsSpent; length = (length + 1) / 2)
         {
             // A smaller run may have another wrong answer, and an earlier one.
-            if (Best.Failure.Kind == FailureKind.Safety && Best.Failure.Violation != _cutAfter)
+            if (Best.Failure.Kind == FailureKind.Safety && Best.Failure.Violation != _violationAtLastCut)
                 CutEnd();
             DropRanges(isInScope, length);
         }
@@ -149,29 +152,30 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
     // Goes through the list once, and leaves out each part that is not needed.
     private bool DropRanges(Func<string, bool> isInScope, int length)
     {
-        bool any = false;
+        bool hasDropped = false;
         var scope = Best.Keys.Where(isInScope).ToList();
         for (int at = 0; at < scope.Count && !IsSpent;)
         {
             var (from, list) = (at, scope);
             var starts = Enumerable.Range(0, (list.Count - from + length - 1) / length).Select(i => from + (i * length));
-            int hit = FirstThatFails(starts.Select(start => WithoutAll(list.GetRange(start, Math.Min(length, list.Count - start)))));
+            int hit = AdoptFirstAlike(starts.Select(start => WithoutAll(list.GetRange(start, Math.Min(length, list.Count - start)))));
             if (hit < 0)
                 break;
-            any = true;
+            hasDropped = true;
+            // The new run may also lack keys before the dropped range. So the search goes on after those that it still has.
             var left = Best.Keys.Where(isInScope).ToHashSet();
             at = list.Take(from + (hit * length)).Count(left.Contains);
             scope = [.. Best.Keys.Where(isInScope)];
         }
 
-        return any;
+        return hasDropped;
     }
 
     // ---- Other random numbers of the nodes -----------------------------------------------------------------------------------
 
     // Leaving something out changes all later random numbers of the nodes, so another node may win a race. For large parts, it is worth
     // some attempts to find numbers with which the same node wins.
-    private void Vary()
+    private void ReduceWithOtherRandomNumbers()
     {
         while (DropWithVariation())
             Reduce();
@@ -186,12 +190,12 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
             var attempts = Enumerable.Range(0, parts).SelectMany(part =>
             {
                 var left = WithoutAll([.. keys.Skip(part * length).Take(length)]);
-                return Enumerable.Range(1 + (part * Variations), Variations)
-                    .Select(i => left with { Schedule = left.Schedule with { Variation = _variations + i } });
+                return Enumerable.Range(1 + (part * VariationsPerPart), VariationsPerPart)
+                    .Select(i => left with { Schedule = left.Schedule with { Variation = _variationsTried + i } });
             });
-            int hit = FirstThatFails(attempts);
+            int hit = AdoptFirstAlike(attempts);
             // How many attempts were run ahead depends on the machine, so only those up to the hit are counted.
-            _variations += hit < 0 ? parts * Variations : hit + 1;
+            _variationsTried += hit < 0 ? parts * VariationsPerPart : hit + 1;
             if (hit >= 0)
                 return true;
         }
@@ -208,10 +212,12 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
 
     private bool IsSmaller(Attempt attempt) => attempt.Schedule.Keys!.Count < Best.Keys.Count;
 
-    private bool Try(IReadOnlyList<Attempt> attempts) => FirstThatFails(attempts.Where(IsSmaller)) >= 0;
+    // Each method whose name begins with Adopt or Drop may replace Best.
+    private bool AdoptSmaller(IReadOnlyList<Attempt> attempts) => AdoptFirstAlike(attempts.Where(IsSmaller)) >= 0;
 
     /// <summary>Finds the first attempt that fails in the same way, and makes it the best one.</summary>
-    private int FirstThatFails(IEnumerable<Attempt> attempts)
+    /// <returns>Its index; -1 if there is none, or if the attempts are used up.</returns>
+    private int AdoptFirstAlike(IEnumerable<Attempt> attempts)
     {
         if (IsSpent)
             return -1;
@@ -220,7 +226,8 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
         foreach (var result in run(Remember()))
         {
             Attempts++;
-            if (IsSame(given[index], result))
+            bool isAdopted = AdoptIfAlike(given[index], result);
+            if (isAdopted)
                 return index;
             if (IsSpent)
                 break;
@@ -249,7 +256,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
         return FailureMark.Of(one) == FailureMark.Of(other) && !isOtherLine;
     }
 
-    private bool IsSame(Attempt attempt, TrialResult result)
+    private bool AdoptIfAlike(Attempt attempt, TrialResult result)
     {
         if (result.Run.Failure is not { } failure)
             return false;

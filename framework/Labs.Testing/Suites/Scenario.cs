@@ -18,12 +18,15 @@ public sealed class Scenario
 {
     private readonly ScenarioAttribute _attribute;
     private readonly Func<Trial, Task> _run;
-    private readonly bool _drawsPlans;
     private readonly int[] _sizes;
 
-    private Scenario(ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, bool drawsPlans)
+    // Three questions give a scenario's kind. Is its code a search (this field)? Are its steps fixed (Plan)? Whose is it (IsMine and
+    // IsHidden)? For example, a hidden plan runs a search's code with fixed steps, so this field is true for it, but IsSearch is not.
+    private readonly bool _hasSearchCode;
+
+    private Scenario(ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, bool hasSearchCode)
     {
-        (_attribute, _run, _drawsPlans) = (attribute, run, drawsPlans);
+        (_attribute, _run, _hasSearchCode) = (attribute, run, hasSearchCode);
         _sizes = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [attribute.Servers];
         (Name, Part, Servers, LimitSeconds) = (listed.Name, attribute.Part, _sizes.Max(), attribute.LimitSeconds);
         (Points, Trials, Tolerance) = (listed.Points, listed.Trials, listed.Tolerance);
@@ -54,6 +57,7 @@ public sealed class Scenario
     public bool IsMine { get; private init; }
 
     /// <summary>Whether the scenario or plan is in <see cref="Lab.HiddenFolder"/>, which students don't get.</summary>
+    /// <remarks>Like <see cref="DrawnSince"/> and <see cref="AdviceRules"/>, it is set when the suite is loaded.</remarks>
     public bool IsHidden { get; internal set; }
 
     /// <summary>The file of the saved plan that is the scenario's only trial; null for a scenario that runs with any seed.</summary>
@@ -82,10 +86,10 @@ public sealed class Scenario
 
     /// <summary>Whether the scenario is a search: its name begins with <c>Search_</c>, or a declaration has generated it.</summary>
     /// <remarks>A hidden plan is not a search, because its steps are fixed. A student's saved plan does count as one.</remarks>
-    public bool IsSearch => _drawsPlans && (Plan is null || IsMine);
+    public bool IsSearch => _hasSearchCode && (Plan is null || IsMine);
 
     /// <summary>Whether each trial generates its own random plan, so that a few trials may be too large to check.</summary>
-    internal bool HasDrawnTrials => IsSearch && Plan is null;
+    internal bool HasDrawnTrials => _hasSearchCode && Plan is null;
 
     /// <summary>The oldest release in which a seed gives the same trial; null for a staged scenario that has never changed.</summary>
     public string? DrawnSince { get; internal set; }
@@ -102,7 +106,7 @@ public sealed class Scenario
     /// <summary>Whether reports quote the sentences in which the scenario says what it is doing (<see cref="World.Announce"/>).</summary>
     /// <remarks>Those of a hidden scenario are secret. In a search they could be false, because its steps call the lab's helper methods in
     /// any situation.</remarks>
-    internal bool ShowsAnnouncements => !IsHidden && !_drawsPlans;
+    internal bool ShowsAnnouncements => !IsHidden && !_hasSearchCode;
 
     /// <summary>The first number of servers that the scenario lists. It is used by a search that tries all short plans.</summary>
     public int UsualServers => _sizes[0];
@@ -119,7 +123,7 @@ public sealed class Scenario
     internal static Scenario From(MethodInfo? method, ScenarioAttribute attribute, LabScenario listed, bool isMine = false)
     {
         if (method is null)
-            return new Scenario(attribute, listed, attribute.Declared!, drawsPlans: true);
+            return new Scenario(attribute, listed, attribute.Declared!, hasSearchCode: true);
         string at = $"{method.DeclaringType?.Name}.{method.Name}";
         if (method.IsStatic || method.ContainsGenericParameters || method.ReturnType != typeof(Task)
             || method.GetParameters() is not [{ } parameter])
@@ -146,8 +150,8 @@ public sealed class Scenario
 
     /// <summary>Creates the scenario that runs one saved plan of this search.</summary>
     /// <remarks><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</remarks>
-    internal Scenario Following(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
-        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _drawsPlans)
+    internal Scenario ForSavedPlan(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
+        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _hasSearchCode)
         {
             IsMine = listed is null,
             IsHidden = listed is not null,
@@ -170,7 +174,7 @@ public sealed class Scenario
     internal Task RunAsync(Trial trial)
     {
         trial = trial with { Part = Part };
-        if (_drawsPlans)
+        if (_hasSearchCode)
             EqualClocks.Prepare(trial.World);
         return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
     }

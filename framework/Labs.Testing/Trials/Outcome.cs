@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>Turns the way in which a run has ended into the verdict of its trial: passed, failed, or not checked (inconclusive).</summary>
 /// <remarks>
 /// <para>A trial fails if it has broken a rule that costs points. Some limits are not the submission's fault in a <i>large</i> trial, which
-/// is a stress test with many operations or much data. And a rule that is only <i>advice</i> never costs points. If one of these stops the
-/// run, the trial is not checked.</para>
+/// is a stress test with many operations or much data. And a rule that is only <i>advice</i> never fails a trial. If one of these stops the
+/// run, the trial is not checked. <see cref="VerdictRule"/> may tolerate that after a limit, but never after advice or a budget.</para>
 /// <para>A change must keep this rule: a trial passes only if its scenario has run to its end, and all checks are decided. Otherwise a
 /// wrong submission could pass by stopping the run before the check that would catch it. For that reason, a check that costs no points
 /// should let the scenario continue. <c>EarlyEndTests</c> tries each early stop with each kind of bug.</para>
@@ -26,7 +26,7 @@ internal static class Outcome
                 // The limits on a run's total of events and steps are made for trials of the usual size, so correct code can reach them.
                 return NotChecked(seed, run, failure.Violation.Text, EarlyEnd.SimulationLimit, UncheckedCause.Limit);
             case RunEnd.Failed(var failure) when !rules.Counts(failure.Kind, failure.Violation):
-                // The run has broken advice, or a budget (such as a number of messages) in a large trial. That costs nothing, but the
+                // The run has broken advice, or a budget (such as a number of messages) in a large trial. That is no failure, but the
                 // rest of the scenario has not run.
                 var early = failure.Kind == FailureKind.Budget ? EarlyEnd.Budget : EarlyEnd.Undecided;
                 string text = $"the scenario could not reach its final checks after this: {failure.Violation.Text}";

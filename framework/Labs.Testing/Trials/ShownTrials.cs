@@ -23,15 +23,13 @@ public sealed partial class ShownTrials(string root)
     public ShownTrial Keep(ShownTrial trial)
     {
         ArgumentNullException.ThrowIfNull(trial);
-        var (lab, scenario, hash) = (trial.Lab, trial.Scenario, trial.TraceHash);
-        var shrunk = Find(lab, scenario, isShrunk: true);
-        bool keepsShrunk = shrunk is null || (shrunk.HasCodeOf(trial) && (shrunk.ShrunkFrom == hash || shrunk.TraceHash == hash));
-        if (trial.ShrunkFrom is null && !keepsShrunk)
-            Try(() => File.Delete(PathOf(lab, scenario, isShrunk: true)));
-        if (trial is { Picture: null, ShrunkFrom: null } && new[] { shrunk, Find(lab, scenario, isShrunk: false) }
-            .FirstOrDefault(known => known?.Picture is not null && known.TraceHash == hash && known.HasCodeOf(trial)) is { } drawn)
+        var shrunk = Find(trial.Lab, trial.Scenario, isShrunk: true);
+        bool isShrunk = trial.ShrunkFrom is not null;
+        if (!isShrunk && shrunk is not null && !BelongsTo(shrunk, trial))
+            IgnoreFileErrors(() => File.Delete(PathOf(trial.Lab, trial.Scenario, isShrunk: true)));
+        if (!isShrunk && trial.Picture is null && SameRunWithPicture(trial, shrunk) is { } drawn)
             return drawn;
-        Write(PathOf(lab, scenario, trial.ShrunkFrom is not null), StoredTrial.Of(trial), Json.Default.StoredTrial);
+        Write(PathOf(trial.Lab, trial.Scenario, isShrunk), StoredTrial.Of(trial), Json.Default.StoredTrial);
         return trial;
     }
 
@@ -60,10 +58,13 @@ public sealed partial class ShownTrials(string root)
         return (Find(lab, scenario, isShrunk: true) ?? Find(lab, scenario, isShrunk: false)) is { } trial ? (trial, 0) : null;
     }
 
-    private static void Write<T>(string path, T value, JsonTypeInfo<T> type) =>
-        Try(() => WholeFile.Write(path, JsonSerializer.Serialize(value, type)));
+    private static bool BelongsTo(ShownTrial shrunk, ShownTrial trial) =>
+        shrunk.HasCodeOf(trial) && (shrunk.ShrunkFrom == trial.TraceHash || shrunk.TraceHash == trial.TraceHash);
 
-    private static void Try(Action use)
+    private static void Write<T>(string path, T value, JsonTypeInfo<T> type) =>
+        IgnoreFileErrors(() => WholeFile.Write(path, JsonSerializer.Serialize(value, type)));
+
+    private static void IgnoreFileErrors(Action use)
     {
         try
         {
@@ -71,15 +72,21 @@ public sealed partial class ShownTrials(string root)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or FormatException)
         {
-            // The report was printed, which is what the student asked for.
+            // The file counts as missing. The student still gets the report.
         }
+    }
+
+    private ShownTrial? SameRunWithPicture(ShownTrial trial, ShownTrial? shrunk)
+    {
+        ShownTrial?[] kept = [shrunk, Find(trial.Lab, trial.Scenario, isShrunk: false)];
+        return kept.FirstOrDefault(known => known?.Picture is not null && known.TraceHash == trial.TraceHash && known.HasCodeOf(trial));
     }
 
     private Start? ReadStart()
     {
         Start? start = null;
         if (File.Exists(_start))
-            Try(() => start = JsonSerializer.Deserialize(File.ReadAllText(_start), Json.Default.Start));
+            IgnoreFileErrors(() => start = JsonSerializer.Deserialize(File.ReadAllText(_start), Json.Default.Start));
         return start is { Schema: StartSchema } ? start : null;
     }
 
@@ -88,8 +95,10 @@ public sealed partial class ShownTrials(string root)
         ShownTrial? trial = null;
         string path = PathOf(lab, scenario, isShrunk);
         if (File.Exists(path))
-            Try(() => trial = JsonSerializer.Deserialize(File.ReadAllText(path), Json.Default.StoredTrial)?.Read(lab, scenario));
+            IgnoreFileErrors(() => trial = ReadStored()?.Read(lab, scenario));
         return trial;
+
+        StoredTrial? ReadStored() => JsonSerializer.Deserialize(File.ReadAllText(path), Json.Default.StoredTrial);
     }
 
     private string PathOf(string lab, string scenario, bool isShrunk) =>

@@ -14,8 +14,6 @@ namespace Labs.Testing;
 internal static class TracedReplay
 {
     /// <summary>Returns the traced run of a trial.</summary>
-    /// <param name="scenario">The scenario.</param>
-    /// <param name="submission">The submission.</param>
     /// <param name="untraced">The result of the earlier run. That run must have had the scenario's own faults and number of servers,
     /// because a result doesn't store its options.</param>
     /// <param name="savesMemory">Whether to record fewer events, and not the fields of the student's objects.</param>

@@ -17,15 +17,18 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
 
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(500);
 
+    // While threads run, this lock guards all other fields. A thread runs its trial outside the lock.
     private readonly object _gate = new();
+
+    // The result for each seed; null if its trial has not run, or must run again.
     private readonly TrialResult?[] _results = new TrialResult?[seeds.Count];
-    private readonly List<Worker> _workers = [];
-    private Exception? _error;
-    private int _next;
-    private int _end;
-    private int _threads;
+    private readonly List<TrialThread> _liveThreads = [];
+    private Exception? _firstError;
+    private int _nextTrial;
+    private int _endTrial;
+    private int _threadCount;
     private bool _hasEndlessTrial;
-    private bool _isCrowded;
+    private bool _mustRerunAlone;
     private TrialTally _tally = TrialTally.Empty;
 
     /// <summary>Whether a trial was ended for lack of memory, or a large one for lack of memory or time.</summary>
@@ -40,16 +43,16 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         RunOn(threads: 1, end: 1);
         RunOn(Math.Min(Environment.ProcessorCount, seeds.Count - 1), seeds.Count);
         // The threads share one heap, so a trial may have lacked the memory that another one took. An endless one may still hold it.
-        if (_isCrowded && !_hasEndlessTrial)
+        if (_mustRerunAlone && !_hasEndlessTrial)
             RunOn(threads: 1, seeds.Count);
 
-        if (_error is not null)
-            ExceptionDispatchInfo.Throw(_error);
-        return Recount(_results);
+        if (_firstError is not null)
+            ExceptionDispatchInfo.Throw(_firstError);
+        return ResetTallyTo(_results);
     }
 
-    // Counts results from the beginning, and returns those that were needed.
-    private List<TrialResult> Recount(IEnumerable<TrialResult?> results)
+    // Counts these results anew, in the order of their seeds, and returns those that were needed.
+    private List<TrialResult> ResetTallyTo(IEnumerable<TrialResult?> results)
     {
         List<TrialResult> needed = [];
         _tally = TrialTally.Empty;
@@ -69,19 +72,19 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     {
         lock (_gate)
         {
-            _threads = threads;
-            _end = end;
-            _isCrowded = false;
-            _next = Recount(_results.TakeWhile(result => result is not null)).Count;
+            _threadCount = threads;
+            _endTrial = end;
+            _mustRerunAlone = false;
+            _nextTrial = ResetTallyTo(_results.TakeWhile(result => result is not null)).Count;
             for (int i = 0; i < threads; i++)
-                StartWorker();
-            while (_workers.Count > 0)
+                StartThread();
+            while (_liveThreads.Count > 0)
             {
                 if (Monitor.Wait(_gate, WatchInterval))
                     continue;
                 // A clock would also count the time in which the process was stopped, or the computer slept.
-                _workers.ForEach(worker => worker.Age += WatchInterval);
-                foreach (var overdue in _workers.FindAll(worker => worker.Trial >= 0 && worker.Age > hangLimit))
+                _liveThreads.ForEach(thread => thread.Age += WatchInterval);
+                foreach (var overdue in _liveThreads.FindAll(thread => thread.Trial >= 0 && thread.Age > hangLimit))
                     Abandon(overdue);
             }
         }
@@ -101,72 +104,73 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         _hasEndlessTrial |= result.Run.Failure?.Kind is FailureKind.BusyLoop or FailureKind.Hang or FailureKind.Memory;
     }
 
-    private void StartWorker()
+    private void StartThread()
     {
-        var worker = new Worker();
-        _workers.Add(worker);
-        new Thread(() => Work(worker)) { IsBackground = true, Name = "trials" }.UnsafeStart();
+        var thread = new TrialThread();
+        _liveThreads.Add(thread);
+        new Thread(() => Work(thread)) { IsBackground = true, Name = "trials" }.UnsafeStart();
     }
 
-    private void Work(Worker worker)
+    private void Work(TrialThread thread)
     {
-        while (Begin(worker))
+        while (TryBeginTrial(thread))
         {
             try
             {
-                End(worker, run(seeds[worker.Trial]), error: null);
+                End(thread, run(seeds[thread.Trial]), error: null);
             }
             catch (Exception error)
             {
-                End(worker, result: null, error);
+                End(thread, result: null, error);
             }
         }
     }
 
-    private bool Begin(Worker worker)
+    private bool TryBeginTrial(TrialThread thread)
     {
         lock (_gate)
         {
-            if (!_workers.Contains(worker))
+            if (!_liveThreads.Contains(thread))
                 return false;
-            if (_error is null && !_isCrowded && !HasEnough() && _next < _end)
+            if (_firstError is null && !_mustRerunAlone && !HasEnough() && _nextTrial < _endTrial)
             {
-                worker.Begin(_next++);
+                thread.Begin(_nextTrial++);
                 return true;
             }
 
-            _workers.Remove(worker);
+            _liveThreads.Remove(thread);
             Monitor.Pulse(_gate);
             return false;
         }
     }
 
-    private void End(Worker worker, TrialResult? result, Exception? error)
+    private void End(TrialThread thread, TrialResult? result, Exception? error)
     {
         lock (_gate)
         {
-            if (!_workers.Contains(worker))
+            if (!_liveThreads.Contains(thread))
                 return;
             bool hasMetLimit = error is OutOfMemoryException || (result is not null && HasMetHostLimit(result));
-            if (hasMetLimit && _threads > 1)
+            if (hasMetLimit && _threadCount > 1)
             {
-                _isCrowded = true;
+                // Another thread may have caused this. So the result is dropped, no new trial begins, and Run repeats it on one thread.
+                _mustRerunAlone = true;
                 return;
             }
 
-            _error ??= error;
-            _results[worker.Trial] = result;
+            _firstError ??= error;
+            _results[thread.Trial] = result;
             Count(result);
         }
     }
 
     /// <summary>Abandons a thread that hangs, because threads can't be killed, and starts another one.</summary>
-    private void Abandon(Worker worker)
+    private void Abandon(TrialThread thread)
     {
-        _workers.Remove(worker);
-        _results[worker.Trial] = Hung(seeds[worker.Trial]);
-        Count(_results[worker.Trial]);
-        StartWorker();
+        _liveThreads.Remove(thread);
+        _results[thread.Trial] = Hung(seeds[thread.Trial]);
+        Count(_results[thread.Trial]);
+        StartThread();
     }
 
     private TrialResult Hung(ulong seed)
@@ -179,8 +183,9 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         return TrialResult.WithoutRun(seed, failure);
     }
 
-    private sealed class Worker
+    private sealed class TrialThread
     {
+        /// <summary>The index of its trial's seed; -1 before its first trial.</summary>
         public int Trial { get; private set; } = -1;
 
         /// <summary>The time for which the trial has been running.</summary>
