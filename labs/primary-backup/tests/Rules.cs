@@ -1,7 +1,7 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The rules of the handout. The comments give the worst value of correct solutions in the staged scenarios. Each limit is at
-/// least three times that value.</summary>
+/// <summary>The rules of the handout. The comments give the worst value of correct solutions in the staged scenarios. Most limits are
+/// at least three times that value.</summary>
 internal static class Rules
 {
     // ---- Part A --------------------------------------------------------------------------------------------------------------

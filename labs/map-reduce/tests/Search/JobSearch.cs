@@ -1,8 +1,13 @@
 namespace Labs.MapReduceLab.Tests;
 
 /// <summary>The search: a small job, which the seed draws, with faults at single steps of its workers.</summary>
-/// <remarks>One worker always remains, and the coordinator never fails. Most plans last until the job is done, which it must
-/// be without the workers that are gone forever. The others stop early, and leave the rest of the job to an ending.</remarks>
+/// <remarks>
+/// <para>The constructor draws the job and starts it, <see cref="Draw"/> chooses the plan's steps, <see cref="DrawAt"/> adds faults while
+/// the job runs, and <see cref="FinishAsync"/> checks the limits. A <see cref="JobPlan"/> is the job; a <i>plan</i> is the search's steps.
+/// The order of the draws decides the trials, so a change of it needs a release mark.</para>
+/// <para>One worker always remains, and the coordinator never fails. Most plans last until the job is done, which it must be without the
+/// workers that are gone forever. The others stop early, and leave the rest of the job to an ending.</para>
+/// </remarks>
 internal sealed class JobSearch : PlanSearch
 {
     // Each task may take some requests, however short it is.
@@ -12,15 +17,23 @@ internal sealed class JobSearch : PlanSearch
 
     private readonly JobCluster _cluster;
     private readonly JobPlan _job;
-    private readonly Action<TimeSpan> _run;
+    private readonly Action<TimeSpan> _runStep;
     private readonly AttemptWatch _attempts;
     private readonly bool _stopsEarly;
-    private int _pointsUntilReturn;
+
+    // The step that names the job's input; null for the usual input.
+    private Action? _inputStep;
+
+    // Two of the inputs need their own treatment: BusyJob has its own limits, and JobInput.Middling has hundreds of keys.
+    private bool _isBusyJob;
+    private bool _hasManyKeys;
+
+    // How many more attempts at a task will crash, and whether they crash when they write, or else when they begin.
     private int _failuresLeft;
-    private Action? _chooseInput;
     private bool _failsAtWrite;
-    private bool _isBusy;
-    private bool _isMiddling;
+
+    // Counts the points down, also below 0. At exactly 0, a worker that seemed dead comes back.
+    private int _pointsUntilReturn;
 
     public JobSearch(JobCluster cluster, Harm harms)
         : base(cluster)
@@ -31,10 +44,10 @@ internal sealed class JobSearch : PlanSearch
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
             harms switch { Harm.None => Odds.LargeWithoutFaults, Harm.Crash => Odds.LargeWithCrashes, _ => Odds.LargeWithAllFaults });
-        var plan = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None), harms);
-        World.Tell($"the job has {plan.Inputs.Count} input files and {plan.Reduces} reduces");
-        cluster.Start(plan, pollInterval: 500.Milliseconds());
-        _attempts = new AttemptWatch(cluster, plan);
+        var job = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None), harms);
+        World.Tell($"the job has {job.Inputs.Count} input files and {job.Reduces} reduces");
+        cluster.Start(job, pollInterval: 500.Milliseconds());
+        _attempts = new AttemptWatch(cluster, job);
         cluster.Watch.Ending = _attempts.CheckEnd;
         cluster.Watch.Begun = task =>
         {
@@ -46,33 +59,35 @@ internal sealed class JobSearch : PlanSearch
         Faults.Allow(harms == Harm.None ? Harm.None : Harm.Jump, World.Nodes);
         (Faults.Permits, Faults.Changed) = (LeavesAWorker, _attempts.Disturb);
         RandomFaults.Timeout = Pace.TaskTimeout;
-        _run = Steps.Passive.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
+        _runStep = Steps.Passive.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
         // Only saved plans have this step.
         Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
             _attempts.Latency = cluster.Files.Latency = TimeSpan.FromTicks(Math.Clamp(time.Ticks, 1, 500.Milliseconds().Ticks)));
         if (harms == Harm.None)
             return;
-        DefineStart("a job of one map and two reduces", () => _run(Rules.Job.Limit));
+        DefineStart("a job of one map and two reduces", () => _runStep(Rules.Job.Limit));
         NameSituations();
-        _stopsEarly = !_isBusy && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStop);
+        _stopsEarly = !_isBusyJob && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStop);
         DefineEndings();
     }
 
     protected override void Draw()
     {
-        _chooseInput?.Invoke();
+        _inputStep?.Invoke();
         // The workers of a busy job have finished some maps before the first fault.
-        if (_isBusy)
-            _run(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
+        if (_isBusyJob)
+            _runStep(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
         for (int run = 0; run < Odds.ShortRuns && Scale.Drawn == Dimensions.Durations; run++)
-            _run(Odds.ShortRun);
-        if (Faults.Allowed != Harm.None && !_isBusy && Dice.Chance(Odds.FailingAttempts))
+            _runStep(Odds.ShortRun);
+        if (Faults.Allowed != Harm.None && !_isBusyJob && Dice.Chance(Odds.FailingAttempts))
             DrawFailingAttempts();
         else if (Faults.Allowed != Harm.None && Dice.Chance(Odds.FaultAtAnyTime))
             DrawFaultAtAnyTime();
-        _run(_isBusy || _stopsEarly ? Dice.Magnitude(Odds.StopMillisecondsMin, Odds.StopMillisecondsMax).Milliseconds() : Rules.Job.Limit);
+        _runStep(_isBusyJob || _stopsEarly
+            ? Dice.Magnitude(Odds.StopMillisecondsMin, Odds.StopMillisecondsMax).Milliseconds()
+            : Rules.Job.Limit);
     }
 
     // A worker that seemed dead often comes back while another one repeats its task.
@@ -80,7 +95,7 @@ internal sealed class JobSearch : PlanSearch
     {
         bool isTask = point.What is "map" or "reduce";
         // Each key has a point. Hundreds of them would use up the faults before the task writes anything.
-        if (isTask && _isMiddling && !Dice.Chance(Odds.FaultsAtOneOfManyKeys))
+        if (isTask && _hasManyKeys && !Dice.Chance(Odds.FaultsAtOneOfManyKeys))
             return;
         base.DrawAt(point);
         if (point.IsIdle)
@@ -92,6 +107,8 @@ internal sealed class JobSearch : PlanSearch
             _pointsUntilReturn = Dice.Between(1, Odds.PointsUntilReturnMax);
         if (--_pointsUntilReturn != 0)
             return;
+
+        // The earlier worker returns: it resumes, or its held message arrives. If there is no such worker, this one may be paused.
         if (Faults.InForce.FirstOrDefault(fault => fault.Harm == Harm.Pause).Node is { } paused)
         {
             Faults.Recover(paused);
@@ -111,8 +128,9 @@ internal sealed class JobSearch : PlanSearch
     protected override async Task FinishAsync()
     {
         bool isFolderFast = _cluster.Files.Latency <= 1.Milliseconds(), isCalm = isFolderFast && Faults.Allowed == Harm.None;
-        // The healthy ending. The framework's would come after the end of the job, when no limit is left to check.
-        if (_isBusy && isFolderFast)
+        // First, the limits on time. A busy job's are this lab's healthy ending: the framework's would come after the end of the job, when
+        // no limit is left to check.
+        if (_isBusyJob && isFolderFast)
         {
             Repair();
             await BusyJob.CheckAsync(_cluster, _job, hadFaults: !isCalm);
@@ -122,22 +140,25 @@ internal sealed class JobSearch : PlanSearch
             Rules.Job.Check(_cluster.IsDone, $"the job has not ended after {TraceText.Seconds(World.Now)}: {_cluster.Describe()}");
         }
 
-        // Only the faults that last forever remain.
+        // Waits until only the faults that last forever remain. The bound is generous, and only keeps this wait from being endless.
         while (!_cluster.IsDone && Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever) && World.Now < 20 * Rules.Job.Limit)
             await _cluster.PassAsync(1.Seconds());
         if (Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever))
             Repair();
         // A saved plan can make the folder slow. Each pair of a map and a reduce has a file, which is written, renamed and read.
+        // Eight operations for each pair leave room for repeated tasks.
         var forFiles = isFolderFast ? TimeSpan.Zero : 8 * _job.Inputs.Count * _job.Reduces * _cluster.Files.Latency;
         await _cluster.UntilAsync(Rules.JobWithFaults.Plus(forFiles), "the job to finish", "IsDone", () => _cluster.IsDone);
         Repair();
         await _cluster.FinishAsync(Rules.Job, forFiles);
+
+        // Last, the limits on requests and on repeated work.
         if (Faults.Allowed == Harm.None)
             CheckRequests();
         // The tasks of other jobs can take longer than their timeout.
         if (isCalm && _cluster.Watch.HasReduced)
             _cluster.CheckDoneOnce();
-        else if (_isBusy && isFolderFast)
+        else if (_isBusyJob && isFolderFast)
             _attempts.CheckCostOfCrashes();
     }
 
@@ -176,12 +197,12 @@ internal sealed class JobSearch : PlanSearch
         _failuresLeft = Dice.Chance(Odds.ManyFailedAttempts) ? Odds.FailedAttemptsMax : Dice.Pick(Odds.FailedAttempts);
         _failsAtWrite = Dice.Chance(Odds.AttemptsFailAtWrite);
         RandomFaults.Left = Dice.Pick(Odds.FaultsBesidesFailedAttempts);
-        _run(_failuresLeft * Odds.DownTime.Max);
+        _runStep(_failuresLeft * Odds.DownTime.Max);
     }
 
     private void DrawFaultAtAnyTime()
     {
-        _run(Dice.Between(TimeSpan.Zero, Odds.FaultTimeMax));
+        _runStep(Dice.Between(TimeSpan.Zero, Odds.FaultTimeMax));
         if (Faults.Allowed.HasFlag(Harm.Cut) && Dice.Chance(Odds.LongCut))
             Faults.CutOff(Dice.Pick(_cluster.Workers).Node, Dice.Between(Odds.LongCutTime.Min, Odds.LongCutTime.Max));
         else if (Dice.Chance(Odds.ClockJump))
@@ -201,14 +222,15 @@ internal sealed class JobSearch : PlanSearch
         Rules.Requests.Check(World, Math.Max(0, requests) / seconds, "requests from one worker in a second, besides those for its tasks");
     }
 
-    // The coordinator gets its job before the first step, so these steps only say which input it has got.
+    // The coordinator gets its job before the first step, so these steps only say which input it has got. This defines a step for
+    // each special input, and returns the job of the one that was drawn or that a saved plan has. It also sets the fields about the input.
     private JobPlan ChooseInput(JobPlan usual, Harm harms)
     {
         var busy = BusyJob.Input(_cluster.Size);
         // In part A, no task takes longer than its timeout.
         List<JobInput> large = harms == Harm.None ? [.. JobInput.Large] : [.. JobInput.Large, JobInput.LongMap];
         var drawn = DrawInput(large, busy, harms);
-        _isMiddling = drawn == JobInput.Middling;
+        _hasManyKeys = drawn == JobInput.Middling;
         large.Add(JobInput.Middling);
         var job = usual;
         foreach (var input in large.Append(JobInput.Unusual).Append(busy))
@@ -220,7 +242,7 @@ internal sealed class JobSearch : PlanSearch
                     Scale.Grow((job.Inputs.Count * job.Reduces) + (3 * (int)job.Inputs.Keys.Max(job.MapTime).TotalSeconds));
             });
             if (WillHave(input.Sentence, isDrawn: input == drawn))
-                (job, _chooseInput, _isBusy) = (input.Draw(new Dice(World.RandomFor("input")), usual), step, input == busy);
+                (job, _inputStep, _isBusyJob) = (input.Draw(new Dice(World.RandomFor("input")), usual), step, input == busy);
         }
 
         return job;
@@ -246,11 +268,11 @@ internal sealed class JobSearch : PlanSearch
         var (files, reduces) = HasStart ? (1, 2)
             : dice.Chance(Odds.TwelveTasks) ? dice.Pick(Odds.TwelveFilesOrReduces)
             : (dice.Pick(Odds.Files), dice.Pick(Odds.Reduces));
-        var plan = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.Pick(Odds.Words));
+        var job = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.Pick(Odds.Words));
         bool isOdd = !HasStart && dice.Chance(Odds.OddFiles);
         bool isSlow = !HasStart && hasSlowTasks && dice.Chance(Odds.SlowJob);
-        string first = plan.Inputs.Values.First();
-        var inputs = plan.Inputs.ToDictionary(input => input.Key, input => isOdd ? dice.OneOf("", first, input.Value) : input.Value);
+        string first = job.Inputs.Values.First();
+        var inputs = job.Inputs.ToDictionary(input => input.Key, input => isOdd ? dice.OneOf("", first, input.Value) : input.Value);
         if (!HasStart && dice.Chance(hasSlowTasks ? Odds.FrequentWordWithFaults : Odds.FrequentWordWithoutFaults))
             inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", Odds.FrequentWordCount));
         bool isEven = !HasStart && dice.Chance(Odds.EqualMaps);
@@ -259,7 +281,7 @@ internal sealed class JobSearch : PlanSearch
             : dice.Between(Odds.MapTimeMin, dice.Pick(Odds.MapMillisecondsMax).Milliseconds()));
         bool hasSlowKeys = isSlow && files <= Odds.FilesWithSlowKeysMax;
         var keyTime = dice.Pick(hasSlowKeys ? Odds.SlowKeyMilliseconds : Odds.KeyMilliseconds).Milliseconds();
-        return plan with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
+        return job with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
     }
 
     // Two workers that get no replies could pass a task back and forth forever.

@@ -9,10 +9,10 @@ public sealed class SequenceCluster : PaxosCluster
     public SequenceCluster(Trial trial)
         : base(trial, isSequence: true) => World.AddInvariant(new MaxWatch(this).Check);
 
-    /// <summary>Returns the next instance that no server has begun.</summary>
+    /// <summary>Returns the next instance that this counter has not given out, starting with 0.</summary>
     public int Next() => _next++;
 
-    /// <summary>Returns the next instances that no server has begun.</summary>
+    /// <summary>Returns the next instances that this counter has not given out.</summary>
     public IReadOnlyList<int> Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
     /// <summary>Lets <see cref="Next()"/> continue after the highest instance that any server has begun.</summary>

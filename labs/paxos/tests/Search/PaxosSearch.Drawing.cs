@@ -1,14 +1,18 @@
 namespace Labs.PaxosLab.Tests;
 
 /// <content>Draws plans. Proposers take turns, phase by phase, each time with other servers. As soon as one server knows a decision, the
-/// others try to decide something else.</content>
+/// others try to decide something else.
+/// <para>A step runs as soon as it is drawn, so each choice sees the state that the earlier steps have left. The order of the calls to
+/// <c>Dice</c> decides the trials, so a change of it needs a release mark.</para></content>
 internal sealed partial class PaxosSearch
 {
     private readonly HashSet<(PaxosServer Server, int Life, int Instance)> _started = [];
     private readonly Dictionary<PaxosServer, long> _callsAtLastPhase = [];
     private readonly List<int> _instances = [0];
+
+    // The instance that all moves and choices below are about.
     private int _instance;
-    private int _values;
+    private int _lastValueNumber;
 
     // A server that has missed many instances, and whose service still needs them. Otherwise they would mostly be forgotten before it
     // has to learn them.
@@ -34,6 +38,7 @@ internal sealed partial class PaxosSearch
             var server = Dice.Pick(_all);
             if (_sequence is not null && _all.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesAtOnce))
                 ProposeTwice(server);
+            // Proposers take turns until the instance is decided, or until the round's moves are used up.
             var isShort = _odds.LateReplies > 0 && Dice.Chance(PaxosOdds.ShortRound);
             var (min, max) = isShort ? PaxosOdds.MovesOfShortRound : _sequence is null ? PaxosOdds.Moves : PaxosOdds.MovesInSequence;
             for (var left = Dice.Between(min, max); left > 0 && _cluster.Decided(_instance) is null; left--)
@@ -67,7 +72,7 @@ internal sealed partial class PaxosSearch
         if (!Dice.Chance(_odds.FaultAtPoint))
             return;
         if (point.Message is null)
-            Crash(_all[point.Node.Id]);
+            CrashOrJumpClock(_all[point.Node.Id]);
         else
             DeliverOld(_all[point.Node.Id]);
     }
@@ -87,13 +92,14 @@ internal sealed partial class PaxosSearch
         if (Dice.Chance(_odds.OldMessage))
             DeliverOld(Dice.Pick(_all));
         if (Dice.Chance(_odds.Crash))
-            Crash(Dice.Pick(_all));
+            CrashOrJumpClock(Dice.Pick(_all));
         DeliverOutdatedReplies(server);
 
         var waiting = Dice.Shuffled(_cluster.Except(server)).Where(other => LatestRequest(server, other) is { IsAwaited: true }).ToList();
-        var isNew = server.Node.Calls > _callsAtLastPhase.GetValueOrDefault(server);
-        if (waiting.Count > 0 && HasStarted(server) && isNew)
-            return Phase(server, waiting);
+        var hasSentSinceLastPhase = server.Node.Calls > _callsAtLastPhase.GetValueOrDefault(server);
+        if (waiting.Count > 0 && HasStarted(server) && hasSentSinceLastPhase)
+            return DeliverPhase(server, waiting);
+        // The more a style favors late replies, the less often a proposer waits for its held ones.
         if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.WaitForReplies - _odds.LateReplies))
         {
             // If the replies stay held, the proposer may learn much later that its value was chosen.
@@ -121,25 +127,28 @@ internal sealed partial class PaxosSearch
         return true;
     }
 
-    private bool Phase(PaxosServer server, List<PaxosServer> waiting)
+    // Delivers the requests of a proposer's current phase to less than a majority, to a bare majority, or to all. Their replies arrive or
+    // are held. Returns whether the proposer should go on.
+    private bool DeliverPhase(PaxosServer server, List<PaxosServer> waiting)
     {
         // The first message of a run is a request of the first phase.
         var isFirstPhase = LatestRequest(server, waiting[0])!.Type == Messages.All[0].Type;
-        var isFew = Dice.Chance(isFirstPhase ? PaxosOdds.FirstPhaseReachesFew : _odds.ReachesFew);
-        var count = isFew ? Dice.Between(0, _cluster.Majority - 2)
+        var reachesNoMajority = Dice.Chance(isFirstPhase ? PaxosOdds.FirstPhaseReachesFew : _odds.ReachesFew);
+        // The proposer itself counts towards the majority.
+        var count = reachesNoMajority ? Dice.Between(0, _cluster.Majority - 2)
             : Dice.Chance(_odds.ReachesAll) ? waiting.Count
             : _cluster.Majority - 1;
-        var isHeard = !Dice.Chance(isFirstPhase ? _odds.RepliesHeld / 2 : _odds.RepliesHeld);
+        var getsReplies = !Dice.Chance(isFirstPhase ? _odds.RepliesHeld / 2 : _odds.RepliesHeld);
         _callsAtLastPhase[server] = server.Node.Calls;
         // A majority is enough, so the replies of the others can outlive their ballot.
-        var isOutlived = isFirstPhase && count < waiting.Count && Dice.Chance(_odds.LateReplies);
-        if (isOutlived)
+        var hasLatePromises = isFirstPhase && count < waiting.Count && Dice.Chance(_odds.LateReplies);
+        if (hasLatePromises)
             _tell(server, [.. waiting.Skip(count)]);
-        else if (!isFirstPhase && !isFew && Dice.Chance(_odds.LateReplies))
+        else if (!isFirstPhase && !reachesNoMajority && Dice.Chance(_odds.LateReplies))
             count = waiting.Count;
         if (count > 0)
-            (isHeard ? DrawAnswers : _tell)(server, [.. waiting.Take(count)]);
-        return isHeard && !isFew && !(isOutlived && Dice.Chance(PaxosOdds.StopAfterLatePromises));
+            (getsReplies ? DrawAnswers : _tell)(server, [.. waiting.Take(count)]);
+        return getsReplies && !reachesNoMajority && !(hasLatePromises && Dice.Chance(PaxosOdds.StopAfterLatePromises));
     }
 
     // The step of a whole phase has no points, so a reply to a copy needs its own steps.
@@ -197,7 +206,7 @@ internal sealed partial class PaxosSearch
     private void ProposeOrRetry(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
         if (_started.Add((server, server.Node.Incarnation, _instance)) || Dice.Chance(PaxosOdds.StartAgain))
-            _propose(server, _odds.Values.Count > 0 ? Dice.Pick(_odds.Values) : $"v{++_values}", _instance, others);
+            _propose(server, _odds.Values.Count > 0 ? Dice.Pick(_odds.Values) : $"v{++_lastValueNumber}", _instance, others);
         else
             _timeOut(server, others);
     }
@@ -208,7 +217,7 @@ internal sealed partial class PaxosSearch
             Messages.Deliver(old);
     }
 
-    private void Crash(PaxosServer server)
+    private void CrashOrJumpClock(PaxosServer server)
     {
         if (Dice.Chance(PaxosOdds.ClockJumps))
             Faults.Jump(server.Node, Dice.Pick(PaxosOdds.JumpSeconds));
@@ -235,7 +244,7 @@ internal sealed partial class PaxosSearch
             for (var left = PaxosOdds.OldMessagesBeforeRivalMax; left > 0 && Dice.Chance(_odds.OldMessage); left--)
                 DeliverOld(server);
             if (Dice.Chance(_odds.Crash))
-                Crash(server);
+                CrashOrJumpClock(server);
         }
 
         // Ballots that were left half done go on, and a new one begins.
@@ -259,6 +268,7 @@ internal sealed partial class PaxosSearch
         }
     }
 
+    // A proposer that was left half done goes through its two phases. A patient one gets its held replies only when they are outdated.
     private void Resume(PaxosServer server)
     {
         var isPatient = Dice.Chance(_odds.LateReplies);
@@ -267,15 +277,17 @@ internal sealed partial class PaxosSearch
         for (var phases = 2; phases > 0 && IsOpen(server, _instance); phases--)
         {
             var count = !DeliverOutdatedReplies(server) && isPatient ? _all.Count : _cluster.Majority - 1;
-            List<PaxosServer> others = [.. Outsiders().Where(other => LatestRequest(server, other) is { IsAwaited: true }).Take(count)];
+            List<PaxosServer> others =
+                [.. AllUndecidedFirst().Where(other => LatestRequest(server, other) is { IsAwaited: true }).Take(count)];
             if (others.Count > 0)
                 DrawAnswers(server, others);
         }
     }
 
+    // A server that doesn't know the decision proposes, and reaches a majority that prefers other such servers.
     private void RunRival()
     {
-        var rivals = Outsiders().Take(_cluster.Majority).ToList();
+        var rivals = AllUndecidedFirst().Take(_cluster.Majority).ToList();
         for (var tries = 0; tries < PaxosOdds.TriesOfRival && IsOpen(rivals[0], _instance); tries++)
             ProposeOrRetry(rivals[0], rivals[1..]);
     }
@@ -288,11 +300,11 @@ internal sealed partial class PaxosSearch
         {
             _done(server, Math.Min(server.Max ?? 0, Dice.Chance(PaxosOdds.DoneWithLatest) ? _instance : Dice.Pick(_instances)));
             if (Dice.Chance(_odds.Crash))
-                Crash(server);
+                CrashOrJumpClock(server);
         }
 
         if (Dice.Chance(PaxosOdds.StartOldInstance))
-            _propose(Dice.Pick(_all), $"v{++_values}", Dice.Pick(_instances), [Dice.Pick(_all)]);
+            _propose(Dice.Pick(_all), $"v{++_lastValueNumber}", Dice.Pick(_instances), [Dice.Pick(_all)]);
         var last = _instances.Max();
         _instance = Dice.Chance(PaxosOdds.NextInstance) ? last + 1 : Math.Max(0, last + Dice.Pick(PaxosOdds.InstanceOffsets));
         _instances.Add(_instance);
@@ -301,7 +313,7 @@ internal sealed partial class PaxosSearch
     // ---- Choices -------------------------------------------------------------------------------------------------------------
 
     // Servers that know the decision would only tell it, so they come last.
-    private IEnumerable<PaxosServer> Outsiders() => Dice.Shuffled(_all).OrderBy(server => !IsOpen(server, _instance));
+    private IEnumerable<PaxosServer> AllUndecidedFirst() => Dice.Shuffled(_all).OrderBy(server => !IsOpen(server, _instance));
 
     private bool HasStarted(PaxosServer server) => _started.Contains((server, server.Node.Incarnation, _instance));
 

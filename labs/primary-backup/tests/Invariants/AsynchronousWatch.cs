@@ -1,8 +1,13 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Checks a history against the guarantees that remain in asynchronous mode.</summary>
-/// <remarks>A replaced primary may answer anything that it had. So most checks use only answers from a <see cref="Tenure"/>: a time in
-/// which no other server can have believed that it is the primary.</remarks>
+/// <remarks>
+/// <para>A replaced primary may answer anything that it had. So most checks use only answers from a <see cref="Tenure"/>: a time in which
+/// no other server can have believed that it is the primary.</para>
+/// <para>For example, the observer learns of a new primary at 5 s. Its tenure begins once the view and the network have been calm for
+/// <see cref="Pace.Death"/>, and is extended each time the observer sees it again. After <see cref="CatchUp"/> without faults, the backup
+/// must have all writes but those of the last <see cref="Durations.Lag"/>. A failover may lose only later writes.</para>
+/// </remarks>
 internal sealed class AsynchronousWatch(Service service)
 {
     private readonly List<Tenure> _tenures = [new() { From = TimeSpan.Zero }];
@@ -10,7 +15,7 @@ internal sealed class AsynchronousWatch(Service service)
     private TimeSpan _viewSince;
 
     // The time at which the last fault of the servers or the view service ended; null while there is one. A server that stays down doesn't
-    // count.
+    // count. It begins below 0, because a run starts as if the last fault were long ago.
     private TimeSpan? _calmSince = -Rules.Settled.Limit;
 
     /// <summary>The check that clients don't wait for the backup.</summary>
@@ -20,7 +25,8 @@ internal sealed class AsynchronousWatch(Service service)
     public bool HasOnePrimary => _tenures.Count == 1;
 
     /// <summary>The time after the end of all faults in which the primary sends all that its backup lacks.</summary>
-    /// <remarks>A large trial adds 25 ms for each repeated operation. A staged scenario allows as much for each of its 600.</remarks>
+    /// <remarks>A large trial adds 25 ms for each repeated operation: a sixteenth of the 400 ms that each one adds to the cluster's
+    /// grace. A staged scenario allows as much for each of its 600.</remarks>
     public TimeSpan CatchUp => Rules.Settled.Limit + Durations.Lag + (service.Cluster.Grace / 16);
 
     /// <summary>Records that a fault has begun or ended.</summary>
@@ -34,11 +40,11 @@ internal sealed class AsynchronousWatch(Service service)
         if (view.Number > _view.Number + 2 || (view.Primary != _view.Primary && _view.Number > 0))
             _tenures.Add(new Tenure());
         var tenure = _tenures[^1];
-        // The backup of a new view gets all data.
+        // The backup of a new view gets all that the primary had when the observer last saw the old view.
         if (view != _view)
             (_view, _viewSince, tenure.CopiedUntil) = (view, service.Cluster.World.Now, tenure.To);
         tenure.To = asked;
-        // By now, every server has pinged, and knows the view.
+        // By now, every server has pinged, and knows the view. During a fault, _calmSince is null, and both tests with it are false.
         if (asked - _calmSince >= Pace.Death && asked - _viewSince >= Pace.Death)
             tenure.From ??= asked;
         if (asked - _calmSince >= CatchUp && asked - Durations.Lag > tenure.CopiedUntil)
@@ -51,7 +57,8 @@ internal sealed class AsynchronousWatch(Service service)
     /// <summary>Checks all answers so far.</summary>
     public void Check()
     {
-        // The observer may not have seen the last change yet.
+        // With one primary, the history must be linearizable. But after the tenure's known end, there may be a failover that the observer
+        // has not seen yet. An operation that has not returned is not after that end.
         var operations = service.History.Operations;
         if (HasOnePrimary && operations.All(operation => !(operation.Returned > _tenures[0].To)))
         {
@@ -69,7 +76,8 @@ internal sealed class AsynchronousWatch(Service service)
         foreach (var loss in losses)
             CheckLoss(loss, keepers[loss.Write]);
 
-        // Whatever comes after a primary's first lost write also comes after its other ones.
+        // A failover may lose only a suffix of the writes. It is enough to check the first lost one, because whatever comes after the
+        // others also comes after it.
         foreach (var alike in losses.Where(loss => loss.WrittenIn >= 0).GroupBy(loss => (loss.WrittenIn, loss.ReadIn)))
         {
             var first = alike.MinBy(loss => loss.Write.Returned)!;
@@ -99,6 +107,7 @@ internal sealed class AsynchronousWatch(Service service)
                 $"a write was lost, but a later one survived: {lost}; then {after}; but {reading}", "hole", lost, reading.Get, after);
     }
 
+    // Returns the index of the tenure in which an operation was answered; -1 if it is in none, or has not returned.
     private int TenureOf(ClientOperation operation) =>
         _tenures.FindIndex(tenure => tenure.From <= operation.Returned && operation.Returned <= tenure.To);
 

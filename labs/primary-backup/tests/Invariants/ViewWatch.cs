@@ -17,7 +17,7 @@ internal sealed class ViewWatch(World world)
     /// <summary>The newest view that a caller was told.</summary>
     public View Newest => _views.GetValueOrDefault(Highest, View.None);
 
-    /// <summary>Whether the primary of a view has acknowledged it.</summary>
+    /// <summary>Whether the primary of a view has sent a ping that acknowledges it. That ping may have been lost.</summary>
     public bool IsAcknowledged(View view) => view.Primary is { } primary && _acknowledged.Contains((primary, view.Number));
 
     /// <summary>Records that a server is about to ping.</summary>

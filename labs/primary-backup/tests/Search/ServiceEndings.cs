@@ -1,7 +1,8 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>The ways in which the search of parts B and C ends. None demands an answer if crashes may have stopped the service.</summary>
-/// <param name="service">The service.</param>
+/// <remarks>The search first runs at most one of the endings with faults or without operations, then <see cref="FinishAsync"/>, and last
+/// perhaps the healthy ending.</remarks>
 /// <param name="views">The observer of its views.</param>
 /// <param name="asynchronous">The checks of part C; <see langword="null"/> in part B.</param>
 /// <param name="operations">Returns the operations under way.</param>
@@ -9,9 +10,12 @@ namespace Labs.PrimaryBackupLab.Tests;
 internal sealed class ServiceEndings(
     Service service, ViewObserver views, AsynchronousWatch? asynchronous, Func<Task> operations, Func<Task> readAll)
 {
-    private Task _last = Task.CompletedTask;
+    // The get of the ending ServeAsync, which may still be under way.
+    private Task _getOfEnding = Task.CompletedTask;
     private bool _checksFaults;
-    private bool _works;
+
+    // Whether the service has answered after the repair, and nothing has disturbed it since. Only then may a later check demand answers.
+    private bool _isKnownToWork;
 
     private PbCluster Cluster => service.Cluster;
 
@@ -44,14 +48,15 @@ internal sealed class ServiceEndings(
         // Until then, a replaced primary may still answer.
         if (asynchronous is not null)
             await Cluster.PassAsync(3 * Pace.Death);
-        _works = await TryReadAllAsync();
+        _isKnownToWork = await TryReadAllAsync();
         if (_checksFaults && service.Servers.Count > 1 && await CalmDownAsync())
         {
-            _works = false;
+            // These faults may stop the service.
+            _isKnownToWork = false;
             await ServiceLimits.CheckFaultsAsync(service);
         }
 
-        if (!_works || asynchronous is not { HasOnePrimary: true } || service.Servers.Count == 1)
+        if (!_isKnownToWork || asynchronous is not { HasOnePrimary: true } || service.Servers.Count == 1)
             return;
 
         // Nothing is lost if the primary has had time to send everything.
@@ -68,8 +73,9 @@ internal sealed class ServiceEndings(
     // The backup must get the data without a client's help. Only its takeover shows that it has them.
     private async Task QuietAsync()
     {
-        if (!await TryAsync(Rules.AfterFaults, operations(), null) || service.Servers.Count == 1)
+        if (!await AwaitUnlessStoppedAsync(Rules.AfterFaults, operations(), null) || service.Servers.Count == 1)
             return;
+        // In both parts, a large trial gets 25 ms more for each repeated operation; see AsynchronousWatch.CatchUp.
         await Cluster.PassAsync((asynchronous?.CatchUp ?? (Rules.Settled.Limit + (Cluster.Grace / 16))) + (2 * Pace.Ping));
         if (MayHaveStopped() || Primary is not { } primary)
             return;
@@ -87,11 +93,11 @@ internal sealed class ServiceEndings(
 
     private async Task ServeAsync(TimeRule rule, SimulatedNode? away = null)
     {
-        if (!await TryAsync(rule, operations(), away))
+        if (!await AwaitUnlessStoppedAsync(rule, operations(), away))
             return;
         // If the service has stopped, this get stays under way, so it needs a client that the usual end doesn't use.
         var client = service.Clients[^1];
-        await TryAsync(rule, _last = Cluster.RunAsync(() => client.GetAsync("k")), away);
+        await AwaitUnlessStoppedAsync(rule, _getOfEnding = Cluster.RunAsync(() => client.GetAsync("k")), away);
     }
 
     private async Task HealthyAsync()
@@ -116,16 +122,17 @@ internal sealed class ServiceEndings(
     // Returns whether the service works. Right after the repair, a primary that was replaced may have answered.
     private async Task<bool> CalmDownAsync()
     {
-        if (!_works)
+        if (!_isKnownToWork)
             return false;
         Cluster.EndFaults();
         await Cluster.PassAsync(Durations.CalmDown);
         var get = Cluster.RunAsync(() => service.Operator.GetAsync("k"));
-        return _works = await TryAsync(Rules.AfterFaults, Task.WhenAll(_last, get), null);
+        return _isKnownToWork = await AwaitUnlessStoppedAsync(Rules.AfterFaults, Task.WhenAll(_getOfEnding, get), null);
     }
 
-    // Returns whether the task has ended. A view whose primary stays away may never be acknowledged.
-    private async Task<bool> TryAsync(TimeRule rule, Task task, SimulatedNode? away)
+    // Returns true if the task ends, and false if the service may have stopped for good. If neither happens in time, the rule is broken.
+    // A view whose primary stays away may never be acknowledged, which stops the service, too.
+    private async Task<bool> AwaitUnlessStoppedAsync(TimeRule rule, Task task, SimulatedNode? away)
     {
         var of = away is null ? "all clients" : $"without {away.Address}";
         await Cluster.WithinAsync(rule, "the pending operations", of, Task.WhenAny(task, UntilStoppedAsync(task, away)));
@@ -150,7 +157,8 @@ internal sealed class ServiceEndings(
         while (!task.IsCompleted && !MayHaveStopped() && (away is null || away != Primary));
     }
 
-    // The life in the view may be the one that has crashed.
+    // A view names only an address. If its primary has restarted, the view may mean the earlier life, whose data are gone. The view
+    // service must then wait forever, so no answer can be demanded.
     private bool MayHaveStopped() => Primary is { Incarnation: > 1 };
 
     private void Check()

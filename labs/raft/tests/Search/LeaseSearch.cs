@@ -12,8 +12,8 @@ internal sealed class LeaseSearch : PlanSearch
     private readonly RaftCluster _cluster;
     private readonly IReadOnlyList<RaftServer> _all;
     private readonly bool _hasTransfers;
-    private readonly List<RaftServer> _targets = [];
-    private readonly Action<int, TimeSpan> _overtake;
+    private readonly List<RaftServer> _transferTargets = [];
+    private readonly Action<int, TimeSpan> _commitAfterTerm;
     private readonly Action<int> _untilElected;
     private readonly Action<RaftServer> _read;
     private readonly Action<RaftServer> _untilCall;
@@ -21,7 +21,7 @@ internal sealed class LeaseSearch : PlanSearch
     private readonly Action<RaftServer, RaftServer> _transfer;
 
     // The leader whose requests are being held, so that they can arrive under a later leader.
-    private RaftServer? _muted;
+    private RaftServer? _leaderWhoseRequestsAreHeld;
 
     public LeaseSearch(RaftCluster cluster, bool hasTransfers)
         : base(cluster)
@@ -34,8 +34,11 @@ internal sealed class LeaseSearch : PlanSearch
         cluster.DemandCopies(onDisk: true);
 
         var server = StepWord.OneOf(_all);
-        _overtake = Steps.Define(
-            "a leader after term {} commits a command, if one is elected within {}", StepWord.Number(0, 100_000), StepWord.Time, Overtake);
+        _commitAfterTerm = Steps.Define(
+            "a leader after term {} commits a command, if one is elected within {}",
+            StepWord.Number(0, 100_000),
+            StepWord.Time,
+            CommitAfterTerm);
         _untilElected = Steps.Passive.Define(
             "wait for a leader after term {}",
             StepWord.Number(0, 100_000),
@@ -56,33 +59,43 @@ internal sealed class LeaseSearch : PlanSearch
     {
         for (int round = 0; round < Rounds; round++)
         {
-            _overtake(0, Rules.Election.Limit);
+            // 1. Wait for any leader, and for a commit.
+            _commitAfterTerm(0, Rules.Election.Limit);
             if (_cluster.Leaders is not [.., var leader] || _all.Count < 2)
                 continue;
 
-            // An earlier target of a transfer comes first, because it may keep a privilege. A server with held requests comes last.
+            // others[0] will be the target of a transfer, or the first server to miss the leader. An earlier target comes first, because it
+            // may keep a privilege. But a server whose requests are still held from an earlier round goes behind its equals.
             var (term, others) = (leader.Term, Dice.Shuffled(_cluster.Except(leader)).ToArray());
-            others = [.. others.OrderBy(one => !_targets.Contains(one)).ThenBy(HasHeldRequests)];
+            others = [.. others.OrderBy(one => !_transferTargets.Contains(one)).ThenBy(HasHeldRequests)];
             bool isTransfer = _hasTransfers && Dice.Chance(round < Rounds - 1 ? LeaseOdds.Transfer : LeaseOdds.TransferInTheLastRound);
+
+            // 2. The leader gets a lease, perhaps with a slow clock while the others have fast ones.
             foreach (var server in _all.Where(_ => Dice.Chance(LeaseOdds.Drift)))
                 Faults.Drift(server.Node, server == leader ? -10 : 10);
             Wait(LeaseOdds.MillisecondsBeforeReadMax);
             _read(leader);
-            bool isSlow = Weaken(leader, others, isTransfer);
+
+            // 3. It loses its followers. If its requests are held, they can arrive in a later round, under another leader.
+            bool hasSlowReplies = SlowRepliesAndStartRival(leader, others, isTransfer);
             if (!isTransfer && round < Rounds - 1 && !_all.Any(HasHeldRequests) && Dice.Chance(LeaseOdds.HoldRequests))
-                _muted = leader;
+                _leaderWhoseRequestsAreHeld = leader;
             else if (!isTransfer || Dice.Chance(LeaseOdds.CutDuringTransfer))
                 CutOffOrPause(leader, others);
             if (others.Any(HasHeldRequests))
                 Messages.DeliverAmong(Nodes(others));
+
+            // 4. A successor commits, and the old leader is asked. If it answers from its lease, the answer is stale.
             if (Dice.Chance(LeaseOdds.SuccessorIsAsked))
                 AskSuccessor(term);
-            _overtake(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());
+            _commitAfterTerm(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());
             _read(leader);
-            _muted = null;
+
+            // 5. All faults end, except that held requests stay held.
+            _leaderWhoseRequestsAreHeld = null;
             foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node && fault.Harm != Harm.Hold)))
                 Faults.Recover(server.Node);
-            if (isSlow)
+            if (hasSlowReplies)
                 _slowDown(leader, others, 1.Milliseconds());
             Wait(LeaseOdds.MillisecondsAfterRoundMax);
         }
@@ -90,7 +103,7 @@ internal sealed class LeaseSearch : PlanSearch
 
     protected override void DrawAt(SearchPoint point)
     {
-        if (point.Message is { IsReply: false } request && request.From == _muted?.Node)
+        if (point.Message is { IsReply: false } request && request.From == _leaderWhoseRequestsAreHeld?.Node)
             Messages.Hold(SearchFaults.Forever);
     }
 
@@ -116,11 +129,12 @@ internal sealed class LeaseSearch : PlanSearch
 
     private bool HasHeldRequests(RaftServer server) => Messages.Held.Any(request => request.From == server.Node);
 
-    // Returns whether the messages to the leader are slow now.
-    private bool Weaken(RaftServer leader, RaftServer[] others, bool isTransfer)
+    // May slow down the replies to the leader. Then others[0] may become a rival: by a transfer, or by losing contact with the leader.
+    // Returns whether the replies are slow now.
+    private bool SlowRepliesAndStartRival(RaftServer leader, RaftServer[] others, bool isTransfer)
     {
-        bool isSlow = Dice.Chance(isTransfer ? LeaseOdds.SlowRepliesAtTransfer : LeaseOdds.SlowReplies);
-        if (isSlow)
+        bool hasSlowReplies = Dice.Chance(isTransfer ? LeaseOdds.SlowRepliesAtTransfer : LeaseOdds.SlowReplies);
+        if (hasSlowReplies)
         {
             int milliseconds = Dice.Pick(isTransfer ? LeaseOdds.ReplyMillisecondsAtTransfer : LeaseOdds.ReplyMilliseconds);
             _slowDown(leader, others, milliseconds.Milliseconds());
@@ -134,7 +148,7 @@ internal sealed class LeaseSearch : PlanSearch
             var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
             _slowDown(others[0], [leader], delay);
             _transfer(leader, others[0]);
-            _targets.Add(others[0]);
+            _transferTargets.Add(others[0]);
             _slowDown(others[0], [leader], TimeSpan.Zero);
             if (Dice.Chance(LeaseOdds.OrderArrivesFirst))
                 Time.Wait(delay);
@@ -149,7 +163,7 @@ internal sealed class LeaseSearch : PlanSearch
             _untilCall(others[0]);
         }
 
-        return isSlow;
+        return hasSlowReplies;
     }
 
     private void CutOffOrPause(RaftServer leader, RaftServer[] others)
@@ -182,7 +196,7 @@ internal sealed class LeaseSearch : PlanSearch
 
     private void Wait(int millisecondsMax) => Time.Wait(Dice.Between(1, millisecondsMax).Milliseconds());
 
-    private void Overtake(int term, TimeSpan atMost)
+    private void CommitAfterTerm(int term, TimeSpan atMost)
     {
         Time.WaitUntil(atMost, () => _cluster.LastLedTerm > term && _cluster.Leaders.Count > 0);
         if (_cluster.Leaders is not [.., var leader] || leader.Term <= term)

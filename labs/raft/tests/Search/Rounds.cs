@@ -2,9 +2,15 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Draws a plan as a few rounds. Each round lets a decision rest on the witness, disturbs the witness, and then challenges
 /// the decision.</summary>
+/// <remarks><see cref="Sides"/> splits the servers into two sides, and the <i>witness</i>. Neither side has a majority without the witness,
+/// so only what the witness remembers keeps the sides from contradicting each other. In a <i>turn</i>, the active side tries to win an
+/// election and to lead. Each round assigns new sides and draws a new style, and is of one of six kinds, which the methods below describe.
+/// The order of the calls to <c>Dice</c> decides the trials, so a change of it needs a release mark.</remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
     private readonly Turns _turns = new(drawing, disturbances);
+
+    // Whether this trial should still get its one long log. The first round that has a use for it makes it.
     private bool _wantsLongLog;
 
     public void Draw()
@@ -25,7 +31,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             else if (All.Count > 2 && Dice.Chance(Odds.Round.OpenElections(Steps, All.Count)))
                 new OpenElections(Drawing, disturbances, _turns).Draw();
             else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
-                Ballots();
+                CompeteForVote();
             else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
                 LaggingWitness(isLast: left == 1);
             else if (All.Count > 2 && Dice.Chance(All.Count > 3 ? Odds.Round.RivalsInALargeGroup : Odds.Round.Rivals))
@@ -33,7 +39,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             else if (All.Count > 2 && Dice.Chance(Odds.Round.Comeback))
                 Comeback();
             else
-                Duel();
+                CompeteWithEntries();
         }
     }
 
@@ -51,7 +57,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     }
 
     // Both sides have the same log, so only the witness's vote keeps them from leading in the same term.
-    private void Ballots()
+    private void CompeteForVote()
     {
         if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
             SyncLogs(without: Steps.HasSnapshots && Dice.Chance(Odds.Ballots.WitnessLags) ? Witness : null, hasCommand: true);
@@ -66,13 +72,15 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     }
 
     // The sides get different entries, and only the witness's log keeps one from replacing what the other has committed.
-    private void Duel()
+    private void CompeteWithEntries()
     {
         for (int left = Dice.Pick(Odds.Duel.Turns); left > 0; left--)
         {
             if (!_turns.Turn())
             {
                 // This side lacks an entry. Make one of its servers the witness, so the next candidates lack only the newest entry.
+                // In the new order, the witness comes first. One server that is ahead and the rest of this side follow, and then the
+                // others.
                 var (behind, ahead) = (Sides.Active, Dice.Shuffled(Sides.Waiting.Append(Witness).Except(Sides.Active)));
                 Sides.Assign([behind[0], .. ahead.Take(1), .. behind.Skip(1), .. All.Except([.. ahead, .. behind]), .. ahead.Skip(1)]);
                 if (!_turns.Turn())
@@ -123,7 +131,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
         // A leader that is confused about a follower shows that only if it is still in office at the repair.
         if (!isLast)
-            Challenge(leader, Odds.Lagging.Compact);
+            LetOtherSideTry(leader, Odds.Lagging.Compact);
     }
 
     // The witness needs several batches, which meet faults. The leader reaches a majority only with the witness.
@@ -133,7 +141,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         for (int left = Dice.Pick(Odds.Lagging.HeartbeatsAfterLongLog); left > 0 && leader.Leads; left--)
             Steps.TimeOut(leader, Sides.Quorum(leader));
         if (Dice.Chance(Odds.Lagging.ChallengeAfterLongLog))
-            Challenge(leader, Odds.Lagging.Compact);
+            LetOtherSideTry(leader, Odds.Lagging.Compact);
     }
 
     // Returns the requests that the witness has missed: first entries, and then snapshots, which may be older or newer.
@@ -177,6 +185,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             return;
         Sides.Assign([former, .. Dice.Shuffled(All)]);
         var leader = Sides.Waiting[0];
+
+        // The former leader gets entries that reach no majority; at most one ally hears of them.
         int lost = Dice.Pick(Odds.Comeback.LostCommands);
         IReadOnlyList<RaftServer> allies = Cluster.Majority > 2 && Dice.Chance(Odds.Comeback.HasAlly) ? [Sides.Active[0]] : [];
         ProposeToNobody(former, lost);
@@ -187,6 +197,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Messages.Deliver(request);
         }
 
+        // A successor wins without these two, and replaces the entries.
         if (!_turns.Win(leader, Cluster.Except([leader, former, .. allies])))
             return;
         if (Dice.Chance(Odds.Comeback.SuccessorProposes))
@@ -195,10 +206,12 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             disturbances.Disturb(former, Disturbance.Backlog);
         disturbances.MaybeCrashDuring(
             former, () => Steps.TimeOut(leader, Dice.Chance(Odds.Comeback.SuccessorReachesAll) ? Cluster.Except(leader) : [former]));
+
+        // The former leader either stays a follower, on whom the next commit rests, or leads again and reaches only a minority.
         if (Dice.Chance(All.Count > 4 ? Odds.Comeback.StaysFollowerInALargeGroup : Odds.Comeback.StaysFollower))
         {
             Sides.Swap();
-            Challenge(leader, Odds.Comeback.Compact);
+            LetOtherSideTry(leader, Odds.Comeback.Compact);
         }
         else if (_turns.Win(former, Cluster.Except(former)))
         {
@@ -234,7 +247,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     }
 
     // The leader may commit once more. Then the witness is disturbed, and the other side has its turn.
-    private void Challenge(RaftServer leader, int compactPercent)
+    private void LetOtherSideTry(RaftServer leader, int compactPercent)
     {
         if (Dice.Chance(Odds.Leading.LastCommand) && _turns.Win(leader))
             _turns.Lead(leader, hasCommand: true);
@@ -282,6 +295,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             LengthenLog(leader, []);
         if (Drawing.AllowsBulk)
             Drawing.ProposeMany(commands, leader);
+        // Otherwise, each command is a step of its own.
         for (int left = Drawing.AllowsBulk ? 0 : commands; left > 0; left--)
             Propose(leader, []);
     }

@@ -3,7 +3,6 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>Makes the changes of a search as a careful operator would, and checks each configuration that a controller returns.</summary>
 /// <remarks>A configuration must follow from the last known one by changes that were under way since. A change may count more than once,
 /// because its controller repeats it if another one has undone it.</remarks>
-/// <param name="cluster">The service.</param>
 /// <param name="start">The configuration before the first of these changes; by default, the empty one.</param>
 internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start = null)
 {
@@ -14,36 +13,44 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     private readonly List<Attempt> _attempts = [];
 
     // The changes whose controllers first complete the change of a crashed one.
-    private readonly List<Change> _announced = [];
-    private (Configuration Configuration, int Asked) _known = (start ?? Configuration.Empty, 0);
-    private int _moment;
+    private readonly List<Change> _waitingForRecovery = [];
+
+    // The newest result of a query, and the clock when that query began. It includes all attempts that had ended by then.
+    private (Configuration Configuration, int AskedAt) _known = (start ?? Configuration.Empty, 0);
+
+    // A logical clock. It ticks when a query begins or an attempt ends, so that these are ordered even at one instant.
+    private int _clock;
 
     /// <summary>The newest configuration that a controller has returned.</summary>
     public Configuration Known => _known.Configuration;
 
     /// <summary>The number of changes that have neither returned nor been recovered.</summary>
-    public int UnderWay => _attempts.Count(attempt => attempt.Ended == Never);
+    public int UnderWay => _attempts.Count(attempt => attempt.EndedAt == Never);
 
     /// <summary>Whether a controller has crashed during a change, and no recovery has returned since.</summary>
-    public bool NeedsRecovery => _attempts.Exists(attempt => attempt is { HasCrashed: true, Ended: Never });
+    public bool NeedsRecovery => _attempts.Exists(attempt => attempt is { HasCrashed: true, EndedAt: Never });
 
     /// <summary>Whether the operator ends a controller as soon as its change has returned, and starts a new one.</summary>
     public bool ReplacesControllers { get; set; }
 
     /// <summary>Whether a group is in the configuration, whatever has become of the changes under way.</summary>
-    public bool IsMember(Group group) => Has(group) && !Since(_known.Asked).Any(attempt => attempt.Change == new Change.Leave(group));
+    public bool IsMember(Group group) =>
+        Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Leave(group));
 
     /// <summary>Whether a group is not in the configuration, whatever has become of the changes under way.</summary>
-    public bool IsOutside(Group group) => !Has(group) && !Since(_known.Asked).Any(attempt => attempt.Change == new Change.Join(group));
+    public bool IsOutside(Group group) =>
+        !Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Join(group));
 
     /// <summary>Whether a group may be shut down: it has never joined, or its leave has returned, and it is not about to join.</summary>
-    public bool HasLeft(Group group) => IsOutside(group) && !_announced.Contains(new Change.Join(group)) && (UnderWay == 0
-        || _attempts.FindLast(attempt => attempt.Ended != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
+    /// <remarks>Another group's change that is under way may still need this group, unless its own last finished change was a
+    /// leave.</remarks>
+    public bool HasLeft(Group group) => IsOutside(group) && !_waitingForRecovery.Contains(new Change.Join(group)) && (UnderWay == 0
+        || _attempts.FindLast(attempt => attempt.EndedAt != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
 
     /// <summary>Makes a change if the contract allows it now. If a controller has crashed, a recovery comes first.</summary>
     public async Task MakeAsync(Controller controller, Change change)
     {
-        _announced.Add(change);
+        _waitingForRecovery.Add(change);
         try
         {
             if (NeedsRecovery)
@@ -51,7 +58,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         }
         finally
         {
-            _announced.Remove(change);
+            _waitingForRecovery.Remove(change);
         }
 
         if (!Allows(change))
@@ -68,7 +75,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
             throw;
         }
 
-        attempt.Ended = ++_moment;
+        attempt.EndedAt = ++_clock;
         if (ReplacesControllers && controller.IsUp)
         {
             controller.Crash();
@@ -80,11 +87,11 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     public async Task RecoverAsync(Controller controller)
     {
-        var crashed = _attempts.FindAll(attempt => attempt is { HasCrashed: true, Ended: Never });
+        var crashed = _attempts.FindAll(attempt => attempt is { HasCrashed: true, EndedAt: Never });
         // Saved plans rely on this pause.
         await cluster.PassAsync(1.Milliseconds());
         await controller.RecoverAsync();
-        crashed.ForEach(attempt => attempt.Ended = Math.Min(attempt.Ended, ++_moment));
+        crashed.ForEach(attempt => attempt.EndedAt = Math.Min(attempt.EndedAt, ++_clock));
         await QueryAsync(controller);
     }
 
@@ -95,12 +102,14 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     private static string Shape(Configuration configuration) =>
         $"{string.Join(' ', configuration.Owners)}/{string.Join(' ', configuration.Groups.Select(group => group.Id))}";
 
-    /// <summary>Whether some attempts lead from one configuration to another, through one that satisfies a certain change.</summary>
-    private static bool Leads(
+    /// <summary>Whether some attempts lead from one configuration to another. It tries them breadth first, one number at a time.</summary>
+    /// <param name="required">A change that must be in effect in some configuration on the way; null for none.</param>
+    /// <param name="isPossible">Whether an attempt can have turned the first configuration into the second.</param>
+    private static bool CanReach(
         Configuration from,
         Configuration to,
         List<Attempt> attempts,
-        Change? made,
+        Change? required,
         Func<Attempt, Configuration, Configuration, bool> isPossible)
     {
         List<(Configuration Configuration, bool IsMade)> reached = [(from, Satisfies(from))];
@@ -115,12 +124,12 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
         return reached.Exists(state => state.IsMade && state.Configuration.Number == to.Number && Shape(state.Configuration) == Shape(to));
 
-        bool Satisfies(Configuration configuration) => made is null || made.After(configuration).Number == configuration.Number;
+        bool Satisfies(Configuration configuration) => required is null || required.After(configuration).Number == configuration.Number;
     }
 
-    private async Task QueryAsync(Controller controller, (Configuration Configuration, int Asked) before, Change? made)
+    private async Task QueryAsync(Controller controller, (Configuration Configuration, int AskedAt) before, Change? required)
     {
-        int asked = ++_moment;
+        int asked = ++_clock;
         var found = await controller.QueryAsync();
         if (found is not { Owners: not null, Groups: not null })
             throw Rules.RightConfiguration.Fail(cluster.World, $"{controller} returns null instead of a configuration");
@@ -132,19 +141,20 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         }
 
         // The first attempt of a change explains whatever a later one does.
-        var attempts = Since(before.Asked).DistinctBy(attempt => attempt.Change).ToList();
-        if (!Leads(before.Configuration, found, attempts, made, (attempt, from, to) => UnaskedGroup(attempt, from, to) is null))
+        var attempts = UnderWaySince(before.AskedAt).DistinctBy(attempt => attempt.Change).ToList();
+        if (!CanReach(before.Configuration, found, attempts, required, (attempt, from, to) => UnaskedGroup(attempt, from, to) is null))
         {
+            // To choose the message, search again, but let groups change without being asked. The first such group is noted on the way.
             Group? unasked = null;
-            bool isEarly = Leads(before.Configuration, found, attempts, made, (attempt, from, to) =>
+            bool isEarly = CanReach(before.Configuration, found, attempts, required, (attempt, from, to) =>
             {
                 unasked ??= UnaskedGroup(attempt, from, to);
                 return true;
             });
-            var others = attempts.Select(attempt => attempt.Change).Where(change => change != made).Distinct().ToList();
-            string told = $"{(made is null ? "" : $"after {made}, ")}{controller} returns {ShardCluster.Text(found)}";
+            var others = attempts.Select(attempt => attempt.Change).Where(change => change != required).Distinct().ToList();
+            string told = $"{(required is null ? "" : $"after {required}, ")}{controller} returns {ShardCluster.Text(found)}";
             string instead = others.Count == 0
-                ? $" instead of {ShardCluster.Text(made?.After(before.Configuration) ?? before.Configuration)}"
+                ? $" instead of {ShardCluster.Text(required?.After(before.Configuration) ?? before.Configuration)}"
                 : $", which can't follow from {ShardCluster.Text(before.Configuration)}, "
                     + $"even with {string.Join(" and ", others)} under way";
             throw isEarly
@@ -153,7 +163,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
                 : Rules.RightConfiguration.Fail(cluster.World, $"{told}{instead}");
         }
 
-        if ((found.Number, asked).CompareTo((Known.Number, _known.Asked)) > 0)
+        if ((found.Number, asked).CompareTo((Known.Number, _known.AskedAt)) > 0)
             _known = (found, asked);
     }
 
@@ -167,7 +177,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     private bool Allows(Change change) => change switch
     {
-        _ when _attempts.Exists(other => other.Ended == Never && other.Change.Contradicts(change)) => false,
+        _ when _attempts.Exists(other => other.EndedAt == Never && other.Change.Contradicts(change)) => false,
         Change.Leave => cluster.Groups.Any(other => other != change.Group && IsMember(other)),
         Change.Move => IsMember(change.Group),
         _ => true,
@@ -175,16 +185,15 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     private bool Has(Group group) => Known.Groups.Any(member => member.Id == group.Id);
 
-    private IEnumerable<Attempt> Since(int moment) => _attempts.Where(attempt => attempt.Ended > moment);
+    private IEnumerable<Attempt> UnderWaySince(int clock) => _attempts.Where(attempt => attempt.EndedAt > clock);
 
     /// <summary>A call of a controller.</summary>
-    /// <param name="Change">The change.</param>
     /// <param name="Turns">For each group, how often the code of its servers had run before the call.</param>
     private sealed record Attempt(Change Change, long[] Turns)
     {
         public bool HasCrashed { get; set; }
 
-        /// <summary>The moment at which it returned, or a later recovery did.</summary>
-        public int Ended { get; set; } = Never;
+        /// <summary>The clock when it returned, or a later recovery did.</summary>
+        public int EndedAt { get; set; } = Never;
     }
 }

@@ -2,23 +2,26 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Draws plans. A change or a transaction is a chain of messages, so the plan often interrupts an operation at one of them.
 /// Meanwhile, others use and move the same few keys, and old requests arrive again. Then the operation goes on.</summary>
+/// <remarks><see cref="Begin"/> starts an operation, and may give it a countdown of messages, at whose end <see cref="DrawAt"/> interrupts
+/// it. <see cref="Continue"/> then draws other <i>actions</i>, which may be interrupted in turn; <c>_actionsLeft</c> bounds this recursion.
+/// In the lists of actions, a repeated entry has more weight, and <c>a + b</c> does both.</remarks>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
     private static readonly string AllUnusual = string.Concat(UnusualTexts.All);
 
     private readonly Odds _odds = new(hasRecovery: part is 'B' or 'C', hasRivals: part == 'C', hasTransactions: part == 'D');
-    private readonly List<Drawn> _drawn = [];
-    private readonly Stack<Drawn> _interrupted = [];
+    private readonly List<DrawnOperation> _drawn = [];
+    private readonly Stack<DrawnOperation> _interrupted = [];
     private IReadOnlyList<string> _keys = [];
     private IReadOnlyList<Group> _used = [];
-    private IReadOnlyList<Action> _moves = [];
-    private IReadOnlyList<Action> _movesMeanwhile = [];
+    private IReadOnlyList<Action> _actions = [];
+    private IReadOnlyList<Action> _actionsMeanwhile = [];
     private IReadOnlyList<Action<SearchMessage>> _interruptions = [];
     private (int Interrupt, int Race, int Equal, int Check, int Old) _percent;
     private Action? _firstMeanwhile;
     private bool _isInterleaving;
     private bool _hasEnlarged;
-    private int _movesLeft;
+    private int _actionsLeft;
     private int _outagesLeft;
     private int _transactionsMeanwhile;
     private int _values;
@@ -42,11 +45,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
-            for (_movesLeft = Dice.Between(Odds.MovesMin, Odds.MovesMax); _movesLeft-- > 0;)
+            for (_actionsLeft = Dice.Between(Odds.MovesMin, Odds.MovesMax); _actionsLeft-- > 0;)
             {
-                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNow) ? Outage : Dice.Pick(_moves))();
+                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNow) ? Outage : Dice.Pick(_actions))();
                 for (int left = Dice.Chance(Odds.FaultsEnd) ? Odds.FaultsEndedMax : 0; left > 0 && Faults.InForce.Any(); left--)
-                    Recover();
+                    EndAnyFault();
             }
         }
 
@@ -70,11 +73,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         if ((isOfGroup || operation.Caller is Controller) && message.IsReply == operation.CountsReplies && --operation.Countdown == 0)
         {
             operation.IsInterrupted = true;
-            (_isInterleaving ? TakeTurn : Dice.Pick(_interruptions))(message);
+            (_isInterleaving ? PauseCaller : Dice.Pick(_interruptions))(message);
         }
         else if (Dice.Chance(_percent.Race))
         {
-            Dice.OneOf<Func<Drawn?>>(BeginGet, BeginGet, BeginWrite, BeginWrite, BeginChange)();
+            Dice.OneOf<Func<DrawnOperation?>>(BeginGet, BeginGet, BeginWrite, BeginWrite, BeginChange)();
         }
         else
         {
@@ -92,7 +95,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         _keys = [.. Dice.Shuffled(more).Prepend(all[first]).Distinct().Take(count)];
     }
 
-    // The usual moves then carry this shard around.
+    // The usual actions then carry this shard around.
     private void FillShard()
     {
         _keys = [.. _keys.Take(Has.Transactions ? 2 : 1)];
@@ -102,6 +105,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private string UnusualText() => Dice.OneOf("", AllUnusual, Dice.Pick(UnusualTexts.All));
 
+    // Draws what varies between rounds: the odds, the actions, and the kinds of interruption.
     private void DrawStyle()
     {
         RandomFaults.Timeout = Odds.Timeout;
@@ -113,33 +117,34 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Equal: Dice.Pick(Odds.EqualValues),
             Check: Dice.Pick(Odds.CheckedKeys),
             Old: Dice.Pick(Odds.OldRequestsMeanwhile));
-        Action get = () => Follow(BeginGet()), change = () => Follow(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
-        List<Action> moves = [Write, .. Dice.SomeOf(get, Write, DeliverOld, ReadAll)];
-        List<Action> meanwhile = [get, Write, Recover, .. Dice.SomeOf(get, Write, Write, DeliverOld, change, change, ReadAll)];
-        moves.AddRange(Has.Transactions
+        Action get = () => Continue(BeginGet()), change = () => Continue(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
+        List<Action> actions = [Write, .. Dice.SomeOf(get, Write, DeliverOld, ReadAll)];
+        List<Action> meanwhile = [get, Write, EndAnyFault, .. Dice.SomeOf(get, Write, Write, DeliverOld, change, change, ReadAll)];
+        actions.AddRange(Has.Transactions
             ? [Write, Write, .. Dice.SomeOf(change, Write)]
             : [change, change, .. Dice.SomeOf(change, change, Write)]);
         if (Has.Recovery)
-            meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Follow(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
+            meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Continue(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
         if (Dice.Chance(_odds.Interleaving))
-            moves.AddRange([Interleave, Interleave]);
+            actions.AddRange([Interleave, Interleave]);
         if (Dice.Chance(Servers.Count > Groups.Count ? Odds.ServerFaultsInLargeGroups : Odds.ServerFaultsOfSingleServers))
-            moves.Add(Dice.OneOf(() => RandomFaults.HarmNode(), HarmServer, HarmServer, restart, () => ShutDownStep(Dice.Pick(_used))));
+            actions.Add(Dice.OneOf(() => RandomFaults.HarmNode(), HarmServer, HarmServer, restart, () => ShutDownStep(Dice.Pick(_used))));
         if (Dice.Chance(_odds.GroupWithoutShards))
-            moves.Add(GiveAwayAllShards);
+            actions.Add(GiveAwayAllShards);
         _outagesLeft = Dice.Chance(_odds.Outage) ? 1 : 0;
         _transactionsMeanwhile = Dice.Chance(_odds.ManyTransactions) ? Dice.Pick(Odds.TransactionsMeanwhile) : 0;
         // A lock that a move has lost shows only if a rival follows the move.
         var first = Has.Transactions ? Dice.OneOf(Write, change + Write, null) : Dice.OneOf(Write, change, null);
-        (_moves, _movesMeanwhile, _firstMeanwhile) = (moves, meanwhile, first);
+        (_actions, _actionsMeanwhile, _firstMeanwhile) = (actions, meanwhile, first);
         _interruptions = DrawInterruptions();
     }
 
     // ---- Operations ----------------------------------------------------------------------------------------------------------
 
-    private Drawn? BeginGet() => Begin(Clients, Dice.Chance(Odds.InterruptedGet) ? 1 : 0, client => GetStep(client, Dice.Pick(_keys)));
+    private DrawnOperation? BeginGet() =>
+        Begin(Clients, Dice.Chance(Odds.InterruptedGet) ? 1 : 0, client => GetStep(client, Dice.Pick(_keys)));
 
-    private Drawn? BeginWrite()
+    private DrawnOperation? BeginWrite()
     {
         if (!Has.Transactions || Dice.Chance(Odds.PlainPut(isMeanwhile: _interrupted.Count > 0)))
             return Begin(Clients, Dice.Pick(Odds.RequestsOfPut), client => PutStep(client, DrawPut(Dice.Pick(_keys), isCheck: false)));
@@ -154,7 +159,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         return BeginTransaction(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
     }
 
-    private Drawn? BeginTransaction(IEnumerable<PlannedPut> unordered)
+    private DrawnOperation? BeginTransaction(IEnumerable<PlannedPut> unordered)
     {
         var puts = Dice.Shuffled(unordered);
         var transaction = Begin(Clients, (2 * puts.Length) + 1, client => PutAllStep(client, puts));
@@ -167,7 +172,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         isCheck ? null : Dice.Chance(_percent.Equal) ? Dice.OneOf("x", UnusualText()) : $"v{++_values}",
         Dice.Chance(_odds.WrongVersion) ? Dice.OneOf(PlannedPut.Old, PlannedPut.Old, PlannedPut.TooHigh) : 0);
 
-    private Drawn? BeginChange()
+    private DrawnOperation? BeginChange()
     {
         int shard = Shards.Of(Dice.Pick(_keys));
         var targets = _used.Where(Changes.IsMember)
@@ -176,12 +181,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return Begin(Controllers, Odds.RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
         var outside = _used.Where(one => !Changes.IsMember(one)).ToList();
         var group = Dice.Pick(targets.Count == 0 && outside.Count > 0 ? outside : _used);
+        // Usually an outside group joins, and a member leaves. A needless change does the opposite.
         var step = outside.Contains(group) == Dice.Chance(Odds.NeedlessChange) ? LeaveStep : JoinStep;
         return Begin(Controllers, Dice.Pick(Odds.RequestsOfJoin), controller => step(controller, group));
     }
 
     /// <summary>Begins an operation of any caller that is ready, and may plan to interrupt it at a request or a reply.</summary>
-    private Drawn? Begin<T>(IReadOnlyList<T> callers, int requests, Action<T> step)
+    private DrawnOperation? Begin<T>(IReadOnlyList<T> callers, int requests, Action<T> step)
         where T : NodeHandle
     {
         if (callers.Where(IsReady).ToList() is not { Count: > 0 } ready)
@@ -191,18 +197,18 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         int waiting = _interrupted.Count(other => other.Caller is T);
         bool isAimedAt = requests > 0 && Dice.Chance(Odds.InterruptBeside(_percent.Interrupt, waiting));
         int countdown = _isInterleaving ? 1 : isAimedAt ? Dice.Between(1, requests) : 0;
-        var operation = new Drawn(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
+        var operation = new DrawnOperation(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
         _drawn.Add(operation);
         step(caller);
         return operation;
     }
 
     /// <summary>Lets an operation go on until it ends, is blocked, or is interrupted.</summary>
-    private void Follow(Drawn? operation)
+    private void Continue(DrawnOperation? operation)
     {
         if (operation is not { Caller: var caller })
         {
-            Recover();
+            EndAnyFault();
             return;
         }
 
@@ -216,20 +222,20 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return;
         operation.IsInterrupted = false;
         _interrupted.Push(operation);
-        MoveMeanwhile();
+        ActMeanwhile();
         _interrupted.Pop();
         if (Dice.Chance(Odds.ResumeInterrupted))
-            Recover(caller.Node);
+            EndFaultsAndContinue(caller.Node);
     }
 
-    private void MoveMeanwhile()
+    private void ActMeanwhile()
     {
         if (Dice.Chance(_percent.Old))
             DeliverOld();
-        if (Dice.Chance(Odds.UsualFirstMove) && _movesLeft-- > -Odds.ExtraMovesMax)
+        if (Dice.Chance(Odds.UsualFirstMove) && _actionsLeft-- > -Odds.ExtraMovesMax)
             _firstMeanwhile?.Invoke();
-        for (int left = Dice.Pick(Odds.MovesMeanwhile); left > 0 && _movesLeft-- > -Odds.ExtraMovesMax; left--)
-            Dice.Pick(_movesMeanwhile)();
+        for (int left = Dice.Pick(Odds.MovesMeanwhile); left > 0 && _actionsLeft-- > -Odds.ExtraMovesMax; left--)
+            Dice.Pick(_actionsMeanwhile)();
         if (_transactionsMeanwhile > 0 && _interrupted.TryPeek(out var waiting) && waiting is { Caller: Client, Requests.Count: > 1 })
             RunManyTransactions();
         if (!_hasEnlarged && _interrupted.TryPeek(out var first) && Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
@@ -241,19 +247,19 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     }
 
     // While an operation is interrupted, many transactions or configurations pass.
-    private Drawn? BeginRepeated() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
+    private DrawnOperation? BeginRepeated() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
         ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_values}"))]))
         : Begin(Controllers, 0, controller => MoveOnStep(controller, Shards.Of(Dice.Pick(_keys))));
 
     // Repeats an operation that has just begun, or lets a long time pass.
-    private void Enlarge(Drawn? operation)
+    private void Enlarge(DrawnOperation? operation)
     {
         _hasEnlarged = operation is not null;
         if (_hasEnlarged)
             Scale.DrawNow();
     }
 
-    private void Write() => Follow(BeginWrite());
+    private void Write() => Continue(BeginWrite());
 
     private void ReadAll()
     {
@@ -261,7 +267,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         {
             if (Begin(Clients, 0, client => GetStep(client, key)) is not { } get)
                 return;
-            Follow(get);
+            Continue(get);
             if (!IsReady(get.Caller))
                 return;
         }
@@ -291,11 +297,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         foreach (int shard in Enumerable.Range(0, Shards.Count).Where(shard => Changes.Known.Owners[shard] == groups[0].Id))
         {
             if (Changes.IsMember(groups[1]))
-                Follow(Begin(Controllers, 0, controller => MoveStep(controller, shard, groups[1])));
+                Continue(Begin(Controllers, 0, controller => MoveStep(controller, shard, groups[1])));
         }
 
         if (Dice.Chance(Odds.LeaveWithoutShards))
-            Follow(Begin(Controllers, Odds.RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
+            Continue(Begin(Controllers, Odds.RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
     }
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
@@ -363,9 +369,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private void Interleave()
     {
         _isInterleaving = true;
-        Func<Drawn?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)]
+        Func<DrawnOperation?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)]
             : [BeginWrite, Dice.OneOf(BeginChange, BeginWrite), Dice.OneOf(BeginGet, BeginWrite)];
-        List<Drawn> all = [.. rivals.Take(Dice.Pick(Odds.Rivals)).Select(begin => begin()).OfType<Drawn>()];
+        List<DrawnOperation> all = [.. rivals.Take(Dice.Pick(Odds.Rivals)).Select(begin => begin()).OfType<DrawnOperation>()];
         for (int left = Odds.TurnsMax; left > 0 && all.FindAll(one => one.Caller.Node.IsPaused) is [_, ..] waiting; left--)
         {
             var next = Dice.Pick(waiting);
@@ -378,10 +384,10 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         all.ForEach(one => one.IsInterrupted = false);
         ReadAll();
         foreach (var operation in Dice.Shuffled(all))
-            Recover(operation.Caller.Node);
+            EndFaultsAndContinue(operation.Caller.Node);
     }
 
-    private void TakeTurn(SearchMessage message) => Faults.Pause(message.Caller, SearchFaults.Forever);
+    private void PauseCaller(SearchMessage message) => Faults.Pause(message.Caller, SearchFaults.Forever);
 
     private void HarmServer()
     {
@@ -391,7 +397,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Faults.Crash(server.Node, SearchFaults.Forever);
         else
             Isolate(server.Node);
-        MoveMeanwhile();
+        ActMeanwhile();
     }
 
     // A group is down for so long that a caller may be tempted to give up.
@@ -402,13 +408,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         foreach (var server in servers)
             Faults.Crash(server.Node, SearchFaults.Forever);
         var change = Dice.Chance(Odds.ChangeInOutage) ? BeginChange() : null;
-        var write = Dice.OneOf<Func<Drawn?>>(BeginWrite, BeginGet)();
+        var write = Dice.OneOf<Func<DrawnOperation?>>(BeginWrite, BeginGet)();
         if (new[] { change, write }.FirstOrDefault(operation => operation is not null && IsAtWork(operation.Caller)) is { } blocked)
             AwaitStep(Dice.Pick(Odds.OutageSeconds).Seconds(), blocked.Caller);
         foreach (var server in servers)
-            Recover(server.Node);
-        Follow(change);
-        Follow(write);
+            EndFaultsAndContinue(server.Node);
+        Continue(change);
+        Continue(write);
         ReadAll();
     }
 
@@ -433,13 +439,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Messages.Deliver(request);
     }
 
-    private void Recover()
+    private void EndAnyFault()
     {
         if (Faults.InForce.ToList() is { Count: > 0 } faults)
-            Recover(Dice.Pick(faults).Node);
+            EndFaultsAndContinue(Dice.Pick(faults).Node);
     }
 
-    private void Recover(SimulatedNode node)
+    private void EndFaultsAndContinue(SimulatedNode node)
     {
         if (Faults.InForce.Any(fault => fault.Node == node))
             Faults.Recover(node);
@@ -450,7 +456,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
 
         operation.Countdown = 0;
-        Follow(operation);
+        Continue(operation);
     }
 
     private void AwaitLeaders()
@@ -469,10 +475,10 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             || Groups.Any(group => group.Servers.Count(server => !harmed.Contains(server.Node)) < group.Majority);
     }
 
-    private Drawn? LastOf(SimulatedNode node) => _drawn.FindLast(operation => operation.Caller.Node == node);
+    private DrawnOperation? LastOf(SimulatedNode node) => _drawn.FindLast(operation => operation.Caller.Node == node);
 
     /// <summary>An operation that was drawn.</summary>
-    private sealed record Drawn(NodeHandle Caller)
+    private sealed record DrawnOperation(NodeHandle Caller)
     {
         /// <summary>Its requests to groups, without repetitions.</summary>
         public List<SearchMessage> Requests { get; } = [];
