@@ -15,13 +15,13 @@ namespace Labs.Testing;
 /// </example>
 public class ClientHistory
 {
-    private const int PlacesMax = 20;
-    private const int WaitingMax = 3;
+    private const int OrderShownMax = 20;
+    private const int WaitingShownMax = 3;
 
     private readonly List<ClientOperation> _operations = [];
     private readonly Dictionary<NodeHandle, List<bool>> _isSlotTaken = [];
     private readonly World _world;
-    private readonly Func<string, string> _see;
+    private readonly Func<string, string> _linkOfCheck;
 
     // The model of the last check; null if an operation has returned since.
     private SequentialModel? _checkedModel;
@@ -42,7 +42,7 @@ public class ClientHistory
 
     /// <inheritdoc cref="ClientHistory(World, Func{string, Rule})"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public ClientHistory(World world, Func<string, string> see) => (_world, _see) = (world, see);
+    public ClientHistory(World world, Func<string, string> see) => (_world, _linkOfCheck) = (world, see);
 
     /// <summary>All operations, in the order of their calls.</summary>
     public IReadOnlyList<ClientOperation> Operations => _operations;
@@ -50,7 +50,7 @@ public class ClientHistory
     /// <summary>The keys of all operations, in the order of their first calls.</summary>
     public IReadOnlyList<string> Keys => [.. _operations.Select(operation => operation.Key).Distinct()];
 
-    // Returns the rule for a check's id. It is null in a suite without rules, whose failures only end with the link from _see.
+    // Returns the rule for a check's id. It is null in a suite without rules, whose failures only end with the link from _linkOfCheck.
     private protected Func<string, Rule>? Rules { get; init; }
 
     /// <summary>Records that a client is about to call an operation.</summary>
@@ -120,8 +120,8 @@ public class ClientHistory
             .Where(operation => operation is { Returned: null, Client.IsUp: true } && operation.Client.Node.Incarnation == operation.Life)
             .Select(operation => $"{operation} and has no answer")
             .ToList();
-        string more = waiting.Count > WaitingMax ? $", and {waiting.Count - WaitingMax} more" : "";
-        return string.Join(", ", waiting.Take(WaitingMax)) + more;
+        string more = waiting.Count > WaitingShownMax ? $", and {waiting.Count - WaitingShownMax} more" : "";
+        return string.Join(", ", waiting.Take(WaitingShownMax)) + more;
     }
 
     /// <summary>Ends the run because a client got a wrong answer, which is a failure under any faults.</summary>
@@ -133,7 +133,7 @@ public class ClientHistory
     public FailureException Unsafe(string what, string anchor, params ClientOperation[] about)
     {
         ArgumentNullException.ThrowIfNull(about);
-        foreach (var operation in about.Concat(ReadAfter(about)))
+        foreach (var operation in about.Concat(LastReadAfterWrite(about)))
             NoteFinding(operation, EventKind.Conflict, "contradicts the results of other clients");
         _world.Fail(FailureKind.Safety, Describe(what, anchor));
         return Wrong(what, anchor);
@@ -160,7 +160,7 @@ public class ClientHistory
     }
 
     /// <summary>Returns the handout's section that explains a failure.</summary>
-    internal string See(string checkId) => _see(checkId);
+    internal string See(string checkId) => _linkOfCheck(checkId);
 
     /// <summary>Returns the rule of a check; null if the suite has no rules.</summary>
     internal Rule? RuleOf(string checkId) => Rules?.Invoke(checkId);
@@ -168,8 +168,8 @@ public class ClientHistory
     /// <summary>Creates the exception for an answer that the scenario didn't expect.</summary>
     internal FailureException Wrong(string what, string checkId) => new(FailureKind.Safety, Describe(what, checkId));
 
-    // A write without a result can't be wrong itself. It is the last read that shows it as lost or doubled.
-    private IEnumerable<ClientOperation> ReadAfter(ClientOperation[] about)
+    // A write without a version has no result, so it can't be wrong itself. The last read of its key shows it as lost or doubled.
+    private IEnumerable<ClientOperation> LastReadAfterWrite(ClientOperation[] about)
     {
         if (about is not [.., { Kind: not OperationKind.Get, Version: null } write])
             return [];
@@ -178,8 +178,9 @@ public class ClientHistory
     }
 
     private Violation Describe(string what, string checkId) =>
-        RuleOf(checkId)?.Describe(what) ?? Violation.Read($"{what}; {_see(checkId)}");
+        RuleOf(checkId)?.Describe(what) ?? Violation.Read($"{what}; {_linkOfCheck(checkId)}");
 
+    // A run can end before the scenario's last line, so the world runs the check.
     private protected void CheckAtAnyEnd(SequentialModel? model) => _world.AtAnyEnd(() =>
     {
         if (model is not null)
@@ -207,6 +208,7 @@ public class ClientHistory
             operation.Events = (operation.Events.Began, AddEvent(operation, EventKind.Return, $"{operation}, and is told {result}"));
     }
 
+    // Returns the event's number. The place counts from 1 in the longest legal order, and is 0 if the event doesn't show that order.
     private int AddEvent(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
         _world.NoteOperation(TraceEvent.Of(_world.Now, operation.Client.Node.Address, kind, text) with
         {
@@ -232,7 +234,7 @@ public class ClientHistory
         var known = new Dictionary<Operation, ClientOperation>();
         foreach (var operation in _operations)
             known.TryAdd(operation.ToOperation(), operation);
-        for (int i = Math.Max(0, found.Prefix.Count - PlacesMax); i < found.Prefix.Count; i++)
+        for (int i = Math.Max(0, found.Prefix.Count - OrderShownMax); i < found.Prefix.Count; i++)
             NoteFinding(known[found.Prefix[i]], EventKind.Order, $"{i + 1} of {found.Prefix.Count} in the longest legal order", i + 1);
         if (found.Missed is { } missed)
             NoteFinding(known[missed], EventKind.Conflict, "a later operation doesn't show its effect");

@@ -168,6 +168,7 @@ public abstract partial class Cluster
 
     private static TimeSpan UsualLimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
 
+    // The loop for a condition, which it checks at intervals. timedOut creates the exception only when the deadline has passed.
     private protected async Task PollAsync(WaitLimit limit, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(holds);
@@ -204,6 +205,7 @@ public abstract partial class Cluster
     private static string WithAnswer<T>(string what, T answer, Func<T, string>? describe) =>
         $"{what} ({describe?.Invoke(answer) ?? $"the last answer is {ValueText.Of(answer)}"})";
 
+    // The loop for a task. It sleeps until the deadline, and sleeps again if the deadline has moved meanwhile.
     private async Task WaitAsync(WaitLimit limit, string what, string of, Task task, Func<Exception> timedOut)
     {
         using var ended = new CancellationTokenSource();
@@ -233,6 +235,7 @@ public abstract partial class Cluster
         await task;
     }
 
+    // The loop for a question. It looks at the deadline only between answers, so it doesn't limit a single call of ask.
     private async Task<T> AskAsync<T>(WaitLimit limit, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(ask);
@@ -282,6 +285,7 @@ public abstract partial class Cluster
         return wait;
     }
 
+    // Only a traced run has an event for a wait, and only such a run has Kernel.Waits.
     private Exception NoteTimeout(Wait wait, Exception error)
     {
         if (wait.Event is not null)
@@ -304,7 +308,7 @@ public abstract partial class Cluster
         return excess >= TimeSpan.Zero && excess >= limit.Extension();
     }
 
-    // A large trial has more time, so its waits say nothing about the margin of a limit.
+    // A margin records how near a wait came to its limit. A large trial has more time, so its waits say nothing about that.
     private void NoteSuccess(string what, WaitLimit limit)
     {
         World.WaitingFor = null;

@@ -25,13 +25,14 @@ public sealed class ServiceDeployment : Deployment
 
     private readonly Type _type;
     private readonly Declaration _service;
-    private readonly KnownResults _known;
+    // The values that clients have got from the service, which a load uses as later inputs.
+    private readonly KnownResults _knownResults;
     private ServiceLoad? _load;
 
     internal ServiceDeployment(Type type)
     {
         (_type, _service) = (type, Declare(type, Subject.None, servers: 3));
-        _known = new KnownResults(_service.Operations);
+        _knownResults = new KnownResults(_service.Operations);
         Faults = RealFaults.Where(one => _service.Servers.Faults.HasFlag(one.Harm))
             .ToDictionary(one => one.Kind, IReadOnlyList<string> (one) => [Ladder.NameOf(_service, one.Harm)]);
     }
@@ -91,7 +92,7 @@ public sealed class ServiceDeployment : Deployment
         {
             var (operation, input) = Decode(asked);
             var answer = await service.Operations.First(declared => declared.Name == operation.Name).CallAsync(clerk, input);
-            _known.Learn(node.Id, operation, input, answer);
+            _knownResults.Learn(node.Id, operation, input, answer);
             return InModel(asked) with { Value = answer.Text };
         };
     }
@@ -117,6 +118,7 @@ public sealed class ServiceDeployment : Deployment
     /// <summary>Returns an operation that the service can answer at its start.</summary>
     public Operation FirstOperation()
     {
+        // It takes the first operation for which the model has an outcome in its initial state, given an example input.
         var first = _service.Operations.OrderBy(operation => operation.Role)
             .FirstOrDefault(one => one.Outcomes(_service.Initial, FinalReads.ExampleOf(one.Words)).Length > 0, _service.Operations[0]);
         return Encode(first, FinalReads.ExampleOf(first.Words));
@@ -129,7 +131,7 @@ public sealed class ServiceDeployment : Deployment
     /// <param name="readsPercent">The share of the reads; null for about half.</param>
     /// <param name="isOver">Whether the load has ended.</param>
     public Task LoadAsync(INode node, Func<Operation, Task<Operation>> perform, string prefix, int? readsPercent, Func<bool> isOver) =>
-        (_load ??= new ServiceLoad(_service, _known, prefix, readsPercent))
+        (_load ??= new ServiceLoad(_service, _knownResults, prefix, readsPercent))
             .RunAsync(node, async (one, input) => (await perform(Encode(one, one.CalledBy(node.Id, input)))).Value, isOver);
 
     /// <summary>Turns an operation from another process, or from a file, into one that <see cref="Model"/> can check.</summary>
@@ -156,6 +158,7 @@ public sealed class ServiceDeployment : Deployment
             ActualContentText.Matches(operation.Value, allowed.Value, declared.ResultType) ? operation.Value! : allowed.Text;
     }
 
+    // Returns an input's name for a command's usage, which is split at spaces.
     internal static string ParameterOf(IStepWord word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
 
     // A word is the type and syntax of one input. The user types all but the caller's number, which the client adds.

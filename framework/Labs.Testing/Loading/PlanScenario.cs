@@ -39,7 +39,7 @@ internal static class PlanScenario
         if (plan.Attempt.Servers > search.Servers)
             throw new LabException($"{file.Path}: {search.Name} has at most {search.Servers} servers; change the line 'servers'.");
 
-        // Following creates the new scenario. It keeps the line number of each step, for messages about a wrong step.
+        // The new scenario keeps the line number of each step, for messages about a wrong step.
         return search.ForSavedPlan(file, plan.Attempt, plan.Lines, hiddenEntry);
     }
 

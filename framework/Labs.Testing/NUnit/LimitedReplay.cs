@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>Repeats a failed trial as a probed or traced run, within the time and the memory of <c>dotnet test</c>.</summary>
 /// <param name="subject">The submission.</param>
-/// <param name="trialLimit">The wall-clock limit of a trial, of which a replay gets a quarter.</param>
+/// <param name="trialLimit">The wall-clock limit of a trial, of which a traced replay gets a quarter.</param>
 internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
 {
     /// <summary>Repeats a trial with the student's fields, or without them and with fewer events if that has spoiled the run.</summary>

@@ -76,7 +76,7 @@ internal sealed class SuiteSession
 
     /// <summary>Runs the trials of a scenario.</summary>
     /// <param name="name">The scenario.</param>
-    /// <param name="test">Receives the verdict, with the report of the first trial that did not pass.</param>
+    /// <param name="test">Receives the verdict, with the report of one trial that did not pass.</param>
     public void Run(string name, TestResult test)
     {
         var scenario = _suite.Scenarios.First(scenario => scenario.Name == name);

@@ -71,11 +71,11 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         // This logger has used most of the first row for the test's name.
         if (RunNotes.HasTerminalLogger)
             return string.Join('\n', lines.SelectMany(LoggerRows.Of).Prepend(""));
-        // The reason stays one line, because editors show it in their lists.
+        // The reason stays one line, because editors show it in their lists. Its head is two spaces; a label or a time is longer.
         return string.Join('\n', lines.SelectMany(line => line.Head.Length > 2 ? line.Wrap(LoggerRows.Width) : [line.ToString()]));
     }
 
-    // Editors jump to the frames of this text. Without an exception, they get the line of the lead.
+    // Editors jump to the frames of this text. Without an exception, they get an invented frame for the line that likely has the bug.
     private static string? StackTraceOf(FailureReport report, SourceLine? clue)
     {
         if (CodePlace.In(report.Details) is not null)
@@ -87,6 +87,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     private bool IsFirstToFix(FailureReport brief) =>
         new FailureOverview([.. _reportedInFull, brief]).First.Scenario == brief.Scenario;
 
+    // alike is the earlier failure with the same cause; null if there is none, and the test only came after ReportsMax others.
     private void ReportInShort(FailedTest failed, FailureReport brief, FailureReport? alike, TestResult test)
     {
         // This writes the file from which a debugger takes the trial.

@@ -18,8 +18,11 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record FailureReport(string Part, string Scenario, string Kind, string Reason)
 {
+    // The Kind of a trial that has no failure, usually because it was not checked.
     internal const string Undecided = "inconclusive";
 
+    // The reason has two forms: this text, and its parts in Violation. Whichever was set last counts. To make the text count, the setter of
+    // Reason stores null in Violation, whose getter then parses the text.
     private readonly string _sentence = Reason;
 
     // ---- The facts of the trial's result ---------------------------------------------------------------------------------------
@@ -135,6 +138,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The line that editors and annotations offer if there is no exception; null if none is likely to have the bug.</summary>
     internal SourceLine? ClueLine => new CodeQuote(PathFor, TextOf).LineOfBug(Diagnosis);
 
+    /// <summary>Whether the scenario is named like a search. <see cref="Testing.Scenario.IsSearch"/> can differ.</summary>
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
     // ---- Methods ---------------------------------------------------------------------------------------------------------------
@@ -167,9 +171,11 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     {
         ArgumentNullException.ThrowIfNull(traced);
         var diagnosis = Diagnosis.Of(traced.Run);
+        // A stall's chain says what was waiting for what.
         var links = diagnosis?.Scene.Chain?.Links ?? [];
         var link = links.LastOrDefault(link => link.Source is not null) ?? links.ElementAtOrDefault(^1);
         var why = link is null ? null : StallClue.Of(link, diagnosis!.Scene.Words);
+        // If the chosen link is an exception itself, the report names no further one.
         string thrown = why?.Event.Event == EventKind.Throw ? "" : LastThrown(traced);
         return this with
         {

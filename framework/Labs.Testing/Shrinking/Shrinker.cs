@@ -17,10 +17,12 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, int attemptsMax = 4000)
 {
+    // The limits of DropWithVariation. A variation is a number that gives the nodes other random numbers.
     private const int VariationsPerPart = 8;
     private const int PartsMax = 8;
-    private const int PartMin = 2;
+    private const int KeysPerPartMin = 2;
 
+    // If the best run has another violation than this one, its end may be worth cutting again.
     private Violation? _violationAtLastCut;
     private int _variationsTried;
     private Finding? _best;
@@ -58,7 +60,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
         ArgumentNullException.ThrowIfNull(given);
         var first = run([given]).FirstOrDefault() ?? throw new OperationCanceledException();
         Attempts++;
-        if (first.Run.Failure is not { } failure || !HasDeviations(failure) || isSame?.Invoke(failure) == false)
+        if (first.Run.Failure is not { } failure || !HasKnownDeviations(failure) || isSame?.Invoke(failure) == false)
             return first;
         Original = _best = Finding.Of(given, first);
         CutEnd();
@@ -112,6 +114,8 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
         while (Best.Keys.Count < before && !IsSpent);
     }
 
+    // Tries to leave out all deviations but the operations, then all noise (what only the seed causes), and then each kind, the most
+    // frequent first. It starts again after each success.
     private void DropKinds()
     {
         do
@@ -181,10 +185,11 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
             Reduce();
     }
 
+    // Splits the keys into 1, 2, 4 and then 8 parts. It tries to leave out each part, with several variations that it has not yet tried.
     private bool DropWithVariation()
     {
         var keys = Best.Keys;
-        for (int parts = 1; parts <= PartsMax && keys.Count / parts >= PartMin && !IsSpent; parts *= 2)
+        for (int parts = 1; parts <= PartsMax && keys.Count / parts >= KeysPerPartMin && !IsSpent; parts *= 2)
         {
             int length = (keys.Count + parts - 1) / parts;
             var attempts = Enumerable.Range(0, parts).SelectMany(part =>
@@ -221,6 +226,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
     {
         if (IsSpent)
             return -1;
+        // The attempts are made lazily, so Remember lists those that have been handed out. The results come in the same order.
         var given = new List<Attempt>();
         int index = 0;
         foreach (var result in run(Remember()))
@@ -247,7 +253,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
     }
 
     // If the host ended a run, its deviations are not known, so it can't be repeated with some of them.
-    private static bool HasDeviations(Failure failure) => FailureReport.IsRepeatable(FailureReport.Word(failure.Kind));
+    private static bool HasKnownDeviations(Failure failure) => FailureReport.IsRepeatable(FailureReport.Word(failure.Kind));
 
     // Many lines throw the same exception with the same message.
     private static bool AreAlike(Failure one, Failure other)
@@ -262,7 +268,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
             return false;
         if (!AreAlike(failure, Original!.Failure))
         {
-            if (HasDeviations(failure))
+            if (HasKnownDeviations(failure))
                 Other ??= Finding.Of(attempt, result);
             return false;
         }

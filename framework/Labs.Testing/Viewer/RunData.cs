@@ -14,6 +14,7 @@ namespace Labs.Testing;
 internal sealed class RunData(RunPage page)
 {
     private const int StoryMax = 200;
+    private const int StoryWithNoiseMax = StoryMax / 4;
     private const int AccusedMax = 3;
     private const int SilentMax = 6;
     private const int NoEvent = -1;
@@ -38,7 +39,7 @@ internal sealed class RunData(RunPage page)
     public static IReadOnlyList<StorySentence> StoryOf(RunResult run)
     {
         var all = Story.Sentences(run, sentence => !sentence.IsNoise || run.Deviations.Count <= StoryMax);
-        if (all.Count > StoryMax / 4)
+        if (all.Count > StoryWithNoiseMax)
             all = [.. all.Where(sentence => !sentence.IsNoise)];
         return [.. all.Skip(all.Count - StoryMax)];
     }
@@ -100,15 +101,17 @@ internal sealed class RunData(RunPage page)
             ["after"] = violation.Cause is null ? "" : ReasonWords.Sequel(verdict, violation),
             ["see"] = violation.FirstSection() ?? "",
             ["details"] = _code.WithPaths(Run.Failure?.Details ?? ""),
-            // The lines of the README's section that "see" names.
+            // The lines of the section that "see" names.
             ["hint"] = ArrayOf(hint, line => line),
             ["console"] = page.Result.Console,
             ["hash"] = Run.TraceHash.ToString("x16"),
             // What the passing run, with which the reader can compare this one, leaves out.
             ["without"] = page.Passing?.Without ?? "",
             ["replays"] = ArrayOf(page.Replays, line => line),
+            // Each sentence is its event's index, its time and its text. The last one is left out, because it is the run's end.
             ["story"] = ArrayOf(StoryOf(Run).SkipLast(1), sentence =>
                 new JsonArray(Math.Max(0, sentence.Event - FirstEventId), sentence.At.TotalSeconds, _code.WithPaths(sentence.Text))),
+            // The number of the event with the index 0. A long trace lacks its beginning.
             ["first"] = FirstEventId,
         };
     }
@@ -127,6 +130,7 @@ internal sealed class RunData(RunPage page)
         Column("call", happened => happened.Call == 0 ? NoEvent : happened.Id - happened.Call);
         Column("peer", happened => NameIndex(happened.Peer));
         Column("type", happened => TextIndex(happened.Type));
+        // Flags, as 1 or 0. An event is "repeated" if its call brings no news, like most heartbeats.
         Column("repeated", happened => index.Repeated.Contains(happened.Id) ? 1 : 0);
         Column("hidden", happened => focus.IsHidden(happened) ? 1 : 0);
         Column("arrives", happened => happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Late ? 1 : 0);
@@ -170,6 +174,7 @@ internal sealed class RunData(RunPage page)
         data["nodes"] = ArrayOf(NodeColumns.Of(index), node => NameIndex(node));
         // For each node, its conditions in the order of time. Each lasts from its event until the next one's.
         data["conditions"] = ArrayOf(index.Nodes, node => new JsonArray(NameIndex(node), ConditionsOf(node)));
+        // An operation's "place" is its number in the longest legal order, or 0.
         data["operations"] = ArrayOf(index.Operations, operation => new JsonObject
         {
             ["from"] = EventIndex(operation.Begin),
@@ -232,8 +237,8 @@ internal sealed class RunData(RunPage page)
         // "opening" is the event that the page selects first. Nothing happens in the event of a timeout or of a broken budget, so those
         // open at the lead; without one, where progress has stopped.
         var lastLink = scene.Chain?.Links.LastOrDefault(link => link.Source is not null);
-        var first = diagnosis.Lead ?? lastLink ?? diagnosis.Shown.FirstOrDefault();
-        data["opening"] = EventIndex(scene.OffendingEvent is null && first is not null ? EventOf(first) : scene.FirstSymptom);
+        var opening = diagnosis.Lead ?? lastLink ?? diagnosis.Shown.FirstOrDefault();
+        data["opening"] = EventIndex(scene.OffendingEvent is null && opening is not null ? EventOf(opening) : scene.FirstSymptom);
 
         TraceEvent EventOf(Evidence evidence) => evidence.IsOfTurn ? steps.ResultOf(evidence.Event) : evidence.Event;
     }

@@ -37,7 +37,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     public void Weave()
     {
         var methods = module.MethodsWithBody().ToList();
-        // The entries come first, because their lines are found by offset.
+        // The entries come first, because the marks of their returns need the offsets of the compiler's instructions.
         foreach (var method in methods.Where(IsEntry))
             MarkEntry(method);
         // Each mark is inserted at the start, so this one runs first. Then the changes before a call don't count as those of its event.
@@ -56,7 +56,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
 
     private static string SignatureOf(MethodReference method) => $"{NameOf(method)}/{method.Parameters.Count}";
 
-    // The compiler generates this method for each record.
+    // The compiler generates the method PrintMembers for each record.
     private static bool IsRecord(TypeDefinition type) => type.Methods.Any(method => method.Name == "PrintMembers");
 
     // Only plain data is shown, because reading anything else might change the run.
@@ -74,9 +74,11 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         return type.Namespace == "System" && !OpaqueTypes.Contains(name);
     }
 
+    // Only the name and the number of parameters are compared, as in "Put/1".
     private bool IsEntry(MethodDefinition? method) =>
         method is { IsVirtual: true, IsGetter: false } && _contractSignatures.Contains(SignatureOf(method));
 
+    // Whether an instruction calls an entry of this assembly, or calls a method through a type of a contract.
     private bool CallsContract(Instruction call)
     {
         if (call is not { OpCode.Code: Code.Call or Code.Callvirt, Operand: MethodReference { HasThis: true } callee })

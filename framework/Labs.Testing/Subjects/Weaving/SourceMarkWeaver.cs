@@ -64,6 +64,7 @@ internal sealed class SourceMarkWeaver
         return [.. classes.Select(type => type.GetElementType().FullName)];
     }
 
+    // Whether the site is in a method that has an effect, or calls one. This is only a first filter: Mark may add nothing to such a site.
     private bool IsNearEffect(MarkSite site) => _methodsWithEffects.Contains(site.Owner) || _methodsWithEffects.Contains(site.Callee);
 
     // The first effect that fits counts. So a contract's method that returns nothing acts, and doesn't ask.
@@ -78,6 +79,8 @@ internal sealed class SourceMarkWeaver
         return CompletesTask(site) ? Effect.CompletesTask : Effect.None;
     }
 
+    // Surround takes the code before and after the site. A call that gets a task from another class is enclosed by beginCall and endCall;
+    // for other sites, these are empty.
     private void Mark(MarkSite site)
     {
         var (beginCall, endCall) = GetsTaskFromOtherClass(site) ? ClassCallMarks(site) : ([], []);
@@ -104,6 +107,7 @@ internal sealed class SourceMarkWeaver
         }
     }
 
+    // The other class is one of this assembly, or stands behind an interface of a contract.
     private bool GetsTaskFromOtherClass(MarkSite site)
     {
         if (site.Instruction.Operand is not MethodReference method || !ReturnWeaver.IsTask(method.ReturnType))
