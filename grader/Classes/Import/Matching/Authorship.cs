@@ -1,10 +1,16 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Decides for which students of the roster each submission counts.</summary>
-/// <remarks>A <see cref="Claim"/> ties a submission to a student. <see cref="AuthorSearch"/> makes the <i>direct</i> claims, of the
+/// <remarks>
+/// <para>A <see cref="Claim"/> ties a submission to a student. <see cref="AuthorSearch"/> makes the <i>direct</i> claims, of the
 /// students whom a submission names, and <see cref="Teams"/> adds those of their teammates. <see cref="ClaimContest"/> then weighs each
 /// student's claims. The student gets points if one claim is left, and that claim is certain. If several claims are left, or only an
-/// uncertain one, the instructor is asked.</remarks>
+/// uncertain one, the instructor is asked.</para>
+/// <para>A submission that counts for nobody is <i>held back</i> if step 4 of the constructor asks about it. It is <i>unmatched</i> if it
+/// also may have work, and has no certain direct claim. An unmatched submission without any direct claim is a <i>stranger's</i>. For
+/// example, the folder 'Ana María Rivera' is unmatched if it is only guessed to be Ana Rivera's, and 'final-version' is a stranger's. An
+/// enrolled student without any claim is <i>absent</i>.</para>
+/// </remarks>
 internal sealed class Authorship
 {
     // A key "by submission" is the submission's name.
@@ -13,11 +19,13 @@ internal sealed class Authorship
     private readonly ILookup<string, Claim> _winnersBySubmission;
     private readonly ILookup<string, OverruledSubmission> _overruledByChosenSubmission;
     private readonly ILookup<string, string> _otherSubmissionsByLogin;
-    private readonly Dictionary<string, string> _replaced = [];
     private readonly List<OpenQuestion> _questions = [];
-    private readonly Dictionary<string, OpenQuestion> _questionsBySubmission = [];
+    private readonly Dictionary<string, OpenQuestion> _questionsByHeldBackSubmission = [];
 
-    // The first submission with work that fits no student at all, and so may be anybody's; null if there is none.
+    // The reason why a submission is not graded, by the submission's name.
+    private readonly Dictionary<string, string> _replaced = [];
+
+    // The first submission that is a stranger's, and so may be anybody's; null if there is none.
     private readonly ClassSubmission? _workOfStranger;
 
     /// <summary>Matches the submissions of a class with its roster.</summary>
@@ -86,7 +94,7 @@ internal sealed class Authorship
     public IReadOnlyList<string> Notes { get; }
 
     /// <summary>Returns the question that keeps a submission's points from counting; null if there is none.</summary>
-    public OpenQuestion? QuestionAbout(string submission) => _questionsBySubmission.GetValueOrDefault(submission);
+    public OpenQuestion? QuestionAbout(string submission) => _questionsByHeldBackSubmission.GetValueOrDefault(submission);
 
     /// <summary>Returns the reasons why a submission counts for its students, in the order of the roster.</summary>
     public IEnumerable<Claim> WinningClaimsOf(ClassSubmission submission) => _winnersBySubmission[submission.Name];
@@ -150,6 +158,7 @@ internal sealed class Authorship
         return overruled;
     }
 
+    // Canvas has a test student, with whose account instructors try out a course.
     private bool IsOfTestStudent(ClassSubmission submission) => _directClaimsBySubmission.Contains(submission.Name)
         && _directClaimsBySubmission[submission.Name].All(claim => claim is { Member.IsTest: true, Kind: ClaimKind.SoleAuthor });
 
@@ -187,18 +196,19 @@ internal sealed class Authorship
     {
         _questions.Add(question);
         foreach (string submission in question.Rows.Where(name => !_winnersBySubmission.Contains(name)))
-            _questionsBySubmission.TryAdd(submission, question);
+            _questionsByHeldBackSubmission.TryAdd(submission, question);
     }
 
     private bool HasKnownAuthor(ClassSubmission submission) => _directClaimsBySubmission[submission.Name].Any(claim => claim.IsCertain);
 
     private bool IsUnmatchedWork(ClassSubmission submission) =>
-        _questionsBySubmission.ContainsKey(submission.Name) && submission.MayHaveWork && !HasKnownAuthor(submission);
+        _questionsByHeldBackSubmission.ContainsKey(submission.Name) && submission.MayHaveWork && !HasKnownAuthor(submission);
 
     private ILookup<string, string> ListOtherSubmissions() => _directClaimsBySubmission.SelectMany(claims => claims)
         .Where(claim => claim.Kind == ClaimKind.Shared || _replaced.ContainsKey(claim.Submission.Name))
         .ToLookup(claim => claim.Member.Login, claim => claim.Submission.Name);
 
+    // Each student is listed once, with the first question about that student if there is one.
     private List<(RosterStudent Member, OpenQuestion? Question)> ListStudentsWithoutWork(List<RosterStudent> absent)
     {
         List<(RosterStudent Member, OpenQuestion? Question)> students = [];
@@ -218,17 +228,17 @@ internal sealed class Authorship
                 shared.Select(submission => submission.Name));
         }
 
-        var strangers =
+        var unknownAuthors =
             from submission in shared
             where WinningClaimsOf(submission).Any(claim => claim.Kind != ClaimKind.Decided)
             from author in submission.Authors.Except(_directClaimsBySubmission[submission.Name].Select(claim => claim.Author))
             select $"{author!.Label} ({submission.Name})";
-        return NameList.Note("These authors of shared submissions are not on the roster, and get no points", strangers);
+        return NameList.Note("These authors of shared submissions are not on the roster, and get no points", unknownAuthors);
     }
 
     private IEnumerable<string> NotesOnLayout()
     {
-        bool areMostUnclear = _questionsBySubmission.Count * 2 > Submissions.Count;
+        bool areMostUnclear = _questionsByHeldBackSubmission.Count * 2 > Submissions.Count;
         if (areMostUnclear && _workOfStranger is not null && Roster.Members is [var example, ..])
         {
             yield return "Most submissions match no student, so the download may have a layout that Labs doesn't know. If so, put each student's "
