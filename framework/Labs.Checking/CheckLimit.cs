@@ -1,14 +1,14 @@
 namespace Labs.Checking;
 
 /// <summary>The limits of a check.</summary>
-/// <remarks>The number of configurations is the same in every process and on every machine, so trials use only this limit.</remarks>
 public sealed record CheckLimit
 {
     /// <summary>No limit.</summary>
     public static CheckLimit None { get; } = new();
 
     /// <summary>The largest number of configurations for one key.</summary>
-    /// <remarks>A configuration is a set of completed operations and the state after them.</remarks>
+    /// <remarks>A configuration is a set of completed operations and the state after them. Their number is the same on every machine, so
+    /// trials use only this limit. The search for the evidence of a violation may visit more.</remarks>
     public long StatesMax { get; init; } = long.MaxValue;
 
     /// <summary>The largest number of bytes for visited configurations.</summary>

@@ -1,6 +1,6 @@
 namespace Labs.Checking;
 
-/// <summary>The result of a check.</summary>
+/// <summary>The answer to whether a history is linearizable.</summary>
 public enum CheckVerdict
 {
     /// <summary>The history is linearizable.</summary>

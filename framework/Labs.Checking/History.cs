@@ -27,7 +27,8 @@ public sealed class History
     public IReadOnlyList<Operation> Operations { get; }
 
     /// <summary>Returns the operations of each key.</summary>
-    /// <remarks>Every operation concerns only one key, so a history is linearizable if the history of each key is.</remarks>
+    /// <remarks>If every operation concerns only one key, as in the built-in models, a history is linearizable if the history of each key
+    /// is.</remarks>
     /// <returns>The keys in ordinal order, each with its operations as they were given.</returns>
     public IReadOnlyList<IReadOnlyList<Operation>> ByKey() =>
         [.. Operations.GroupBy(operation => operation.Key).OrderBy(key => key.Key, StringComparer.Ordinal).Select(key => key.ToArray())];

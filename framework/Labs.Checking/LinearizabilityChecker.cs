@@ -5,6 +5,10 @@ namespace Labs.Checking;
 // A change must keep two rules. A shortcut in the search never changes a verdict; to test that, random histories are also given to a
 // checker that tries all orders. And in a trial, the search is limited by a number of states, never by time, so that the verdict is the
 // same on every machine.
+//
+// A check has four stages. The model's ISearchModel splits the history into groups. It compiles each group into an Automaton. A Problem
+// adds the times, and LinearizationSearch looks for an order. So each built-in model exists twice: its Automaton decides the verdict, and
+// SequentialModel.Apply replays the evidence. The two must agree, or explaining a violation can throw.
 
 /// <summary>
 /// Checks histories for linearizability: whether each operation can have taken effect at one instant between its call and its return.
@@ -16,7 +20,7 @@ namespace Labs.Checking;
 /// <param name="model">The legal sequential behaviour: a <see cref="SequentialModel"/> or a <see cref="Model{TState}"/>.</param>
 public sealed class LinearizabilityChecker(ServiceModel model)
 {
-    private readonly IOrders _orders =
+    private readonly ISearchModel _searchModel =
         model.Orders ?? throw new ArgumentException($"The model {model.Name} doesn't demand linearizability.", nameof(model));
 
     /// <summary>Creates a checker for a built-in model.</summary>
@@ -28,7 +32,8 @@ public sealed class LinearizabilityChecker(ServiceModel model)
     /// <summary>Checks a history.</summary>
     /// <param name="history">The history.</param>
     /// <param name="limit">The limits of the check; none by default.</param>
-    /// <returns>The verdict and the evidence. They don't depend on the number of jobs.</returns>
+    /// <returns>The verdict and the evidence. They don't depend on the number of jobs, unless the jobs together reach
+    /// <see cref="CheckLimit.BytesMax"/>.</returns>
     /// <exception cref="HistoryException">The model doesn't know an operation of the history.</exception>
     public CheckResult Check(History history, CheckLimit? limit = null)
     {
@@ -39,18 +44,18 @@ public sealed class LinearizabilityChecker(ServiceModel model)
 
         limit ??= CheckLimit.None;
         var search = new SearchLimit(limit);
-        var keys = _orders.Split(history);
+        var keys = _searchModel.Split(history);
         var findings = new KeyFinding[keys.Count];
         // Long histories come first. Otherwise, one job might still check a long one when all others have ended.
         int[] order = [.. Enumerable.Range(0, keys.Count).OrderByDescending(i => keys[i].Count)];
         if (limit.Jobs == 1 || keys.Count == 1)
         {
-            foreach (int i in order) findings[i] = new KeyCheck(_orders, keys[i], search).Run();
+            foreach (int i in order) findings[i] = new KeyCheck(_searchModel, keys[i], search).Run();
         }
         else
         {
             var jobs = new ParallelOptions { MaxDegreeOfParallelism = limit.Jobs };
-            Parallel.ForEach(order, jobs, i => findings[i] = new KeyCheck(_orders, keys[i], search).Run());
+            Parallel.ForEach(order, jobs, i => findings[i] = new KeyCheck(_searchModel, keys[i], search).Run());
         }
 
         return Sum(findings);

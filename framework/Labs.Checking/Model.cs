@@ -19,7 +19,7 @@ namespace Labs.Checking;
 /// <typeparam name="TState">The state of the whole service.</typeparam>
 public sealed class Model<TState>(string name, TState initial) : ServiceModel
 {
-    private readonly ModelOrders _orders = new(initial, typeof(TState));
+    private readonly CustomSearchModel _orders = new(initial, typeof(TState));
 
     /// <inheritdoc/>
     public override string Name => name;
@@ -27,7 +27,7 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Defined];
 
-    internal override IOrders Orders => _orders;
+    internal override ISearchModel Orders => _orders;
 
     internal ContentEquality Equality => _orders.Equality;
 

@@ -3,7 +3,8 @@ using Labs.Checking.Models;
 namespace Labs.Checking;
 
 /// <summary>An operation of a client, with its result.</summary>
-/// <param name="Client">The client's number. A client starts an operation only when the one before has returned, or was given up.</param>
+/// <param name="Client">The client's number. In each <see cref="Line"/>, a client starts an operation only when the one before has
+/// returned, or was given up.</param>
 /// <param name="Kind">The kind of operation.</param>
 /// <param name="Key">The key.</param>
 /// <param name="Call">The time of the call, in any unit.</param>

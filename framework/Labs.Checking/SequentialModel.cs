@@ -26,7 +26,7 @@ public abstract class SequentialModel : ServiceModel
     /// <summary>The state of a key before the first operation.</summary>
     public abstract KeyState Initial { get; }
 
-    internal override IOrders Orders => new KeyOrders(this);
+    internal override ISearchModel Orders => new BuiltInSearchModel(this);
 
     /// <summary>Applies an operation to the state of its key.</summary>
     /// <param name="state">The state before it.</param>

@@ -21,7 +21,7 @@ public abstract class ServiceModel
     public abstract IReadOnlyList<OperationKind> Kinds { get; }
 
     /// <summary>The model as the search for a legal order needs it; null if histories need not be linearizable.</summary>
-    internal virtual IOrders? Orders => null;
+    internal virtual ISearchModel? Orders => null;
 
     /// <summary>Returns the problem of an operation that no history can contain; null if there is none.</summary>
     /// <param name="operation">The operation.</param>

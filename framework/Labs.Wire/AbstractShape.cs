@@ -14,7 +14,6 @@ internal sealed class AbstractShape<T> : Shape<T>
     public IEnumerable<Type> Kinds => _byType.Keys;
 
     /// <summary>Adds a kind. The constructor can't do this, because a kind may contain the abstract record.</summary>
-    /// <param name="kind">The kind.</param>
     /// <param name="shape">Its <see cref="RecordShape{T}"/>.</param>
     public void Add(RecordKind kind, object shape)
     {

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 namespace Labs.Wire;
 
 /// <summary>A type as a member declares it, with the names of the items of its tuples. Only descriptions use these names.</summary>
-/// <param name="type">The type.</param>
 /// <param name="names">As the compiler lists them: first a tuple's own names, and then those in each type argument.</param>
 internal sealed class DeclaredType(Type type, IEnumerable<string?> names)
 {

@@ -17,13 +17,13 @@ namespace Labs.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageCodec
 {
-    /// <summary>Encodes a record whose runtime type is exactly <typeparamref name="T"/>.</summary>
+    /// <summary>Encodes a record whose runtime type is <typeparamref name="T"/>, or a kind of it if that is an abstract record.</summary>
     /// <exception cref="MessageException">The type or the value can't be sent. The text names the member and the fix.</exception>
     public static byte[] Encode<T>(T value)
         where T : class => Encode(value, out _);
 
     /// <summary>Encodes a record, and computes its size.</summary>
-    /// <param name="value">The record, whose runtime type must be exactly <typeparamref name="T"/>.</param>
+    /// <param name="value">The record, as for <see cref="Encode{T}(T)"/>.</param>
     /// <param name="size">Receives the size, which doesn't depend on the encoding (see <see cref="IPersister.Size"/>).</param>
     /// <exception cref="MessageException">The type or the value can't be sent. The text names the member and the fix.</exception>
     public static byte[] Encode<T>(T value, out long size)

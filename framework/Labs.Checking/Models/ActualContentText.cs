@@ -43,7 +43,6 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
     }
 
     /// <summary>Appends a value.</summary>
-    /// <param name="value">The value.</param>
     /// <param name="declared">The type of its variable, if known. A set whose variable is a list's interface is written as a list.</param>
     /// <param name="depth">The number of values that it is a part of.</param>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>

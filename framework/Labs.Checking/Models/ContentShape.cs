@@ -7,6 +7,9 @@ using System.Runtime.Loader;
 namespace Labs.Checking.Models;
 
 /// <summary>The parts of a declared type that count when two of its values are compared.</summary>
+/// <remarks>A type is classified in two ways: its <see cref="ContentKind"/> says how it is written, and its <see cref="SubclassRule"/> what
+/// a value of a subclass counts as. Its members follow from these. Stored histories contain the resulting texts, so a change of a shape can
+/// change their verdicts.</remarks>
 internal sealed class ContentShape
 {
     /// <summary>The name of each load context that holds a submission.</summary>
@@ -25,22 +28,19 @@ internal sealed class ContentShape
 
     private static readonly ConcurrentDictionary<Type, ContentShape> Shapes = new();
 
+    // The type itself, its base classes and its interfaces.
     private readonly Type[] _supertypes;
+    private readonly SubclassRule _subclassRule;
 
     private ContentShape(Type type)
     {
         Type = type;
         Name = type.Name.Split('`')[0];
-        _supertypes = [.. ClassesOf(type), .. type.GetInterfaces().OrderBy(one => one.ToString(), StringComparer.Ordinal)];
+        _supertypes = [.. ClassesOf(type), .. type.GetInterfaces().OrderBy(candidate => candidate.ToString(), StringComparer.Ordinal)];
         Kind = FindKind();
-        if (Kind is ContentKind.List or ContentKind.Set or ContentKind.Sorted or ContentKind.Memory)
-            Item = Find(typeof(IEnumerable<>), typeof(Memory<>), typeof(ReadOnlyMemory<>))?.GenericTypeArguments[0] ?? typeof(object);
-        bool isView = IsView();
-        IsOpen = !type.IsSealed && !isView && !(Item is not null && IsLibrary(type));
-        Members = [.. Fields().Select(one => new ContentMember(one.FieldType, one.GetValue))];
-        if (IsException) Members.Insert(0, new(typeof(string), error => ((Exception)error).Message));
-        if (isView) Members.AddRange(AbstractProperties().Select(ContentMember.Of));
-        if (type.IsVariableBoundArray) Members.Add(new(typeof(int[]), array => LengthsOf((Array)array)));
+        Item = FindItemType();
+        _subclassRule = FindSubclassRule();
+        Members = [.. FindMembers()];
     }
 
     public Type Type { get; }
@@ -59,10 +59,12 @@ internal sealed class ContentShape
     public List<ContentMember> Members { get; }
 
     /// <summary>Whether the lab's subclasses are different cases of the type, such as <c>Found</c> and <c>Missing</c>.</summary>
-    public bool IsOpen { get; }
+    public bool IsOpen => _subclassRule == SubclassRule.OwnCase;
 
-    /// <summary>The subclasses that are declared together with the type.</summary>
+    /// <summary>The concrete subclasses in the type's own assembly; for a public type, only the public ones.</summary>
     public Type[] Cases => field ??= Type.IsSealed || IsLibrary(Type) ? [] : Array.FindAll(Type.Assembly.GetTypes(), IsCase);
+
+    private bool IsCollection => Item is not null;
 
     public static ContentShape Of(Type type) => Shapes.GetOrAdd(type, static type => new(Nullable.GetUnderlyingType(type) ?? type));
 
@@ -71,11 +73,12 @@ internal sealed class ContentShape
 
     public static bool IsSubmission(Assembly assembly) => AssemblyLoadContext.GetLoadContext(assembly)?.Name == SubmissionContext;
 
-    /// <summary>Returns the shape of one of the type's values. A student's subclass counts as the lab's class that it extends.</summary>
+    /// <summary>Returns the shape of candidate of the type's values. A student's subclass counts as the lab's class that it
+    /// extends.</summary>
     public ContentShape CaseOf(object value)
     {
         if (!IsOpen || value.GetType() == Type) return this;
-        var known = ClassesOf(value.GetType()).Last(one => !IsSubmission(one.Assembly));
+        var known = ClassesOf(value.GetType()).Last(candidate => !IsSubmission(candidate.Assembly));
         return Of(known == typeof(object) || !known.IsAssignableTo(Type) ? value.GetType() : known);
     }
 
@@ -85,54 +88,112 @@ internal sealed class ContentShape
 
     private static int[] LengthsOf(Array array) => [.. Enumerable.Range(0, array.Rank).Select(array.GetLength)];
 
-    private Type? Find(params Type[] definitions) => Array.Find(_supertypes, one => definitions.Contains(DefinitionOf(one)));
+    private Type? FindSupertype(params Type[] definitions) =>
+        Array.Find(_supertypes, candidate => definitions.Contains(DefinitionOf(candidate)));
 
     private bool IsCase(Type other) => !other.IsAbstract && (other.IsVisible || !Type.IsVisible)
         && ClassesOf(other.BaseType).Concat(other.GetInterfaces()).Select(DefinitionOf).Contains(DefinitionOf(Type));
 
+    // The first rule that fits decides. For example, a string is also a list, and a SortedSet also a set.
     private ContentKind FindKind()
     {
         if (Type.IsArray) return ContentKind.List;
-        if (Find(typeof(string), typeof(bool), typeof(Enum)) is not null) return ContentKind.Simple;
-        if (IsLibrary(Type) && Find(typeof(IFormattable)) is not null) return ContentKind.Simple;
+        if (FindSupertype(typeof(string), typeof(bool), typeof(Enum)) is not null) return ContentKind.Simple;
+        if (IsLibrary(Type) && FindSupertype(typeof(IFormattable)) is not null) return ContentKind.Simple;
         if (IsLibrary(Type) && Name is nameof(ValueTuple) or nameof(Tuple)) return ContentKind.Tuple;
-        if (Find(typeof(KeyValuePair<,>)) is not null) return ContentKind.Pair;
-        if (Find(typeof(Memory<>), typeof(ReadOnlyMemory<>)) is not null) return ContentKind.Memory;
-        if (Find(SortedTypes) is not null) return ContentKind.Sorted;
-        if (Find(SetTypes) is not null && Find(typeof(OrderedDictionary<,>)) is null) return ContentKind.Set;
-        return Find(typeof(IEnumerable)) is null ? ContentKind.Record : ContentKind.List;
+        if (FindSupertype(typeof(KeyValuePair<,>)) is not null) return ContentKind.Pair;
+        if (FindSupertype(typeof(Memory<>), typeof(ReadOnlyMemory<>)) is not null) return ContentKind.Memory;
+        if (FindSupertype(SortedTypes) is not null) return ContentKind.Sorted;
+        if (FindSupertype(SetTypes) is not null && FindSupertype(typeof(OrderedDictionary<,>)) is null) return ContentKind.Set;
+        return FindSupertype(typeof(IEnumerable)) is null ? ContentKind.Record : ContentKind.List;
     }
 
-    // Anybody may implement such a type, so only its items and properties count.
-    private bool IsView() => Type.IsAbstract && (Item is not null || (Cases.Length < 2 && AbstractProperties().Any()));
+    private Type? FindItemType()
+    {
+        if (Kind is not (ContentKind.List or ContentKind.Set or ContentKind.Sorted or ContentKind.Memory)) return null;
+        return FindSupertype(typeof(IEnumerable<>), typeof(Memory<>), typeof(ReadOnlyMemory<>))?.GenericTypeArguments[0] ?? typeof(object);
+    }
 
+    private SubclassRule FindSubclassRule()
+    {
+        // With two or more known subclasses, an abstract type is a choice between them. Otherwise, its properties describe it.
+        if (Type.IsAbstract && (IsCollection || (Cases.Length < 2 && AbstractProperties().Any()))) return SubclassRule.AbstractProperties;
+        return Type.IsSealed || (IsCollection && IsLibrary(Type)) ? SubclassRule.DeclaredType : SubclassRule.OwnCase;
+    }
+
+    // The members are written in this order.
+    private IEnumerable<ContentMember> FindMembers()
+    {
+        if (IsException) yield return new(typeof(string), error => ((Exception)error).Message);
+        foreach (var field in Fields()) yield return new(field.FieldType, field.GetValue);
+        if (_subclassRule == SubclassRule.AbstractProperties)
+        {
+            foreach (var property in AbstractProperties()) yield return ContentMember.Of(property);
+        }
+
+        if (Type.IsVariableBoundArray) yield return new(typeof(int[]), array => LengthsOf((Array)array));
+    }
+
+    // Of the library's properties, only the key of a group counts. Others, such as Count, add nothing to the items.
     private IEnumerable<PropertyInfo> AbstractProperties() => _supertypes
-        .Where(one => one.IsInterface == Type.IsInterface && (!IsLibrary(one) || DefinitionOf(one) == typeof(IGrouping<,>)))
-        .SelectMany(one => one.GetProperties(Declared).OrderBy(property => property.MetadataToken))
+        .Where(candidate => candidate.IsInterface == Type.IsInterface)
+        .Where(candidate => !IsLibrary(candidate) || DefinitionOf(candidate) == typeof(IGrouping<,>))
+        .SelectMany(candidate => candidate.GetProperties(Declared).OrderBy(property => property.MetadataToken))
         .Where(property => property.GetMethod is { IsAbstract: true } && property.GetIndexParameters().Length == 0);
 
     private FieldInfo[] Fields()
     {
         if (Kind == ContentKind.Simple) return [];
-        var owners = ClassesOf(Type).Where(one => (Item is null && !IsException) || !IsLibrary(one));
-        FieldInfo[] fields = [.. owners.SelectMany(one => one.GetFields(Declared).OrderBy(field => field.MetadataToken))];
-        // If a collection only wraps another one, its field has nothing but its items.
-        bool isWrapper = fields is [var only] && only.FieldType.IsAssignableTo(Find(typeof(IEnumerable<>)))
-            && !only.DeclaringType!.BaseType!.IsAssignableTo(typeof(IEnumerable));
-        return isWrapper ? [] : fields;
+
+        // The library's fields of a collection or an exception are its machinery, such as a capacity or a stack trace.
+        bool skipsLibraryFields = IsCollection || IsException;
+        var owners = ClassesOf(Type).Where(owner => !(skipsLibraryFields && IsLibrary(owner)));
+        FieldInfo[] fields = [.. owners.SelectMany(owner => owner.GetFields(Declared).OrderBy(field => field.MetadataToken))];
+        return fields is [var only] && HoldsOnlyItems(only) ? [] : fields;
+    }
+
+    // Whether a collection with this single field only wraps another candidate, like a class Bag : IEnumerable<int> around a List<int>.
+    private bool HoldsOnlyItems(FieldInfo field) => field.FieldType.IsAssignableTo(FindSupertype(typeof(IEnumerable<>)))
+        && !field.DeclaringType!.BaseType!.IsAssignableTo(typeof(IEnumerable));
+
+    private enum SubclassRule
+    {
+        /// <summary>The value counts as candidate of the declared type, which is sealed or a collection of the library.</summary>
+        DeclaredType,
+
+        /// <summary>The same, and the abstract properties count, too. Anybody may implement the type, as with a list's interface.</summary>
+        AbstractProperties,
+
+        /// <summary>The subclass counts, with its own name and fields; see <see cref="CaseOf"/>.</summary>
+        OwnCase,
     }
 }
 
 /// <summary>The ways in which content is written.</summary>
 internal enum ContentKind
 {
+    /// <summary>A string, number, enum or the like: <c>"a"</c>, <c>1.5</c>, <c>true</c>.</summary>
     Simple,
+
+    /// <summary>Any other class or struct: <c>Point(1, 2)</c>.</summary>
     Record,
+
+    /// <summary>A tuple: <c>(1, 2)</c>.</summary>
     Tuple,
+
+    /// <summary>An entry of a dictionary: <c>"a": 1</c>.</summary>
     Pair,
+
+    /// <summary>A <c>Memory</c> or <c>ReadOnlyMemory</c>, which is written as a list.</summary>
     Memory,
+
+    /// <summary>A collection whose order counts: <c>[2, 1]</c>.</summary>
     List,
+
+    /// <summary>A set or dictionary, whose order doesn't count: <c>{1, 2}</c>.</summary>
     Set,
+
+    /// <summary>A sorted collection, which is written as a set if it is ascending, and otherwise as a list.</summary>
     Sorted,
 }
 

@@ -6,8 +6,9 @@ using System.Text;
 namespace Labs.Checking.Models;
 
 /// <summary>Writes the content of any value as one line. Two values of a type have the same content if they have the same text.</summary>
-/// <remarks>Collections compare by reference, and so do the records that contain them. So models can't rely on <c>Equals</c>.</remarks>
-/// <param name="equality">The equality of the model.</param>
+/// <remarks>Collections compare by reference, and so do the records that contain them. So models can't rely on <c>Equals</c>. For example,
+/// a record with a list and a set is written as <c>Cart([2, 1], {"a", "b"})</c>. <see cref="ContentShape"/> says which parts count. Stored
+/// histories contain these texts, so they must not change; only those of <c>Short</c> are just for display.</remarks>
 /// <param name="text">The text to append to.</param>
 /// <param name="writeString">Appends a string.</param>
 internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
@@ -20,14 +21,15 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     // A long tuple keeps its further items in this field.
     private const int RestOfTuple = 7;
 
-    private static readonly ContentEquality Usual = new();
+    private static readonly ContentEquality DefaultEquality = new();
 
-    // Whether the current value has turned out to contain a delegate or a cycle.
-    private bool _isIrregular;
+    // Whether the current value has turned out to contain a delegate or a cycle. The rest of it is then skipped, and Write starts again
+    // with ActualContentText. A Type or a Task counts as a delegate, and any nesting beyond DepthMax as a cycle.
+    private bool _hasMetDelegateOrCycle;
 
     /// <summary>Returns the text of a value.</summary>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
-    public static string Of<T>(T value) => Usual.TextOf(value, typeof(T));
+    public static string Of<T>(T value) => DefaultEquality.TextOf(value, typeof(T));
 
     /// <summary>Returns the text of an input, as it stands between the parentheses of a call.</summary>
     public static string OfArguments<T>(T input) =>
@@ -57,22 +59,21 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     }
 
     /// <summary>Appends a value.</summary>
-    /// <param name="value">The value.</param>
     /// <param name="declared">The type of its variable. A sorted set that stands for a list is written as a list.</param>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
     public void Write(object? value, Type declared)
     {
         int start = text.Length;
-        _isIrregular = false;
-        Write(value, declared, depth: 0);
-        if (!_isIrregular) return;
+        _hasMetDelegateOrCycle = false;
+        WriteValue(value, declared, depth: 0);
+        if (!_hasMetDelegateOrCycle) return;
         // The delegate or the cycle may be only in the fields of a collection, whose items can still be compared.
         text.Length = start;
         new ActualContentText(text, writeString).Write(value, declared);
-        equality.Irregular = declared;
+        equality.TypeWithDelegateOrCycle = declared;
     }
 
-    private void Write(object? value, Type declared, int depth)
+    private void WriteValue(object? value, Type declared, int depth)
     {
         if (value is null)
         {
@@ -80,22 +81,25 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
             return;
         }
 
-        _isIrregular |= depth > DepthMax;
-        if (_isIrregular) return;
-        var shape = ContentShape.Of(declared);
-        if (!equality.Stated.ContainsKey(shape.Type)) shape = shape.CaseOf(value);
-        if (!equality.Stated.TryGetValue(shape.Type, out var stated))
-        {
-            WriteAs(shape, value, depth + 1);
-            return;
-        }
+        _hasMetDelegateOrCycle |= depth > DepthMax;
+        if (_hasMetDelegateOrCycle) return;
 
-        object? content = stated.Read(value);
-        if (content is not null && stated.Type == shape.Type) WriteAs(shape.CaseOf(content), content, depth + 1);
-        else Write(content, stated.Type, depth + 1);
+        // What the author has stated for the declared type wins over what is stated for the value's subclass.
+        var declaredShape = ContentShape.Of(declared);
+        var shape = equality.Stated.ContainsKey(declaredShape.Type) ? declaredShape : declaredShape.CaseOf(value);
+        if (equality.Stated.TryGetValue(shape.Type, out var stated)) WriteStated(stated, shape, value, depth + 1);
+        else WriteAs(shape, value, depth + 1);
     }
 
-    private static string Simple(object value) => value switch
+    private void WriteStated(ContentMember stated, ContentShape shape, object value, int depth)
+    {
+        // The author's function may return its own type, as one that rounds a number does. It must then not be applied again.
+        object? content = stated.Read(value);
+        if (content is not null && stated.Type == shape.Type) WriteAs(shape.CaseOf(content), content, depth);
+        else WriteValue(content, stated.Type, depth);
+    }
+
+    private static string TextOfSimple(object value) => value switch
     {
         bool truth => truth ? "true" : "false",
         0d or 0f => "0",
@@ -103,23 +107,24 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         _ => ((IFormattable)value).ToString(value is DateTime or DateTimeOffset or TimeOnly ? "O" : null, CultureInfo.InvariantCulture),
     };
 
-    // A sorted collection in the usual order has the text of a set, which is also what stored histories have.
+    // A sorted collection with an unusual comparer is written as a list, because its order says something. An ascending one must keep the
+    // text of a set, which stored histories have.
     private static bool IsAscending(IEnumerable items)
     {
         object?[] keys = [.. ((items as IDictionary)?.Keys ?? items).Cast<object?>()];
         return keys.Zip(keys.Skip(1)).All(pair => pair switch
         {
-            (string one, string next) => string.CompareOrdinal(one, next) < 0,
-            (IFormattable and IComparable one, { } next) => one.GetType() == next.GetType() && one.CompareTo(next) < 0,
+            (string key, string next) => string.CompareOrdinal(key, next) < 0,
+            (IFormattable and IComparable key, { } next) => key.GetType() == next.GetType() && key.CompareTo(next) < 0,
             _ => false,
         });
     }
 
     private void WriteAs(ContentShape shape, object value, int depth)
     {
-        if (value is Delegate or Type or Task) _isIrregular = true;
+        if (value is Delegate or Type or Task) _hasMetDelegateOrCycle = true;
         else if (shape.Kind == ContentKind.Simple && value is string or char) writeString(text, value.ToString()!);
-        else if (shape.Kind == ContentKind.Simple) text.Append(Simple(value));
+        else if (shape.Kind == ContentKind.Simple) text.Append(TextOfSimple(value));
         else if (shape.Kind == ContentKind.Pair || shape is { Item: not null, Members: [] }) WriteParts(shape, value, depth);
         else
         {
@@ -137,7 +142,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
             if (i > 0 || shape.Item is not null) text.Append(shape.Kind == ContentKind.Pair ? ": " : ", ");
             var member = shape.Members[i];
             if (shape.Kind == ContentKind.Tuple && i == RestOfTuple) WriteParts(ContentShape.Of(member.Type), member.Read(value)!, depth);
-            else Write(member.Read(value), member.Type, depth);
+            else WriteValue(member.Read(value), member.Type, depth);
         }
     }
 
@@ -146,7 +151,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         var items = value as IEnumerable ?? (IEnumerable)shape.Type.GetMethod(nameof(Memory<>.ToArray))!.Invoke(value, null)!;
         if (shape.Kind == ContentKind.Set || (shape.Kind == ContentKind.Sorted && IsAscending(items)))
         {
-            WriteSet(text, items, item => Write(item, shape.Item!, depth));
+            WriteSet(text, items, item => WriteValue(item, shape.Item!, depth));
             return;
         }
 
@@ -155,7 +160,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         foreach (object? item in items)
         {
             text.Append(separator);
-            Write(item, shape.Item!, depth);
+            WriteValue(item, shape.Item!, depth);
             separator = ", ";
         }
 

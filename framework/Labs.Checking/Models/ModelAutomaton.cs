@@ -23,7 +23,7 @@ internal sealed class ModelAutomaton : Automaton
     private readonly Dictionary<string, int> _setNumbers = [];
     private int _calls;
 
-    public ModelAutomaton(ModelOrders model, IReadOnlyList<Operation> operations, SearchLimit limit)
+    public ModelAutomaton(CustomSearchModel model, IReadOnlyList<Operation> operations, SearchLimit limit)
     {
         _limit = limit;
         _fingerprints = model.NewFingerprints();

@@ -1,7 +1,6 @@
 namespace Labs.Checking.Models;
 
 /// <summary>An operation of a <see cref="Model{TState}"/> with its input.</summary>
-/// <param name="Model">The model.</param>
 /// <param name="Name">The operation's name.</param>
 /// <param name="IsRead">Whether it never changes the state.</param>
 /// <param name="Keys">The keys that it touches; none if it touches the whole state.</param>

@@ -1,22 +1,29 @@
 namespace Labs.Checking.Replicas;
 
 /// <summary>Replays a history in the order of time, and records what each session has seen.</summary>
-/// <remarks>If the history doesn't show the order of some operations of a session, each of them is compared only with what the session had
-/// seen before all of them. So a coarse clock can hide a violation, but it never causes one.</remarks>
+/// <remarks>
+/// <para>What a session has seen is a vector clock: for each session, a number of its first operations. A put carries a copy of the clock,
+/// and a get that shows the put merges that copy into its own. A get must not show a lower stamp than the operations within its clock have
+/// for that key. For example, Ana puts x and then y. If Ben gets that y, he has seen both, and must not get an older x.</para>
+/// <para>If the history doesn't show the order of some operations of a session, each of them is compared only with what the session had
+/// seen before all of them. So a coarse clock can hide a violation, but it never causes one.</para>
+/// </remarks>
 internal sealed class SessionReplay
 {
     private readonly List<SessionStep> _steps;
-    private readonly Dictionary<long, Queue<SessionStep>> _remaining;
-    private readonly HashSet<long> _advancing = [];
+    private readonly Dictionary<long, Queue<SessionStep>> _remainingSteps;
+    private readonly HashSet<long> _advancingClients = [];
     private readonly Dictionary<long, Session> _sessions = [];
     private readonly Dictionary<Operation, SessionPut> _puts = new(ReferenceEqualityComparer.Instance);
+
+    // A put's stamp is its Version. An uncertain put, which had no answer, gets a stamp only when a get shows its value.
     private readonly Dictionary<(string Key, long Stamp), SessionPut> _stamped = [];
     private readonly Dictionary<(string Key, string? Value), List<SessionPut>> _uncertain = [];
 
     public SessionReplay(IReadOnlyList<Operation> operations)
     {
         _steps = SessionStep.AllOf(operations);
-        _remaining = _steps.GroupBy(step => step.Client).ToDictionary(own => own.Key, own => new Queue<SessionStep>(own));
+        _remainingSteps = _steps.GroupBy(step => step.Client).ToDictionary(steps => steps.Key, steps => new Queue<SessionStep>(steps));
         long[] clients = [.. operations.Select(operation => operation.Client).Distinct()];
         foreach (long client in clients) _sessions.Add(client, new Session(_sessions.Count, clients.Length));
         foreach (var put in operations.Where(operation => !operation.IsRead)) _puts.Add(put, new SessionPut(put));
@@ -62,15 +69,15 @@ internal sealed class SessionReplay
     private SessionAnomaly? Advance(long client, (long Time, StepPhase Phase) until)
     {
         // A get may show a put that can only have been called after it. The session of that get must not be advanced past it.
-        bool isAdvancing = !_advancing.Add(client);
+        bool isAdvancing = !_advancingClients.Add(client);
         if (isAdvancing) return null;
-        var remaining = _remaining[client];
+        var remaining = _remainingSteps[client];
         while (remaining.Count > 0 && remaining.Peek().Moment.CompareTo(until) <= 0)
         {
             if (Replay(remaining.Dequeue()) is { } anomaly) return anomaly;
         }
 
-        _advancing.Remove(client);
+        _advancingClients.Remove(client);
         return null;
     }
 
@@ -83,6 +90,7 @@ internal sealed class SessionReplay
             return null;
         }
 
+        // All returns of a step are checked before the session learns from any, because their order is unknown.
         foreach (var operation in step.Operations)
         {
             if ((operation.IsRead ? CheckGet(operation) : CheckPut(operation)) is { } anomaly) return anomaly;
@@ -100,21 +108,22 @@ internal sealed class SessionReplay
     private static bool FindsNothing(Operation operation) => operation is { IsRead: true, Version: 0, Value: null };
 
     private SessionAnomaly? CheckPut(Operation put) =>
-        Newest(_sessions[put.Client], put.Key) is { } seen && seen.Operation.Version >= put.Version
+        NewestSeenBy(_sessions[put.Client], put.Key) is { } seen && seen.Operation.Version >= put.Version
             ? Dishonest("the stamp of a put is not higher than one that its session had seen", seen.Operation, put)
             : null;
 
     private SessionAnomaly? CheckGet(Operation get)
     {
         var session = _sessions[get.Client];
-        if (Newest(session, get.Key) is { } seen)
+        if (NewestSeenBy(session, get.Key) is { } seen)
         {
             Tested++;
             if (seen.Operation.Version > get.Version) return TooOld(session, seen, get);
         }
 
         if (FindsNothing(get)) return null;
-        if (Shown(get) is not { } put) return Dishonest("a get shows a value or a stamp that no put had", get);
+        var put = _stamped.GetValueOrDefault((get.Key, get.Version)) ?? StampUncertainPut(get);
+        if (put is null) return Dishonest("a get shows a value or a stamp that no put had", get);
         if (put.Operation.Value != get.Value)
             return Dishonest("a get shows the stamp of one put and the value of another", put.Operation, get);
         if (put.Operation.Call > get.Return) return Dishonest("a get shows a put that was called later", put.Operation, get);
@@ -122,12 +131,12 @@ internal sealed class SessionReplay
         return Advance(put.Operation.Client, SessionStep.CallOf(put.Operation));
     }
 
-    private SessionPut? Shown(Operation get)
+    /// <summary>Gives the stamp of a get to an uncertain put of the same value, which was done after all.</summary>
+    /// <returns>That put; null if there is none.</returns>
+    private SessionPut? StampUncertainPut(Operation get)
     {
-        if (_stamped.TryGetValue((get.Key, get.Version), out var put)) return put;
-        // If a put without an answer was done after all, its stamp is known now.
         if (!_uncertain.TryGetValue((get.Key, get.Value), out var equal)) return null;
-        put = equal.Find(put => put.Operation.Call <= get.Return);
+        var put = equal.Find(candidate => candidate.Operation.Call <= get.Return);
         if (put is null) return null;
         // If there are several equal puts, it is unknown which one was done, and so what its session had seen.
         if (equal.Count > 1) put = new SessionPut(put.Operation);
@@ -138,22 +147,22 @@ internal sealed class SessionReplay
     }
 
     /// <summary>Finds the operation with the highest stamp of a key among those that a session has seen.</summary>
-    private (Session Session, int Count, Operation Operation)? Newest(Session reader, string key)
+    private SeenOperation? NewestSeenBy(Session reader, string key)
     {
-        (Session Session, int Count, Operation Operation)? newest = null;
+        SeenOperation? newest = null;
         foreach (var session in _sessions.Values)
         {
             if (session.Peak(key, reader.Seen[session.Index]) is { } peak
                 && (newest is null || peak.Operation.Version > newest.Value.Operation.Version))
             {
-                newest = (session, peak.Count, peak.Operation);
+                newest = new SeenOperation(session, peak.Count, peak.Operation);
             }
         }
 
         return newest;
     }
 
-    private static SessionAnomaly TooOld(Session reader, (Session Session, int Count, Operation Operation) seen, Operation get)
+    private static SessionAnomaly TooOld(Session reader, SeenOperation seen, Operation get)
     {
         var (session, count, newer) = seen;
         if (session == reader)
@@ -172,6 +181,9 @@ internal sealed class SessionReplay
 
     private static SessionAnomaly Dishonest(string summary, params IReadOnlyList<Operation> operations) =>
         new(SessionGuarantee.HonestStamps, summary, operations);
+
+    /// <summary>An operation of a session; it is the last of that session's first <c>Count</c> operations.</summary>
+    private readonly record struct SeenOperation(Session Session, int Count, Operation Operation);
 }
 
 /// <summary>A put, with the operations that its session had seen when it was called.</summary>

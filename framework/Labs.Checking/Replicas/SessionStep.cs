@@ -4,7 +4,6 @@ namespace Labs.Checking.Replicas;
 /// <remarks>A step usually has one operation. It has several if a coarse clock gives them all the same time for call and return.</remarks>
 /// <param name="Client">The session.</param>
 /// <param name="Moment">The time, and the place among the session's steps of that time.</param>
-/// <param name="Operations">The operations.</param>
 internal sealed record SessionStep(long Client, (long Time, StepPhase Phase) Moment, IReadOnlyList<Operation> Operations)
 {
     /// <summary>Whether the step has the calls of puts. Otherwise it has the returns of gets and puts.</summary>

@@ -1,16 +1,29 @@
 namespace Labs.Checking.Search;
 
 /// <summary>A model compiled for the operations of one key.</summary>
-/// <remarks>States are numbered from 0, and equal operations form a class. States that no operation can distinguish count as one, so that
-/// the search visits them only once.</remarks>
+/// <remarks>
+/// <para>States are numbered from 0, and equal operations form a <i>class</i>, such as all gets that returned "a". States that no operation
+/// can distinguish count as one, so that the search visits them only once.</para>
+/// <para>An automaton may also describe <i>demands</i>, with which <see cref="LookAhead"/> sees dead ends early. For example, the gets
+/// that returned "a" have the demand that the value is "a", and a put of "a" <i>produces</i> that demand.</para>
+/// </remarks>
 internal abstract class Automaton
 {
-    private const int Unknown = 0;
-    private const int Shift = 2;
+    /// <summary>Stands for the next state of a step that is not legal.</summary>
+    public const int Illegal = -1;
+
+    /// <summary>Stands for the demand of a class that has none.</summary>
+    public const int NoDemand = -1;
+
+    // The table stores each next state plus TableOffset. So even Illegal differs from the 0 of a new entry.
+    private const int NotComputed = 0;
+    private const int TableOffset = 2;
     private const int TableMax = 1 << 22;
 
     private readonly Dictionary<StepClass, int> _numbers = [];
     private readonly List<StepClass> _classes = [];
+
+    // The computed steps, by a place for each state and class: the first TableMax places are in the table, the others in the dictionary.
     private readonly Dictionary<long, int> _computed = [];
     private int[] _table = [];
 
@@ -19,78 +32,79 @@ internal abstract class Automaton
 
     /// <summary>The state that allows only what every other state allows, too; -1 if there is none.</summary>
     /// <remarks>So a legal order stays legal without an operation that leads to this state.</remarks>
-    public int Bottom { get; protected init; } = -1;
+    public int UnobservedState { get; protected init; } = -1;
 
     /// <summary>The bytes that the automaton has reserved for its states.</summary>
     public long Reserved { get; protected set; }
 
-    /// <summary>Each operation's class.</summary>
+    /// <summary>The number of each operation's class.</summary>
     public int[] ClassOf { get; protected init; } = [];
 
-    /// <summary>The classes.</summary>
+    /// <summary>The classes, by their numbers.</summary>
     public IReadOnlyList<StepClass> Classes => _classes;
 
-    /// <summary>The number of demands, which are conditions that the state must meet before certain operations can be done.</summary>
-    /// <remarks>Their order matters if no remaining operation can meet several of them: the first ones then show best whether a state
-    /// still leads to all.</remarks>
-    public int Demands { get; protected init; }
+    /// <summary>The number of demands, which are numbered from 0. With none, the search doesn't look ahead.</summary>
+    /// <remarks>The look-ahead checks only the first two that nothing can produce. So those that must be met soonest should come
+    /// first.</remarks>
+    public int DemandCount { get; protected init; }
 
-    /// <summary>The demand of each class's operations; -1 for none.</summary>
-    public int[] DemandOf => field ??= Demands == 0 ? Make(_ => -1) : Make(Demand);
+    /// <summary>The demand of each class's operations, or <see cref="NoDemand"/>.</summary>
+    public int[] DemandOf => field ??= DemandCount == 0 ? ForEachClass(_ => NoDemand) : ForEachClass(Demand);
 
     /// <summary>For each class, the demands that may be met after one of its operations, from any state.</summary>
-    public ArraySegment<int>[] SourcesOf => field ??= Demands == 0 ? new ArraySegment<int>[_classes.Count] : Make(Sources);
+    public ArraySegment<int>[] ProducedBy => field ??= DemandCount == 0 ? new ArraySegment<int>[_classes.Count] : ForEachClass(Produces);
 
-    /// <summary>Whether the operations of a class lead to <see cref="Bottom"/> from every state.</summary>
-    public virtual bool IsJunk(int kind) => Bottom >= 0 && _classes[kind].Rule == StepRule.Always && _classes[kind].Next == Bottom;
+    /// <summary>Whether the operations of a class lead to <see cref="UnobservedState"/> from every state.</summary>
+    public virtual bool IsUnobservedWrite(int classId) =>
+        UnobservedState >= 0 && _classes[classId].Rule == StepRule.Always && _classes[classId].Next == UnobservedState;
 
-    /// <summary>Whether a state may lead to a demand without any of its sources.</summary>
+    /// <summary>Whether a state may lead to a demand without any operation that produces it.</summary>
     public virtual bool CanLeadTo(int state, int demand) => true;
 
     /// <summary>Performs a step whose rule is <see cref="StepRule.Computed"/>.</summary>
-    /// <returns>The next state; -1 if the step is not legal.</returns>
-    public int Step(int state, int kind)
+    /// <returns>The next state, or <see cref="Illegal"/>.</returns>
+    public int Step(int state, int classId)
     {
-        long place = ((long)state * _classes.Count) + kind;
-        if (place >= _table.Length) return StepOutside(state, kind, place);
+        long place = ((long)state * _classes.Count) + classId;
+        if (place >= _table.Length) return StepBeyondTable(state, classId, place);
         int known = _table[place];
-        if (known == Unknown) _table[place] = known = Compute(state, _classes[kind].Detail) + Shift;
-        return known - Shift;
+        if (known == NotComputed) _table[place] = known = Compute(state, _classes[classId].Detail) + TableOffset;
+        return known - TableOffset;
     }
 
-    /// <summary>Returns the demand of a class's operations; -1 for none.</summary>
-    protected virtual int Demand(int kind) => -1;
+    /// <summary>Returns the demand of a class's operations, or <see cref="NoDemand"/>.</summary>
+    protected virtual int Demand(int classId) => NoDemand;
 
     /// <summary>Returns the demands that may be met after an operation of a class.</summary>
-    protected virtual ArraySegment<int> Sources(int kind) => [];
+    protected virtual ArraySegment<int> Produces(int classId) => [];
 
-    /// <summary>Computes a step.</summary>
+    /// <summary>Returns the next state, or <see cref="Illegal"/>. It is called once for each state and class.</summary>
     protected virtual int Compute(int state, int detail) => throw new InvalidOperationException("this model computes no steps");
 
     // The table is for pairs that occur often. If there are very many states and classes, most pairs never occur, so a dictionary is
     // smaller.
-    private int StepOutside(int state, int kind, long place)
+    private int StepBeyondTable(int state, int classId, long place)
     {
         if (place < TableMax)
         {
             Array.Resize(ref _table, (int)Math.Min(TableMax, Math.Max(2 * place, 64)));
-            return Step(state, kind);
+            return Step(state, classId);
         }
 
         if (_computed.TryGetValue(place, out int next)) return next;
-        next = Compute(state, _classes[kind].Detail);
+        next = Compute(state, _classes[classId].Detail);
         _computed.Add(place, next);
         return next;
     }
 
-    private T[] Make<T>(Func<int, T> make) => [.. Enumerable.Range(0, _classes.Count).Select(make)];
+    private T[] ForEachClass<T>(Func<int, T> make) => [.. Enumerable.Range(0, _classes.Count).Select(make)];
 
     /// <summary>Returns the number of a class, and adds the class if it is new.</summary>
-    protected int Number(StepClass kind)
+    protected int Number(StepClass stepClass)
     {
-        if (_numbers.TryGetValue(kind, out int number)) return number;
-        _numbers.Add(kind, number = _classes.Count);
-        _classes.Add(kind);
+        if (_numbers.TryGetValue(stepClass, out int number)) return number;
+        _numbers.Add(stepClass, number = _classes.Count);
+        _classes.Add(stepClass);
         return number;
     }
 }

@@ -1,7 +1,7 @@
 namespace Labs.Checking.Search;
 
 /// <summary>Checks one key's history, and looks for the first operation that makes it illegal.</summary>
-internal sealed class KeyCheck(IOrders model, IReadOnlyList<Operation> operations, SearchLimit limit)
+internal sealed class KeyCheck(ISearchModel model, IReadOnlyList<Operation> operations, SearchLimit limit)
 {
     // Finding the first illegal operation can take longer than the check itself. This limits the additional configurations.
     private const long StatesForEvidence = 200_000;
@@ -73,7 +73,6 @@ internal sealed class KeyCheck(IOrders model, IReadOnlyList<Operation> operation
 }
 
 /// <summary>The result for one key.</summary>
-/// <param name="Key">The key.</param>
 /// <param name="Contradiction">The evidence, if the history is illegal.</param>
 /// <param name="States">The number of visited configurations.</param>
 /// <param name="OutOf">The limit that ended the check; null if none did.</param>

@@ -3,89 +3,105 @@ namespace Labs.Checking.Search;
 /// <summary>The states of a key with appends: one for each beginning of a value that a get returned, and one for all other
 /// texts.</summary>
 /// <remarks>No get can distinguish the other texts, whatever is appended to them. Texts are never concatenated: the values are sorted, so
-/// those with the same beginning are neighbours, and a state is a range of values and a length.</remarks>
+/// those with the same beginning are neighbours, and a state is a range of values and a length. For example, if gets returned "ab",
+/// "ac" and "b", then the state "a" is the first two values with the length 1.</remarks>
 internal sealed class KvAutomaton : Automaton
 {
-    private const int Elsewhere = 0;
-    private const int SourcesMax = 1_000_000;
-    private const long LettersMax = 4_000_000;
+    // State 0 is for all other texts. Then come the whole values (see StateOf), and then the shorter beginnings, as they are reached.
+    private const int OtherText = 0;
 
+    // Above these sizes, a shortcut would cost too much, so the search goes without it.
+    private const int ProducedMax = 1_000_000;
+    private const long SearchedLettersMax = 4_000_000;
+
+    // The distinct values that gets returned, in ordinal order.
     private readonly string[] _values;
     private readonly List<Prefix> _states;
-    private readonly Dictionary<Prefix, int> _numbers = [];
+    private readonly Dictionary<Prefix, int> _partialStates = [];
     private readonly List<string> _appends = [];
     private readonly Dictionary<string, int> _appendNumbers = [];
-    private readonly bool[] _isJunk;
-    private readonly int[] _wanted;
+    private readonly bool[] _isUnobservedAppend;
+
+    // Each value is also a demand, but demands are numbered in another order.
+    private readonly int[] _valueOfDemand;
     private readonly int[] _demandOfValue;
 
     public KvAutomaton(IReadOnlyList<Operation> operations)
     {
-        int[] gets = [.. Enumerable.Range(0, operations.Count).Where(i => operations[i].IsRead)];
-        string[] values = Array.ConvertAll(gets, i => operations[i].Value!);
-        Sort(values, gets);
-        var distinct = new List<string>();
         ClassOf = new int[operations.Count];
-        for (int i = 0; i < gets.Length; i++)
-        {
-            if (i == 0 || values[i] != values[i - 1]) distinct.Add(values[i]);
-            ClassOf[gets[i]] = distinct.Count - 1;
-        }
+        _values = NumberValuesOfGets(operations, ClassOf);
+        _states = [default, .. PrefixesOfWholeValues(_values)];
+        Initial = After(EmptyPrefix, "");
+        UnobservedState = OtherText;
 
-        _values = [.. distinct];
-        _states = [default, .. Exact(_values)];
-        Initial = After(All, "");
-        Bottom = Elsewhere;
+        // The gets must be numbered first, so that the class of a get is the index of its value.
         for (int value = 0; value < _values.Length; value++) Number(StepClass.Read(StateOf(value)));
         for (int i = 0; i < operations.Count; i++)
         {
-            if (!operations[i].IsRead) ClassOf[i] = Number(Write(operations[i]));
+            if (!operations[i].IsRead) ClassOf[i] = Number(ClassOfWrite(operations[i]));
         }
 
-        _isJunk = JunkAppends();
+        _isUnobservedAppend = FindUnobservedAppends();
         // The shortest values come first, because with only appends, a legal history reaches the longer ones through them.
-        _wanted = [.. Enumerable.Range(0, _values.Length)];
-        Array.Sort(Array.ConvertAll(_values, value => value.Length), _wanted);
+        _valueOfDemand = [.. Enumerable.Range(0, _values.Length)];
+        Array.Sort(Array.ConvertAll(_values, value => value.Length), _valueOfDemand);
         _demandOfValue = new int[_values.Length];
-        for (int demand = 0; demand < _wanted.Length; demand++) _demandOfValue[_wanted[demand]] = demand;
-        // Every step counts sources. If there are too many, looking ahead takes longer than it saves.
-        long sources = Classes.Where(step => step.Rule == StepRule.Always).Sum(step => (long)DemandsAfter(step.Next).Count);
-        Demands = sources <= SourcesMax ? _wanted.Length : 0;
+        for (int demand = 0; demand < _valueOfDemand.Length; demand++) _demandOfValue[_valueOfDemand[demand]] = demand;
+        // Every put that the search tries updates a counter for each demand that it produces.
+        long produced = Classes.Where(step => step.Rule == StepRule.Always).Sum(step => (long)DemandsAfter(step.Next).Count);
+        DemandCount = produced <= ProducedMax ? _valueOfDemand.Length : 0;
     }
 
     private bool HasAppends => _appends.Count > 0;
 
-    private Prefix All => new(0, _values.Length, 0);
+    private Prefix EmptyPrefix => new(0, _values.Length, 0);
 
     /// <inheritdoc/>
-    public override bool IsJunk(int kind) =>
-        Classes[kind].Rule == StepRule.Computed ? _isJunk[Classes[kind].Detail] : base.IsJunk(kind);
+    public override bool IsUnobservedWrite(int classId) =>
+        Classes[classId].Rule == StepRule.Computed ? _isUnobservedAppend[Classes[classId].Detail] : base.IsUnobservedWrite(classId);
 
     /// <inheritdoc/>
     public override bool CanLeadTo(int state, int demand)
     {
         var (first, end, length) = _states[state];
-        int wanted = _wanted[demand];
+        int wanted = _valueOfDemand[demand];
         return wanted >= first && wanted < end && (HasAppends || _values[wanted].Length == length);
     }
 
     /// <inheritdoc/>
-    protected override int Demand(int kind) => Classes[kind].IsRead ? _demandOfValue[kind] : -1;
+    protected override int Demand(int classId) => Classes[classId].IsRead ? _demandOfValue[classId] : NoDemand;
 
     /// <inheritdoc/>
-    protected override ArraySegment<int> Sources(int kind) =>
-        Classes[kind].Rule == StepRule.Always ? DemandsAfter(Classes[kind].Next) : [];
+    protected override ArraySegment<int> Produces(int classId) =>
+        Classes[classId].Rule == StepRule.Always ? DemandsAfter(Classes[classId].Next) : [];
 
     /// <inheritdoc/>
-    protected override int Compute(int state, int detail) => state == Elsewhere ? Elsewhere : After(_states[state], _appends[detail]);
+    protected override int Compute(int state, int detail) => state == OtherText ? OtherText : After(_states[state], _appends[detail]);
 
     private static int StateOf(int value) => value + 1;
 
-    // Long values usually come from appends, so each is the beginning of the next one, and sorting by length is enough. The values and
-    // their gets are sorted in the same way.
+    /// <summary>Returns the distinct values in order, and writes the index of each get's value into <paramref name="classOf"/>.</summary>
+    private static string[] NumberValuesOfGets(IReadOnlyList<Operation> operations, int[] classOf)
+    {
+        int[] gets = [.. Enumerable.Range(0, operations.Count).Where(i => operations[i].IsRead)];
+        string[] values = Array.ConvertAll(gets, i => operations[i].Value!);
+        Sort(values, gets);
+        var distinct = new List<string>();
+        for (int i = 0; i < gets.Length; i++)
+        {
+            if (i == 0 || values[i] != values[i - 1]) distinct.Add(values[i]);
+            classOf[gets[i]] = distinct.Count - 1;
+        }
+
+        return [.. distinct];
+    }
+
+    // Sorts the values in ordinal order, and their gets with them. Long values usually come from appends, so each is the beginning of the
+    // next one, and sorting by length is enough.
     private static void Sort(string[] values, int[] gets)
     {
         int[] lengths = Array.ConvertAll(values, value => value.Length);
+        // Neither sort is stable, but equal arrays of keys are rearranged in the same way.
         Array.Sort((int[])lengths.Clone(), gets);
         Array.Sort(lengths, values);
         for (int i = 1; i < values.Length; i++)
@@ -97,7 +113,7 @@ internal sealed class KvAutomaton : Automaton
     }
 
     /// <summary>Returns the state of each value: the range of the value and the following ones that begin with it.</summary>
-    private static Prefix[] Exact(string[] sorted)
+    private static Prefix[] PrefixesOfWholeValues(string[] sorted)
     {
         var exact = new Prefix[sorted.Length];
         var open = new Stack<int>();
@@ -111,9 +127,9 @@ internal sealed class KvAutomaton : Automaton
         return exact;
     }
 
-    private StepClass Write(Operation operation)
+    private StepClass ClassOfWrite(Operation operation)
     {
-        if (operation.Kind == OperationKind.Put) return StepClass.Set(After(All, operation.Value!));
+        if (operation.Kind == OperationKind.Put) return StepClass.Set(After(EmptyPrefix, operation.Value!));
         if (!_appendNumbers.TryGetValue(operation.Value!, out int number))
         {
             _appendNumbers.Add(operation.Value!, number = _appends.Count);
@@ -123,17 +139,18 @@ internal sealed class KvAutomaton : Automaton
         return StepClass.Compute(number, isRead: false);
     }
 
-    // Finds the appends whose text is not in any value that a get returned.
-    private bool[] JunkAppends()
+    // Finds the appends whose text is not in any value that a get returned. It is enough to search the values that no other continues.
+    private bool[] FindUnobservedAppends()
     {
-        bool[] isJunk = new bool[_appends.Count];
+        bool[] isUnobserved = new bool[_appends.Count];
         var longest = Enumerable.Range(0, _values.Length).Where(value => _states[StateOf(value)].End == value + 1);
-        if (longest.Sum(value => (long)_values[value].Length) * isJunk.Length > LettersMax) return isJunk;
+        if (longest.Sum(value => (long)_values[value].Length) * isUnobserved.Length > SearchedLettersMax) return isUnobserved;
         string all = string.Join('\uFFFF', longest.Select(value => _values[value]));
-        for (int i = 0; i < isJunk.Length; i++) isJunk[i] = !all.Contains(_appends[i], StringComparison.Ordinal);
-        return isJunk;
+        for (int i = 0; i < isUnobserved.Length; i++) isUnobserved[i] = !all.Contains(_appends[i], StringComparison.Ordinal);
+        return isUnobserved;
     }
 
+    // With appends, a state may lead to all values that begin with it. Without, it meets only the demand for its own text.
     private ArraySegment<int> DemandsAfter(int state)
     {
         var (first, end, length) = _states[state];
@@ -145,22 +162,23 @@ internal sealed class KvAutomaton : Automaton
     private int After(Prefix prefix, string text)
     {
         int length = prefix.Length + text.Length;
-        int first = Search(prefix, text, atLeast: 0);
-        if (first == prefix.End || string.CompareOrdinal(_values[first], prefix.Length, text, 0, text.Length) != 0) return Elsewhere;
+        int first = FindBound(prefix, text, skipsMatches: false);
+        if (first == prefix.End || string.CompareOrdinal(_values[first], prefix.Length, text, 0, text.Length) != 0) return OtherText;
         if (_values[first].Length == length) return StateOf(first);
-        return State(new Prefix(first, Search(prefix with { First = first }, text, atLeast: 1), length));
+        return State(new Prefix(first, FindBound(prefix with { First = first }, text, skipsMatches: true), length));
     }
 
-    /// <summary>Finds the first value of a range whose text after the beginning is at least the given text, or is greater if
-    /// <paramref name="atLeast"/> is 1.</summary>
-    private int Search(Prefix prefix, string text, int atLeast)
+    /// <summary>Finds the first value of a range whose text after the beginning is not less than the given text.</summary>
+    /// <param name="skipsMatches">Whether to go past the values that continue with that text.</param>
+    private int FindBound(Prefix prefix, string text, bool skipsMatches)
     {
         int low = prefix.First;
         int high = prefix.End;
         while (low < high)
         {
             int middle = (low + high) / 2;
-            if (Math.Sign(string.CompareOrdinal(_values[middle], prefix.Length, text, 0, text.Length)) >= atLeast) high = middle;
+            int order = string.CompareOrdinal(_values[middle], prefix.Length, text, 0, text.Length);
+            if (order > 0 || (order == 0 && !skipsMatches)) high = middle;
             else low = middle + 1;
         }
 
@@ -169,11 +187,12 @@ internal sealed class KvAutomaton : Automaton
 
     private int State(Prefix prefix)
     {
-        if (_numbers.TryGetValue(prefix, out int number)) return number;
-        _numbers.Add(prefix, number = _states.Count);
+        if (_partialStates.TryGetValue(prefix, out int number)) return number;
+        _partialStates.Add(prefix, number = _states.Count);
         _states.Add(prefix);
         return number;
     }
 
+    /// <summary>The first <c>Length</c> letters of the values from index <c>First</c> to just before <c>End</c>.</summary>
     private readonly record struct Prefix(int First, int End, int Length);
 }

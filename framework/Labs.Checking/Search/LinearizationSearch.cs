@@ -11,11 +11,13 @@ namespace Labs.Checking.Search;
 /// done and still runs.
 /// </para>
 /// <para>
-/// More rules keep the search small, without changing the verdict. A read that fits the state is done immediately, because any order that
-/// has it later can also have it here. Junk is a write that no read will see. It is done immediately if it doesn't change the state, and
-/// otherwise just before a blind write, which leads to the same state from every other. Of two equal operations, which are called twins,
-/// the first one goes first. An optional operation, which may not have happened, is done only if it changes the state and no blind write
-/// follows, and it is dropped when the others can't wait any longer. Finally, <see cref="Demands"/> looks ahead.
+/// For example, put(1) runs from time 0 to 9, and a get that returns 1 from 2 to 4. The get returns first, so it is <see cref="Due"/>. It
+/// doesn't fit the initial state, but the put was called in time, so the search does the put, and then the get.
+/// </para>
+/// <para>
+/// Shortcuts keep the search small, and must never change the verdict; each is explained where it is taken. A <i>blind</i> write leads to
+/// the same state from every other, an <i>unobserved</i> write is one that no read will see, and an <i>optional</i> operation may not have
+/// happened. The order of the steps matters, because it decides the evidence, and the number of states that counts against the limit.
 /// </para>
 /// </remarks>
 internal sealed class LinearizationSearch : IDisposable
@@ -26,45 +28,51 @@ internal sealed class LinearizationSearch : IDisposable
     private readonly SearchLimit _limit;
     private readonly long _statesMax;
     private readonly StepClass[] _classes;
-    private readonly Demands _demands;
+    private readonly int _unobservedState;
+    private readonly LookAhead _lookAhead;
     private readonly ConfigurationSet _seen;
-    private readonly Links _links;
-    private readonly int _reads;
-    private readonly int _writes;
-    private readonly int _options;
-    private readonly int _junk;
-    private readonly int _drop;
-    private readonly int _spent;
-    private readonly int _bottom;
+    private readonly LongestOrder _longest;
+
+    // Each remaining operation is in one of four rings, in the order of the calls. A ring begins and ends at its head, which is a number
+    // above those of the operations.
+    private readonly Links _remaining;
+    private readonly int _readsHead;
+    private readonly int _writesHead;
+    private readonly int _optionalHead;
+    private readonly int _unobservedHead;
+
+    // The present configuration, and the operations that led to it. A dropped operation counts as done.
     private readonly bool[] _isDone;
-    private readonly int[] _trail;
-    private readonly int[] _longest;
+    private readonly TrailEntry[] _trail;
+    private Frame _now;
+
+    // The present configuration as a key of _seen: one word that TryEnter fills from _now, and then the Mask.
     private readonly ulong[] _configuration;
+
+    // The stack of the entered configurations, with a copy of each one's Mask.
     private Frame[] _frames = new Frame[64];
     private ulong[] _masks;
-    private Frame _now;
     private int _depth;
-    private int _longestDone;
-    private int _unchanged;
 
     /// <summary>Prepares a search.</summary>
-    /// <param name="problem">The operations.</param>
     /// <param name="limit">The limits of the whole check.</param>
     /// <param name="statesMax">The largest number of configurations that this search can enter.</param>
     public LinearizationSearch(Problem problem, SearchLimit limit, long statesMax)
     {
         (_problem, _limit, _statesMax) = (problem, limit, statesMax);
         _classes = [.. problem.Automaton.Classes];
-        _demands = new Demands(problem);
+        _lookAhead = new LookAhead(problem);
         _seen = new ConfigurationSet(problem.Words + 1, limit);
-        _bottom = problem.Automaton.Bottom;
-        _reads = problem.Count;
-        (_writes, _options, _junk, _drop, _spent) = (_reads + 1, _reads + 2, _reads + 3, _reads + 4, _reads + 5);
-        _links = new Links(problem.Count, rings: 4);
-        for (int i = 0; i < problem.Count; i++) _links.Add(i, Ring(i));
+        _unobservedState = problem.Automaton.UnobservedState;
+        _readsHead = problem.Count;
+        _writesHead = problem.Count + 1;
+        _optionalHead = problem.Count + 2;
+        _unobservedHead = problem.Count + 3;
+        _remaining = new Links(problem.Count, rings: 4);
+        for (int i = 0; i < problem.Count; i++) _remaining.Add(i, RingOf(i));
         _isDone = new bool[problem.Count];
-        _trail = new int[problem.Count];
-        _longest = new int[problem.Count];
+        _trail = new TrailEntry[problem.Count];
+        _longest = new LongestOrder(_trail);
         _configuration = new ulong[problem.Words + 1];
         _masks = new ulong[_frames.Length * problem.Words];
     }
@@ -74,11 +82,12 @@ internal sealed class LinearizationSearch : IDisposable
 
     /// <summary>The number of returned operations in the longest legal order, after the search.</summary>
     /// <remarks>They are counted in the order of their returns, up to the first gap.</remarks>
-    public int Reached { get; private set; }
+    public int Reached => _longest.Frontier;
 
     /// <summary>The longest legal order, after the search; if it is complete, it has all operations that must have happened.</summary>
-    public Operation[] Order => [.. _longest.Take(_longestDone).Where(entry => entry >= 0).Select(entry => _problem.Operations[entry])];
+    public Operation[] Order => [.. _longest.Operations.Select(operation => _problem.Operations[operation])];
 
+    // A bit for each operation that is done but not yet behind the frontier. Concurrent operations have different slots.
     private Span<ulong> Mask => _configuration.AsSpan(1);
 
     private bool IsComplete => _now.Frontier == _problem.ByReturn.Length;
@@ -92,9 +101,9 @@ internal sealed class LinearizationSearch : IDisposable
     public bool Run()
     {
         _now.State = _problem.Automaton.Initial;
-        DoReads();
-        bool isFound = IsComplete || (_demands.MayBeMet(_now.State) && Descend());
-        Note();
+        DoAllThatKeepState();
+        bool isFound = IsComplete || (_lookAhead.MayMeetDemands(_now.State) && Descend());
+        _longest.KeepIfLonger(_now.Frontier, _now.Done);
         return isFound;
     }
 
@@ -106,51 +115,65 @@ internal sealed class LinearizationSearch : IDisposable
         TryEnter();
         while (_depth > 0)
         {
-            if (!TryNextStep()) _depth--;
-            else if (IsComplete) return true;
-            else if (TryEnter()) continue;
-            if (_depth > 0) Backtrack();
+            if (TryNextStep())
+            {
+                if (IsComplete) return true;
+                if (!TryEnter()) Backtrack();
+            }
+            else
+            {
+                _depth--;
+                if (_depth > 0) Backtrack();
+            }
         }
 
         return false;
     }
 
-    private int Ring(int operation)
+    private int RingOf(int operation)
     {
-        int kind = _problem.Class[operation];
-        if (_problem.IsOptional[operation]) return _options;
-        return _classes[kind].IsRead ? _reads : _problem.Automaton.IsJunk(kind) ? _junk : _writes;
+        int classId = _problem.Class[operation];
+        if (_problem.IsOptional[operation]) return _optionalHead;
+        if (_classes[classId].IsRead) return _readsHead;
+        return _problem.Automaton.IsUnobservedWrite(classId) ? _unobservedHead : _writesHead;
     }
 
-    /// <summary>Takes the next untried step from the last configuration.</summary>
+    /// <summary>Takes the next untried step from the last entered configuration.</summary>
     /// <returns>Whether there is one that isn't a dead end.</returns>
     private bool TryNextStep()
     {
         ref var frame = ref _frames[_depth - 1];
-        long due = _problem.Return[Due];
-        while (frame.Cursor != _spent)
+        if (frame.Phase == SearchPhase.Writes)
         {
-            int step = frame.Cursor;
-            if (step < _problem.Count && _problem.Call[step] <= due)
-            {
-                frame.Cursor = _links.Next(step);
-                if (TryDo(step)) return true;
-            }
-            else if (step == _junk)
-            {
-                frame.Cursor = _drop;
-                if (TryJunk()) return true;
-            }
-            else if (step == _drop)
-            {
-                frame.Cursor = _spent;
-                if (TryDrop()) return true;
-            }
-            else
-            {
-                // The end of a ring, or of the operations that can be next.
-                frame.Cursor = step == _options || (step < _problem.Count && _problem.IsOptional[step]) ? _junk : _links.Next(_options);
-            }
+            if (TryRestOfRing(ref frame.Cursor, _writesHead)) return true;
+            (frame.Phase, frame.Cursor) = (SearchPhase.OptionalOperations, _remaining.Next(_optionalHead));
+        }
+
+        if (frame.Phase == SearchPhase.OptionalOperations)
+        {
+            if (TryRestOfRing(ref frame.Cursor, _optionalHead)) return true;
+            frame.Phase = SearchPhase.UnobservedWrites;
+        }
+
+        if (frame.Phase == SearchPhase.UnobservedWrites)
+        {
+            frame.Phase = SearchPhase.Drop;
+            if (TryUnobservedWrites()) return true;
+        }
+
+        if (frame.Phase == SearchPhase.Exhausted) return false;
+        frame.Phase = SearchPhase.Exhausted;
+        return TryDropDue();
+    }
+
+    private bool TryRestOfRing(ref int cursor, int head)
+    {
+        long dueReturn = _problem.Return[Due];
+        while (cursor != head && _problem.Call[cursor] <= dueReturn)
+        {
+            int operation = cursor;
+            cursor = _remaining.Next(operation);
+            if (TryDo(operation)) return true;
         }
 
         return false;
@@ -158,43 +181,56 @@ internal sealed class LinearizationSearch : IDisposable
 
     private bool TryDo(int operation)
     {
-        if (_problem.Twin[operation] is >= 0 and int twin && !_isDone[twin]) return false;
-        int kind = _problem.Class[operation];
-        bool isBlind = _classes[kind].Rule == StepRule.Always;
-        if (isBlind && _now.IsIdle) return false;
-        int next = Step(operation);
-        if (next < 0) return false;
+        if (WaitsForTwin(operation)) return false;
+        int classId = _problem.Class[operation];
+        bool isBlind = _classes[classId].Rule == StepRule.Always;
+
+        // If nobody reads an optional write before it is overwritten, the order without it is legal, too.
+        if (isBlind && _now.HasUnreadOptionalWrite) return false;
+        int next = StateAfter(operation);
+        if (next == Automaton.Illegal) return false;
         bool isOptional = _problem.IsOptional[operation];
-        if (isOptional && (next == _now.State || _problem.Automaton.IsJunk(kind))) return false;
-        if (_demands.IsDeadEnd(next, kind)) return false;
-        // Writes that no read will see can be done now, just before they are overwritten.
-        if (isBlind) DoJunk();
+        if (isOptional && HelpsNoRead(classId, next)) return false;
+        if (_lookAhead.IsDeadEnd(next, classId)) return false;
+
+        // Unobserved writes do no harm just before they are overwritten.
+        if (isBlind) DoUnobservedWrites();
         if (IsComplete) return true;
-        Leave(operation, operation);
-        return Arrive(next, isOptional);
+        MarkDone(operation);
+        return TryMoveTo(next, hasUnreadOptionalWrite: isOptional);
     }
 
-    private bool TryJunk()
+    // Twins are equal operations that can be swapped in any legal order. So it is enough to try the first one first.
+    private bool WaitsForTwin(int operation) => _problem.Twin[operation] is >= 0 and int twin && !_isDone[twin];
+
+    // An optional operation like this can as well be dropped.
+    private bool HelpsNoRead(int classId, int next) => next == _now.State || _problem.Automaton.IsUnobservedWrite(classId);
+
+    // Unobserved writes are a step of their own, too, because there may be no blind write to put them before.
+    private bool TryUnobservedWrites()
     {
-        int first = _links.Next(_junk);
-        if (first == _junk || _problem.Call[first] > _problem.Return[Due] || _now.IsIdle || !_demands.MayBeMet(_bottom)) return false;
-        DoJunk();
-        return Arrive(_bottom, isIdle: false);
+        int first = _remaining.Next(_unobservedHead);
+        if (first == _unobservedHead || !CanBeNext(first)) return false;
+        if (_now.HasUnreadOptionalWrite || !_lookAhead.MayMeetDemands(_unobservedState)) return false;
+        DoUnobservedWrites();
+        return TryMoveTo(_unobservedState, hasUnreadOptionalWrite: false);
     }
 
-    private bool TryDrop()
+    // An optional operation is dropped only when the others can't wait for it any longer.
+    private bool TryDropDue()
     {
         if (!_problem.IsOptional[Due]) return false;
-        Leave(Due, ~Due);
-        return Arrive(_now.State, _now.IsIdle);
+        MarkDone(Due, isDropped: true);
+        return TryMoveTo(_now.State, _now.HasUnreadOptionalWrite);
     }
 
-    private bool Arrive(int state, bool isIdle)
+    /// <summary>Completes a step with the reads that fit its state, or takes the step back if that state is a dead end.</summary>
+    private bool TryMoveTo(int state, bool hasUnreadOptionalWrite)
     {
-        (_now.State, _now.IsIdle) = (state, isIdle);
-        if (_demands.MayBeMet(state))
+        (_now.State, _now.HasUnreadOptionalWrite) = (state, hasUnreadOptionalWrite);
+        if (_lookAhead.MayMeetDemands(state))
         {
-            DoReads();
+            DoAllThatKeepState();
             return true;
         }
 
@@ -202,56 +238,62 @@ internal sealed class LinearizationSearch : IDisposable
         return false;
     }
 
-    private void DoReads()
+    // A read that fits the state is done immediately, because any order that has it later can also have it here. The same goes for
+    // unobserved writes that don't change the state.
+    private void DoAllThatKeepState()
     {
-        if (_now.State == _bottom) DoJunk();
+        if (_now.State == _unobservedState) DoUnobservedWrites();
         if (IsComplete) return;
-        long due = _problem.Return[Due];
-        for (int operation = _links.Next(_reads); operation != _reads && _problem.Call[operation] <= due;)
+        long dueReturn = _problem.Return[Due];
+        for (int operation = _remaining.Next(_readsHead); operation != _readsHead && _problem.Call[operation] <= dueReturn;)
         {
-            int following = _links.Next(operation);
-            if (Step(operation) >= 0)
+            int following = _remaining.Next(operation);
+            if (StateAfter(operation) != Automaton.Illegal)
             {
-                Leave(operation, operation);
-                _now.IsIdle = false;
+                MarkDone(operation);
+                _now.HasUnreadOptionalWrite = false;
                 if (IsComplete) return;
-                due = _problem.Return[Due];
+                dueReturn = _problem.Return[Due];
             }
 
             operation = following;
         }
     }
 
-    private void DoJunk()
+    private void DoUnobservedWrites()
     {
-        for (int operation = _links.Next(_junk); operation != _junk && !IsComplete && _problem.Call[operation] <= _problem.Return[Due];)
+        for (int operation = _remaining.Next(_unobservedHead); operation != _unobservedHead && !IsComplete && CanBeNext(operation);)
         {
-            int following = _links.Next(operation);
-            Leave(operation, operation);
+            int following = _remaining.Next(operation);
+            MarkDone(operation);
             operation = following;
         }
     }
 
-    private int Step(int operation)
+    private bool CanBeNext(int operation) => _problem.Call[operation] <= _problem.Return[Due];
+
+    private int StateAfter(int operation)
     {
-        int kind = _problem.Class[operation];
-        ref readonly var step = ref _classes[kind];
+        int classId = _problem.Class[operation];
+        ref readonly var step = ref _classes[classId];
         return step.Rule switch
         {
             StepRule.Always => step.Next,
-            StepRule.If => _now.State == step.Needs ? step.Next : -1,
-            StepRule.Unless => _now.State != step.Needs ? _now.State : -1,
-            _ => _problem.Automaton.Step(_now.State, kind),
+            StepRule.If => _now.State == step.Needs ? step.Next : Automaton.Illegal,
+            StepRule.Unless => _now.State != step.Needs ? _now.State : Automaton.Illegal,
+            _ => _problem.Automaton.Step(_now.State, classId),
         };
     }
 
-    /// <summary>Removes an operation from the remaining ones.</summary>
-    private void Leave(int operation, int entry)
+    /// <summary>Moves an operation from the remaining ones to the trail, and advances the frontier.</summary>
+    private void MarkDone(int operation, bool isDropped = false)
     {
-        _links.Remove(operation);
-        _demands.Remove(_problem.Class[operation], _problem.IsOptional[operation]);
+        _remaining.Remove(operation);
+        _lookAhead.Remove(_problem.Class[operation], _problem.IsOptional[operation]);
         _isDone[operation] = true;
-        _trail[_now.Done++] = entry;
+        _trail[_now.Done++] = new TrailEntry(operation, isDropped);
+
+        // A word has 2^6 slots, and a shift of a ulong uses only the low 6 bits of its count.
         var mask = Mask;
         mask[_problem.Slot[operation] >> 6] |= 1UL << _problem.Slot[operation];
         // Operations that have returned free their slots.
@@ -261,7 +303,8 @@ internal sealed class LinearizationSearch : IDisposable
     /// <summary>Enters the present configuration, unless it was entered before.</summary>
     private bool TryEnter()
     {
-        _configuration[0] = ((ulong)(uint)(_now.Frontier + 1) << 32) | ((ulong)(uint)_now.State << 1) | (_now.IsIdle ? 1UL : 0);
+        ulong unreadBit = _now.HasUnreadOptionalWrite ? 1UL : 0;
+        _configuration[0] = ((ulong)(uint)(_now.Frontier + 1) << 32) | ((ulong)(uint)_now.State << 1) | unreadBit;
         if (!_seen.Add(_configuration)) return false;
         if (_seen.Count > _statesMax) throw new SearchLimitException("states");
         if (_seen.Count % StatesPerTimeCheck == 0) _limit.CheckTime();
@@ -271,7 +314,7 @@ internal sealed class LinearizationSearch : IDisposable
             Array.Resize(ref _masks, 2 * _masks.Length);
         }
 
-        _frames[_depth] = _now with { Cursor = _links.Next(_writes) };
+        _frames[_depth] = _now with { Phase = SearchPhase.Writes, Cursor = _remaining.Next(_writesHead) };
         Mask.CopyTo(_masks.AsSpan(_depth * _problem.Words));
         _depth++;
         return true;
@@ -280,36 +323,26 @@ internal sealed class LinearizationSearch : IDisposable
     /// <summary>Returns to the last configuration that was entered.</summary>
     private void Backtrack()
     {
-        Note();
+        _longest.KeepIfLonger(_now.Frontier, _now.Done);
         ref readonly var frame = ref _frames[_depth - 1];
         while (_now.Done > frame.Done)
         {
-            int entry = _trail[--_now.Done];
-            int operation = entry < 0 ? ~entry : entry;
-            _links.Restore(operation);
-            _demands.Restore(_problem.Class[operation], _problem.IsOptional[operation]);
+            int operation = _trail[--_now.Done].Operation;
+            _remaining.Restore(operation);
+            _lookAhead.Restore(_problem.Class[operation], _problem.IsOptional[operation]);
             _isDone[operation] = false;
         }
 
-        _unchanged = Math.Min(_unchanged, _now.Done);
+        _longest.TrailWasCutTo(_now.Done);
         _now = frame;
         _masks.AsSpan((_depth - 1) * _problem.Words, _problem.Words).CopyTo(Mask);
-    }
-
-    /// <summary>Keeps the present order if it is the longest so far.</summary>
-    private void Note()
-    {
-        if (_now.Frontier <= Reached) return;
-        Reached = _now.Frontier;
-        Array.Copy(_trail, _unchanged, _longest, _unchanged, _now.Done - _unchanged);
-        _longestDone = _unchanged = _now.Done;
     }
 }
 
 /// <summary>A configuration on the path from the first to the present one, with the next step to try from it.</summary>
 internal struct Frame
 {
-    /// <summary>The state.</summary>
+    /// <summary>The automaton's state.</summary>
     public int State;
 
     /// <summary>The number of returned operations that are done, in the order of their returns and without a gap.</summary>
@@ -318,9 +351,22 @@ internal struct Frame
     /// <summary>The number of operations that were done or dropped on the path to this configuration.</summary>
     public int Done;
 
-    /// <summary>The step to try next.</summary>
+    /// <summary>The kind of step to try next.</summary>
+    public SearchPhase Phase;
+
+    /// <summary>In the first two phases, the operation to try next, or the head of the ring after the last one.</summary>
     public int Cursor;
 
     /// <summary>Whether the last write is optional, and no read has seen it yet.</summary>
-    public bool IsIdle;
+    public bool HasUnreadOptionalWrite;
+}
+
+/// <summary>The kinds of steps from a configuration, in the order in which they are tried.</summary>
+internal enum SearchPhase : byte
+{
+    Writes,
+    OptionalOperations,
+    UnobservedWrites,
+    Drop,
+    Exhausted,
 }

@@ -7,10 +7,9 @@ internal sealed class Problem
     public const long Never = long.MaxValue;
 
     /// <summary>Prepares one key's operations.</summary>
-    /// <param name="model">The model.</param>
     /// <param name="operations">The operations, in any order.</param>
     /// <param name="limit">The limits of the whole check.</param>
-    public Problem(IOrders model, IEnumerable<Operation> operations, SearchLimit limit)
+    public Problem(ISearchModel model, IEnumerable<Operation> operations, SearchLimit limit)
     {
         // A read that never returned has no result to check.
         Operations = [.. operations.Where(operation => operation.Return is not null || !operation.IsRead)];
@@ -23,8 +22,7 @@ internal sealed class Problem
         for (int i = 0; i < Count; i++)
             (Call[i], Return[i], IsOptional[i]) = (Operations[i].Call, Operations[i].Return ?? Never, Operations[i].IsUncertain);
         ByReturn = InOrder(Return, [.. Enumerable.Range(0, Count).Where(i => Operations[i].Return is not null)]);
-        Slot = Slots(out int slots);
-        Words = Math.Max(1, (slots + 63) / 64);
+        (Slot, Words) = AssignSlots();
         Twin = Twins();
     }
 
@@ -40,8 +38,7 @@ internal sealed class Problem
         Array.Fill(Return, Never);
         Array.Fill(IsOptional, true);
         foreach (int i in ByReturn) (Return[i], IsOptional[i]) = (original.Return[i], original.IsOptional[i]);
-        Slot = Slots(out int slots);
-        Words = Math.Max(1, (slots + 63) / 64);
+        (Slot, Words) = AssignSlots();
         Twin = Twins();
     }
 
@@ -109,20 +106,20 @@ internal sealed class Problem
         return operations;
     }
 
-    private int[] Slots(out int slots)
+    private (int[] Slot, int Words) AssignSlots()
     {
         int[] slot = new int[Count];
         int[] free = new int[Count];
         int frees = 0;
         int returned = 0;
-        slots = 0;
+        int slots = 0;
         for (int i = 0; i < Count; i++)
         {
             for (; returned < ByReturn.Length && Return[ByReturn[returned]] < Call[i]; returned++) free[frees++] = slot[ByReturn[returned]];
             slot[i] = frees > 0 ? free[--frees] : slots++;
         }
 
-        return slot;
+        return (slot, Math.Max(1, (slots + 63) / 64));
     }
 
     private int[] Twins()

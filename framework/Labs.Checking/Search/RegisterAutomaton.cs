@@ -15,12 +15,12 @@ internal sealed class RegisterAutomaton : Automaton
         }
 
         Initial = State(null);
-        Demands = _values.Count;
+        DemandCount = _values.Count;
         _states = [.. Enumerable.Range(0, _values.Count)];
         // A refused compare-and-set is legal with every value except the expected one. So the state for all other values allows more than
         // that one, and can't be the bottom.
         bool hasRefusals = operations.Any(IsRefused);
-        Bottom = hasRefusals ? -1 : _values.Count;
+        UnobservedState = hasRefusals ? -1 : _values.Count;
         ClassOf = [.. operations.Select(operation => Number(Class(operation)))];
     }
 
@@ -28,11 +28,11 @@ internal sealed class RegisterAutomaton : Automaton
     public override bool CanLeadTo(int state, int demand) => state == demand;
 
     /// <inheritdoc/>
-    protected override int Demand(int kind) => Classes[kind].Rule == StepRule.If ? Classes[kind].Needs : -1;
+    protected override int Demand(int classId) => Classes[classId].Rule == StepRule.If ? Classes[classId].Needs : -1;
 
     /// <inheritdoc/>
-    protected override ArraySegment<int> Sources(int kind) =>
-        Classes[kind] is { IsRead: false } set && set.Next < Demands ? new ArraySegment<int>(_states, set.Next, 1) : [];
+    protected override ArraySegment<int> Produces(int classId) =>
+        Classes[classId] is { IsRead: false } set && set.Next < DemandCount ? new ArraySegment<int>(_states, set.Next, 1) : [];
 
     private static (bool IsNull, string Text) Key(string? value) => (value is null, value ?? "");
 

@@ -1,13 +1,15 @@
 namespace Labs.Checking.Search;
 
 /// <summary>The states of a versioned key: each is a version with a value that a get returned for it, or with any other value.</summary>
+/// <remarks>It must allow the same steps as <see cref="VersionedKvModel.Apply"/>, which replays the evidence. A get of "a" with version 3
+/// demands exactly that state. A put with version 3 that was not refused demands any state of that version.</remarks>
 internal sealed class VersionedKvAutomaton : Automaton
 {
     private const int Missing = 0;
-    private const int AnyState = -1;
+    private const int AnyStateOfVersion = -1;
 
     private readonly Dictionary<(long Version, string? Value), int> _states = [];
-    private readonly List<long> _versions = [0];
+    private readonly List<long> _versionOfState = [0];
     private readonly List<PutStep> _puts = [];
     private readonly Dictionary<PutStep, int> _putNumbers = [];
     private readonly List<(long Version, int State)> _demands;
@@ -17,46 +19,54 @@ internal sealed class VersionedKvAutomaton : Automaton
     {
         foreach (var operation in operations.Where(IsGetOfValue))
         {
-            if (_states.TryAdd((operation.Version, operation.Value), _versions.Count)) _versions.Add(operation.Version);
+            if (_states.TryAdd((operation.Version, operation.Value), _versionOfState.Count)) _versionOfState.Add(operation.Version);
         }
 
         Initial = Missing;
         ClassOf = [.. operations.Select(operation => Number(Class(operation)))];
-        var demands = Classes.Select(Demand).ToArray();
+        var demands = Classes.Select(FindDemand).ToArray();
         // Versions only grow, so a state passes the lowest demand first.
-        _demands = [.. demands.Where(demand => demand.Version >= 0).Distinct().Order()];
-        _demandOf = [.. demands.Select(demand => _demands.BinarySearch(demand)).Select(found => Math.Max(found, -1))];
-        Demands = _demands.Count;
+        _demands = [.. demands.Where(demand => demand is { Version: >= 0 }).Select(demand => demand!.Value).Distinct().Order()];
+        _demandOf = [.. demands.Select(NumberOf)];
+        DemandCount = _demands.Count;
     }
 
     /// <inheritdoc/>
     public override bool CanLeadTo(int state, int demand)
     {
         var (version, wanted) = _demands[demand];
-        return _versions[state] < version || (_versions[state] == version && (wanted == AnyState || wanted == state));
+        return _versionOfState[state] < version || (_versionOfState[state] == version && (wanted == AnyStateOfVersion || wanted == state));
     }
 
     /// <inheritdoc/>
-    protected override int Demand(int kind) => _demandOf[kind];
+    protected override int Demand(int classId) => _demandOf[classId];
 
     /// <inheritdoc/>
     protected override int Compute(int state, int detail)
     {
         var put = _puts[detail];
-        bool isRight = _versions[state] == put.Version;
-        if (put.Result == OperationResult.Ok) return isRight ? put.Next : -1;
-        return !isRight && state != Missing == (put.Result == OperationResult.Version) ? state : -1;
+        bool hasRightVersion = _versionOfState[state] == put.Version;
+        if (put.Result == OperationResult.Ok) return hasRightVersion ? put.Next : Illegal;
+
+        // A refusal says either that the key has another version, or that it doesn't exist.
+        bool exists = state != Missing;
+        bool claimsToExist = put.Result == OperationResult.Version;
+        return !hasRightVersion && exists == claimsToExist ? state : Illegal;
     }
 
     private static bool IsGetOfValue(Operation operation) =>
         operation is { Kind: OperationKind.Get, Result: not OperationResult.NoKey };
 
     // A refused put and a get of a missing key don't need a particular version.
-    private (long Version, int State) Demand(StepClass step)
+    private (long Version, int State)? FindDemand(StepClass step)
     {
-        if (step.Rule == StepRule.If) return step.Needs == Missing ? (-1, AnyState) : (_versions[step.Needs], step.Needs);
-        return step.IsRead ? (-1, AnyState) : (_puts[step.Detail].Version, AnyState);
+        bool isGet = step.Rule == StepRule.If;
+        if (isGet) return step.Needs == Missing ? null : (_versionOfState[step.Needs], step.Needs);
+        bool isRefusedPut = step.IsRead;
+        return isRefusedPut ? null : (_puts[step.Detail].Version, AnyStateOfVersion);
     }
+
+    private int NumberOf((long Version, int State)? demand) => demand is { Version: >= 0 } known ? _demands.BinarySearch(known) : NoDemand;
 
     private StepClass Class(Operation operation)
     {
@@ -65,7 +75,7 @@ internal sealed class VersionedKvAutomaton : Automaton
         bool isDone = operation.IsUncertain || operation.Result == OperationResult.Ok;
         var put = isDone
             ? new PutStep(operation.Version, OperationResult.Ok, State(operation.Version + 1, operation.Value))
-            : new PutStep(operation.Version, operation.Result, -1);
+            : new PutStep(operation.Version, operation.Result, Next: Illegal);
         if (!_putNumbers.TryGetValue(put, out int number))
         {
             _putNumbers.Add(put, number = _puts.Count);
@@ -79,10 +89,11 @@ internal sealed class VersionedKvAutomaton : Automaton
     private int State(long version, string? value)
     {
         if (_states.TryGetValue((version, value), out int state) || _states.TryGetValue((version, null), out state)) return state;
-        _states.Add((version, null), state = _versions.Count);
-        _versions.Add(version);
+        _states.Add((version, null), state = _versionOfState.Count);
+        _versionOfState.Add(version);
         return state;
     }
 
+    /// <summary>A put, with the version that it expects. Only a put whose result is Ok has a next state.</summary>
     private readonly record struct PutStep(long Version, OperationResult Result, int Next);
 }

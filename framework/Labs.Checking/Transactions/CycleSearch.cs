@@ -1,8 +1,8 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>Looks for a short cycle in a graph of transactions and points.</summary>
-/// <param name="edges">The edges that leave each transaction or point.</param>
-/// <param name="transactions">The number of transactions, which come before the points.</param>
+/// <summary>Looks for a short cycle in a graph of transactions and auxiliary vertices.</summary>
+/// <param name="edges">The edges that leave each vertex.</param>
+/// <param name="transactions">The number of transactions, which come before the auxiliary vertices.</param>
 internal sealed class CycleSearch(IReadOnlyList<IReadOnlyList<Edge>> edges, int transactions)
 {
     private const int StartsMax = 100;
@@ -45,7 +45,7 @@ internal sealed class CycleSearch(IReadOnlyList<IReadOnlyList<Edge>> edges, int 
         return walk[places[previous[walk[^1]]]..];
     }
 
-    // Searches breadth-first. A step to a point doesn't count.
+    // Searches breadth-first. A step to an auxiliary vertex doesn't count.
     private List<Edge> Shortest(int start)
     {
         var arrival = new Edge?[edges.Count];

@@ -1,20 +1,28 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>A history of transactions, with the steps of each key.</summary>
+/// <summary>A history of transactions, with the steps of each key and the order of its values.</summary>
+/// <remarks>The longest list that was read from a key gives that order. For example, after a read of [1, 2, 3], another read may show
+/// [1, 2], but not [1, 3]. The order of the checks decides which anomaly is reported.</remarks>
 internal sealed class ListHistory
 {
     private readonly Dictionary<string, KeyList> _keys = [];
     private readonly bool[] _happened;
-    private TransactionAnomaly? _wrongStep;
+    private TransactionAnomaly? _inconsistentRead;
 
-    /// <summary>Sorts the steps of a history by key.</summary>
+    /// <summary>Sorts the steps of a history by key, orders the values of each key, and checks the reads.</summary>
     /// <exception cref="HistoryException">Two steps append the same value to a key, or a transaction returned before its call.</exception>
     public ListHistory(IReadOnlyList<Transaction> transactions)
     {
         Transactions = transactions;
         _happened = [.. transactions.Select(transaction => transaction.IsCommitted)];
         for (int i = 0; i < transactions.Count; i++) Add(i);
+        WrongRead = _inconsistentRead ?? OrderValuesOfKeys();
     }
+
+    /// <summary>The first read that is wrong in every order of the transactions; null if there is none.</summary>
+    /// <remarks>The work stops at such a read. So <see cref="Keys"/> and <see cref="Happened"/> are complete only if this is
+    /// null.</remarks>
+    public TransactionAnomaly? WrongRead { get; }
 
     /// <summary>The transactions, as they were given.</summary>
     public IReadOnlyList<Transaction> Transactions { get; }
@@ -25,14 +33,12 @@ internal sealed class ListHistory
     /// <summary>Whether a transaction certainly took effect, because it was confirmed, or because another one read its value.</summary>
     public bool Happened(int transaction) => _happened[transaction];
 
-    /// <summary>Finds a read that is wrong in every order of the transactions.</summary>
-    /// <returns>Null if there is none.</returns>
-    public TransactionAnomaly? WrongRead()
+    private TransactionAnomaly? OrderValuesOfKeys()
     {
-        if (_wrongStep is not null) return _wrongStep;
         foreach (var key in Keys)
         {
-            if (WrongList(key) is { } wrong) return wrong;
+            var wrong = OrderValues(key) ?? FindWrongAccess(key);
+            if (wrong is not null) return wrong;
         }
 
         return null;
@@ -53,12 +59,16 @@ internal sealed class ListHistory
                 throw new HistoryException(twice, i, key.Writer(value)?.Transaction);
             }
 
-            if ((transaction.IsCommitted || step.List is null) && !access.Add(step))
-                _wrongStep ??= Wrong($"T1 reads {OperationText.Quote(step.Key)} as if its own earlier steps had not happened", i);
+            // Only the reads of a committed transaction count.
+            if (step.List is not null && !transaction.IsCommitted) continue;
+            bool fitsEarlierSteps = access.Add(step);
+            if (!fitsEarlierSteps)
+                _inconsistentRead ??= Wrong($"T1 reads {OperationText.Quote(step.Key)} as if its own earlier steps had not happened", i);
         }
     }
 
-    private TransactionAnomaly? WrongList(KeyList key)
+    // Takes the order from the longest list, and notes that the writers of its values have happened.
+    private TransactionAnomaly? OrderValues(KeyList key)
     {
         string name = OperationText.Quote(key.Name);
         if (key.Order() is { } twice) return Wrong($"T1 reads {twice} twice in {name}", key.Reader);
@@ -70,48 +80,77 @@ internal sealed class ListHistory
             _happened[writer] = true;
         }
 
+        return null;
+    }
+
+    private TransactionAnomaly? FindWrongAccess(KeyList key)
+    {
+        string name = OperationText.Quote(key.Name);
         foreach (var access in key.Accesses)
         {
-            if (WrongAccess(key, access, name) is { } wrong) return wrong;
+            var wrong = ReorderedAppends(key, access, name)
+                ?? IncompatibleOrder(key, access, name)
+                ?? FutureRead(key, access, name)
+                ?? IntermediateRead(key, access, name);
+            if (wrong is not null) return wrong;
         }
 
         return null;
     }
 
-    private TransactionAnomaly? WrongAccess(KeyList key, KeyAccess access, string name)
+    private TransactionAnomaly? ReorderedAppends(KeyList key, KeyAccess access, string name)
     {
-        int reader = access.Transaction;
         for (int i = 1; i < access.Appended.Count; i++)
         {
             var (first, second) = (access.Appended[i - 1], access.Appended[i]);
             if (key.Position(second) < key.Position(first))
             {
                 string wrong = $"T1 reads {second} in {name} before {first}, or without it, but T2 appended {first} first";
-                return Wrong(wrong, key.Reader, reader);
+                return Wrong(wrong, key.Reader, access.Transaction);
             }
         }
 
+        return null;
+    }
+
+    private TransactionAnomaly? IncompatibleOrder(KeyList key, KeyAccess access, string name)
+    {
         if (access.List is not { } list) return null;
         for (int i = 0; i < list.Count; i++)
         {
             if (list[i] == key.Longest[i]) continue;
             // The summary names both values, because the transactions show only the end of a long list.
             string wrong = $"T1 reads {list[i]} and T2 reads {key.Longest[i]} at place {i + 1} of {name}, although values are only added at the end";
-            return Wrong(wrong, reader, key.Reader);
+            return Wrong(wrong, access.Transaction, key.Reader);
         }
 
-        foreach (long own in access.Appended)
-        {
-            if (key.Position(own) < access.Foreign) return Wrong($"T1 reads {own} in {name} before it appends it", reader);
-        }
-
-        // The last value from another transaction must be the last one that it appended.
-        if (access.Foreign == 0 || key.Writer(list[access.Foreign - 1]) is not { } writer) return null;
-        var (seen, last) = (list[access.Foreign - 1], writer.Appended[^1]);
-        if (seen == last) return null;
-        return Wrong($"T1 reads only a part of what T2 appended to {name}: {seen} without {last}", reader, writer.Transaction);
+        return null;
     }
 
+    // A list that was read begins with the values of other transactions, of which there are access.Foreign.
+    private TransactionAnomaly? FutureRead(KeyList key, KeyAccess access, string name)
+    {
+        if (access.List is null) return null;
+        foreach (long value in access.Appended)
+        {
+            if (key.Position(value) < access.Foreign) return Wrong($"T1 reads {value} in {name} before it appends it", access.Transaction);
+        }
+
+        return null;
+    }
+
+    // The last value from another transaction must be the last one that it appended.
+    private TransactionAnomaly? IntermediateRead(KeyList key, KeyAccess access, string name)
+    {
+        if (access.List is not { } list || access.Foreign == 0) return null;
+        long seen = list[access.Foreign - 1];
+        if (key.Writer(seen) is not { } writer) return null;
+        long last = writer.Appended[^1];
+        if (seen == last) return null;
+        return Wrong($"T1 reads only a part of what T2 appended to {name}: {seen} without {last}", access.Transaction, writer.Transaction);
+    }
+
+    // The summary calls the given transactions T1 and T2.
     private TransactionAnomaly Wrong(string summary, params int[] transactions) =>
         new(summary, [.. transactions.Select(i => Transactions[i])], []);
 }

@@ -1,17 +1,19 @@
 namespace Labs.Checking.Transactions;
 
 /// <summary>The transactions that took effect, with an edge from each one to those that must come after it.</summary>
-/// <remarks>Extra points replace many edges at once, so that the size of the graph is linear in the history.</remarks>
+/// <remarks>The first vertices are the transactions, by their places in the history. <i>Auxiliary</i> vertices follow. Each replaces many
+/// edges at once, so that the size of the graph is linear in the history.</remarks>
 internal sealed class OrderGraph
 {
     private readonly ListHistory _lists;
     private readonly List<List<Edge>> _edges = [];
 
     /// <summary>Finds all edges that the reads and the times prove.</summary>
+    /// <param name="lists">A history without a <see cref="ListHistory.WrongRead"/>.</param>
     public OrderGraph(ListHistory lists)
     {
         _lists = lists;
-        foreach (var _ in lists.Transactions) AddPoint();
+        foreach (var _ in lists.Transactions) AddVertex();
         foreach (var key in lists.Keys) AddKey(key);
         AddTimes();
     }
@@ -61,7 +63,7 @@ internal sealed class OrderGraph
 
     private static KeyAccess Access(KeyList key, int transaction) => key.Accesses.First(access => access.Transaction == transaction);
 
-    private int AddPoint()
+    private int AddVertex()
     {
         _edges.Add([]);
         return _edges.Count - 1;
@@ -72,17 +74,24 @@ internal sealed class OrderGraph
         if (from != to) _edges[from].Add(new Edge(from, to, kind, key));
     }
 
+    // Adds Elle's three kinds of dependencies. The longest list that was read gives the order of the key's values.
     private void AddKey(KeyList key)
     {
         var longest = key.Longest;
         int Writer(int i) => key.Writer(longest[i])!.Transaction;
+
+        // Write-write: each value's writer comes before that of the next, and the last one before the appends that nobody has read.
         for (int i = 1; i < longest.Count; i++) Add(Writer(i - 1), Writer(i), OrderKind.AppendedBefore, key);
-        var unread = new UnreadAppends(key, _lists.Happened, AddPoint, (from, to) => Add(from, to));
+        var unread = new UnreadAppends(key, _lists.Happened, AddVertex, (from, to) => Add(from, to));
         if (longest.Count > 0) AddUnread(Writer(longest.Count - 1), OrderKind.AppendedBefore);
         foreach (var access in key.Accesses)
         {
             if (access.List is null) continue;
+
+            // Write-read: a reader comes after the writer of the last value that it read from others. Foreign counts those values.
             if (access.Foreign > 0) Add(Writer(access.Foreign - 1), access.Transaction, OrderKind.Read, key);
+
+            // Read-write: a reader comes before the next other writer, whose value it did not see.
             int next = access.Foreign;
             while (next < longest.Count && Writer(next) == access.Transaction) next++;
             if (next < longest.Count) Add(access.Transaction, Writer(next), OrderKind.NotRead, key);
@@ -91,33 +100,34 @@ internal sealed class OrderGraph
 
         void AddUnread(int from, OrderKind kind)
         {
-            foreach (int point in unread.PointsAfter(from)) Add(from, point, kind, key);
+            foreach (int vertex in unread.VerticesAfter(from)) Add(from, vertex, kind, key);
         }
     }
 
-    // One point for each time at which a transaction returned, each before the next.
+    // Adds a chain of auxiliary vertices, one for each time at which a transaction returned. A transaction comes before the vertex of its
+    // return, and after the last vertex whose time is before its call.
     private void AddTimes()
     {
         var transactions = _lists.Transactions;
         int[] happened = [.. Enumerable.Range(0, transactions.Count).Where(_lists.Happened)];
         long[] times = [.. happened.Select(i => transactions[i].Return).OfType<long>().Distinct().Order()];
         int first = _edges.Count;
-        foreach (long _ in times) AddPoint();
+        foreach (long _ in times) AddVertex();
         for (int i = 1; i < times.Length; i++) Add(first + i - 1, first + i);
         foreach (int i in happened)
         {
             if (transactions[i].Return is { } returned) Add(i, first + Array.BinarySearch(times, returned), OrderKind.Returned);
-            int later = Array.BinarySearch(times, transactions[i].Call);
-            int last = (later < 0 ? ~later : later) - 1;
-            if (last >= 0) Add(first + last, i);
+            int found = Array.BinarySearch(times, transactions[i].Call);
+            int timesBeforeCall = found < 0 ? ~found : found;
+            if (timesBeforeCall > 0) Add(first + timesBeforeCall - 1, i);
         }
     }
 }
 
-/// <summary>An edge from a transaction or point to one that must come later.</summary>
+/// <summary>An edge from a vertex to one that must come later.</summary>
 /// <param name="From">The first one's number.</param>
 /// <param name="To">The second one's number.</param>
-/// <param name="Kind">The reason. It has no meaning if the edge begins at a point.</param>
+/// <param name="Kind">The reason. It has no meaning if the edge begins at an auxiliary vertex.</param>
 /// <param name="Key">The key whose values prove the order; null if the times prove it.</param>
 internal sealed record Edge(int From, int To, OrderKind Kind, KeyList? Key);
 

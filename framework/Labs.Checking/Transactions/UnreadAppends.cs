@@ -1,23 +1,23 @@
 namespace Labs.Checking.Transactions;
 
 /// <summary>The transactions whose last append to a key was never read.</summary>
-/// <remarks>They come after all others that read the key. Two chains of points lead to all of them, one forwards and one backwards, so that
-/// one of them can skip itself.</remarks>
+/// <remarks>They come after all others that read the key. Two chains of auxiliary vertices lead to all of them, one forwards and one
+/// backwards, so that one of them can skip itself.</remarks>
 internal sealed class UnreadAppends
 {
     private readonly Dictionary<int, int> _places = [];
     private readonly int[] _up;
     private readonly int[] _down;
 
-    /// <summary>Creates the points of a key.</summary>
-    public UnreadAppends(KeyList key, Func<int, bool> happened, Func<int> addPoint, Action<int, int> add)
+    /// <summary>Creates the vertices of a key.</summary>
+    public UnreadAppends(KeyList key, Func<int, bool> happened, Func<int> addVertex, Action<int, int> add)
     {
         int[] writers = [.. key.Accesses
             .Where(access => happened(access.Transaction) && access.Appended.Count > 0 && key.Position(access.Appended[^1]) == int.MaxValue)
             .Select(access => access.Transaction)];
         foreach (var (i, writer) in writers.Index()) _places.Add(writer, i);
-        _up = [.. writers.Select(_ => addPoint())];
-        _down = [.. writers.Select(_ => addPoint())];
+        _up = [.. writers.Select(_ => addVertex())];
+        _down = [.. writers.Select(_ => addVertex())];
         for (int i = 0; i < writers.Length; i++)
         {
             add(_up[i], writers[i]);
@@ -28,8 +28,8 @@ internal sealed class UnreadAppends
         }
     }
 
-    /// <summary>Returns the points that lead to all of these transactions except the given one.</summary>
-    public IEnumerable<int> PointsAfter(int transaction)
+    /// <summary>Returns the vertices that lead to all of these transactions except the given one.</summary>
+    public IEnumerable<int> VerticesAfter(int transaction)
     {
         bool isOneOfThem = _places.TryGetValue(transaction, out int place);
         int next = isOneOfThem ? place + 1 : 0;

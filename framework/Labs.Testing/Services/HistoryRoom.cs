@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// costs more the larger the state is.</remarks>
 /// <param name="orders">The model's orders.</param>
 /// <param name="calls">The history.</param>
-internal sealed class HistoryRoom(ModelOrders orders, IReadOnlyList<ServiceCall> calls)
+internal sealed class HistoryRoom(CustomSearchModel orders, IReadOnlyList<ServiceCall> calls)
 {
     /// <summary>The number of states after which no operation is drawn. What follows stays far below the check's limit.</summary>
     public const long OrdersMax = 3000;
@@ -74,5 +74,6 @@ internal sealed class HistoryRoom(ModelOrders orders, IReadOnlyList<ServiceCall>
         (_ordersBound, _lettersBound) = count.GetValueOrDefault();
     }
 
-    private (long Configurations, long LettersAhead)? Count(long most) => orders.CountOrders([.. calls.Select(call => call.Entry)], most);
+    private (long Configurations, long LettersAhead)? Count(long most) =>
+        SearchCost.Estimate(orders, [.. calls.Select(call => call.Entry)], most);
 }

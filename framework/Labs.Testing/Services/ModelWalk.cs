@@ -37,7 +37,7 @@ internal static class ModelWalk
     public static IEnumerable<string> Warnings(Declaration service) =>
         OrdersOf(service).Equality.Warnings(service.Operations.Select(operation => (operation.Name, operation.ResultType)));
 
-    private static ModelOrders OrdersOf(Declaration service) => (ModelOrders)service.Model.Orders!;
+    private static CustomSearchModel OrdersOf(Declaration service) => (CustomSearchModel)service.Model.Orders!;
 
     private static List<Operation> Walk(Declaration service, Dice dice, ModelFacts facts)
     {

@@ -17,7 +17,7 @@ internal sealed class ServiceHistory
     public ServiceHistory(Declaration service)
     {
         (_service, _world, Known) = (service, service.Cluster.World, new KnownResults(service.Operations));
-        Room = new HistoryRoom((ModelOrders)service.Model.Orders!, _calls);
+        Room = new HistoryRoom((CustomSearchModel)service.Model.Orders!, _calls);
         _world.AtAnyEnd(Check);
     }
 

@@ -4,7 +4,6 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>Translates the values of one type from MessagePack to JSON and back. It runs none of a student's code.</summary>
-/// <param name="type">The type.</param>
 internal abstract class Translator(Type type)
 {
     // ImmutableArray is the only struct among the sequences, and its default counts as null.

@@ -7,7 +7,6 @@ internal sealed class RecordRules
     private readonly Action<string, object> _report;
 
     /// <summary>Checks a record, but not the types of its members.</summary>
-    /// <param name="record">The record.</param>
     /// <param name="report">Takes each problem, and the source of the member or type that has it.</param>
     public RecordRules(TypeView record, Action<string, object> report)
     {

@@ -129,7 +129,6 @@ internal abstract class MemberView(object source, string name)
 
 /// <summary>An instance field. If it holds the value of a property, it has that property's name.</summary>
 /// <param name="source">The object of reflection, or the symbol.</param>
-/// <param name="name">The name.</param>
 /// <param name="access">The keyword: public, internal, protected or private.</param>
 internal sealed class FieldView(object source, string name, string access) : MemberView(source, SourceNameOf(name))
 {
