@@ -38,7 +38,7 @@ public sealed class JsonLossAnalyzer : DiagnosticAnalyzer
     {
         var own = find(type).ToList();
         var ofUses =
-            from root in TypeArguments.ParametersIn(type).Any() ? uses.Close(type, call) : []
+            from root in TypeArguments.ParametersIn(type).Any() ? uses.Instantiations(type, call) : []
             from message in find(root.Type).Except(own, StringComparer.Ordinal)
             select (root.Place, message);
         return own.Select(message => (call.GetLocation(), message)).Concat(ofUses);

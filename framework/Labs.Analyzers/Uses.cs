@@ -34,7 +34,7 @@ internal sealed class Uses(Compilation compilation, CancellationToken cancel)
         : _models[node.SyntaxTree] = compilation.GetSemanticModel(node.SyntaxTree);
 
     /// <summary>Returns the types that a type stands for at run time, each with the place that gave its last type argument.</summary>
-    public IEnumerable<(ITypeSymbol Type, Location Place)> Close(ITypeSymbol type, SyntaxNode place)
+    public IEnumerable<(ITypeSymbol Type, Location Place)> Instantiations(ITypeSymbol type, SyntaxNode place)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         var waiting = new Queue<(ITypeSymbol Type, SyntaxNode Place, int Helpers)>([(type, place, 0)]);

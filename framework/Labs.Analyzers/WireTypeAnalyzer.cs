@@ -26,34 +26,30 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
     {
         var declared = new DeclaredTypes();
         var uses = new Uses(compilation, cancel);
-        var said = new HashSet<(string Problem, object Place)>();
-        var found = new List<Diagnostic>();
+        var problems = new Problems();
         var messages = new List<(TypeView Type, Location Use)>();
-        foreach (var (request, use) in Known(Requests(compilation, uses, declared, cancel)))
+
+        // Looking for a request's reply is a check, too: it reports a request that has no proper one.
+        foreach (var (request, use) in ViewsOf(Requests(compilation, uses, declared, cancel), declared))
         {
-            if (CheckOf(request, use).ReplyOf(request) is { } reply)
-                messages.AddRange([(request, use), .. Known([((ITypeSymbol)reply.Source, use)])]);
+            if (problems.CheckFor(request, use).ReplyOf(request) is { } reply)
+                messages.AddRange([(request, use), .. ViewsOf([((ITypeSymbol)reply.Source, use)], declared)]);
         }
 
-        messages.AddRange(Known(Arguments(uses, "Labs.Framework.IPersister")));
-        messages.AddRange(Known(Arguments(uses, "Labs.Framework.IFifoLinks")).SelectMany(WithKinds));
+        messages.AddRange(ViewsOf(TypesPassedTo(uses, "Labs.Framework.IPersister"), declared));
+        messages.AddRange(ViewsOf(TypesPassedTo(uses, "Labs.Framework.IFifoLinks"), declared).SelectMany(WithKinds));
         foreach (var (type, use) in FirstUses(messages))
-            CheckOf(type, use).Message(type);
-        foreach (var (type, use) in FirstUses(Known(Arguments(uses, "Labs.Framework.LabCodec"))))
-            CheckOf(type, use).Part(type);
-        return found;
+            problems.CheckFor(type, use).Message(type);
 
-        IEnumerable<(TypeView, Location)> Known(IEnumerable<(ITypeSymbol Type, Location Use)> roots) =>
-            roots.Where(root => !IsUnknown(root.Type)).Select(root => ((TypeView)new SymbolType(root.Type, declared), root.Use));
-
-        // A problem is reported once: at the member that has it, or else at the first use of the type.
-        TypeCheck CheckOf(TypeView type, Location use) => new((problem, path) =>
-        {
-            var place = path.Cast<ISymbol>().Select(PlaceOf).LastOrDefault(one => one is not null);
-            if (!path.OfType<IPropertySymbol>().Any(property => IsUnknown(property.Type)) && said.Add((problem, (object?)place ?? type)))
-                found.Add(Diagnostic.Create(Rules.UnsendableType, place ?? use, problem));
-        });
+        // LabCodec takes whatever can be a part of a message.
+        foreach (var (type, use) in FirstUses(ViewsOf(TypesPassedTo(uses, "Labs.Framework.LabCodec"), declared)))
+            problems.CheckFor(type, use).Part(type);
+        return problems.Diagnostics;
     }
+
+    // Wraps the types in the form that the codec's rules take, and leaves out those that the compiler doesn't know.
+    private static IEnumerable<(TypeView, Location)> ViewsOf(IEnumerable<(ITypeSymbol Type, Location Use)> roots, DeclaredTypes declared) =>
+        roots.Where(root => !IsUnknown(root.Type)).Select(root => ((TypeView)new SymbolType(root.Type, declared), root.Use));
 
     private static IEnumerable<(TypeView Type, Location Use)> FirstUses(IEnumerable<(TypeView Type, Location Use)> uses) =>
         uses.GroupBy(use => use.Type, (_, same) => same.First());
@@ -74,22 +70,23 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
             select (Type: (ITypeSymbol)type, Place: type.Locations[0]);
         var calls =
             from call in uses.OfGenericMethods("Labs.Framework.IPeer")
-            let request = FirstArgument(call.Name, uses.ModelOf(call.Name), cancel)
+            let request = RequestTypeIn(call.Name, uses.ModelOf(call.Name), cancel)
             where request is not null
-            from root in uses.Close(request, call.Name)
+            from root in uses.Instantiations(request, call.Name)
             select root;
         return declarations.Concat(calls)
             .Where(root => root.Type is INamedTypeSymbol { IsAbstract: false } && !declared.DerivedFrom(root.Type).Any())
-            .Concat(Arguments(uses, "Labs.Framework.INode", "Handle"));
+            .Concat(TypesPassedTo(uses, "Labs.Framework.INode", "Handle"));
     }
 
-    private static IEnumerable<(ITypeSymbol Type, Location Place)> Arguments(Uses uses, string owner, string? method = null) =>
+    // Finds the first type argument of each call of the owner's generic methods, such as State in persister.Save<State>(...).
+    private static IEnumerable<(ITypeSymbol Type, Location Place)> TypesPassedTo(Uses uses, string owner, string? method = null) =>
         from call in uses.OfGenericMethods(owner)
         where method is null || call.Method.Name == method
-        from root in uses.Close(call.Method.TypeArguments[0], call.Name)
+        from root in uses.Instantiations(call.Method.TypeArguments[0], call.Name)
         select root;
 
-    private static ITypeSymbol? FirstArgument(SimpleNameSyntax method, SemanticModel model, CancellationToken cancel)
+    private static ITypeSymbol? RequestTypeIn(SimpleNameSyntax method, SemanticModel model, CancellationToken cancel)
     {
         var call = method.Parent as InvocationExpressionSyntax ?? method.Parent?.Parent as InvocationExpressionSyntax;
         var argument = call?.ArgumentList.Arguments
@@ -104,7 +101,27 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
             ? null
             : member.Locations.FirstOrDefault(place => place.IsInSource);
 
-    // The compiler already reports a name that it doesn't know.
+    // The compiler already reports a name that it doesn't know. The depth only bounds the walk through nested type arguments.
     private static bool IsUnknown(ITypeSymbol type, int depth = 8) =>
         type.TypeKind == TypeKind.Error || (depth > 0 && TypeArguments.Of(type).Any(argument => IsUnknown(argument, depth - 1)));
+
+    /// <summary>Collects the warnings. A problem is reported once: at the member that has it, or else at the first use of the
+    /// type.</summary>
+    private sealed class Problems
+    {
+        private readonly HashSet<(string Problem, object Place)> _reported = [];
+
+        public List<Diagnostic> Diagnostics { get; } = [];
+
+        /// <summary>Returns the codec's rules, whose methods add each problem that they find to these warnings.</summary>
+        public TypeCheck CheckFor(TypeView type, Location use) => new((problem, path) =>
+        {
+            var memberPlace = path.Cast<ISymbol>().Select(PlaceOf).LastOrDefault(place => place is not null);
+            if (path.OfType<IPropertySymbol>().Any(property => IsUnknown(property.Type)))
+                return;
+            bool isNew = _reported.Add((problem, (object?)memberPlace ?? type));
+            if (isNew)
+                Diagnostics.Add(Diagnostic.Create(Rules.UnsendableType, memberPlace ?? use, problem));
+        });
+    }
 }

@@ -7,14 +7,18 @@ using Microsoft.CodeAnalysis.Text;
 namespace Labs.Analyzers;
 
 /// <summary>Gives the compiler the files of <c>my-tests</c>, with the meanings that <see cref="MyTestsNames"/> has chosen.</summary>
-/// <remarks>Plain tests need the student's classes, whose namespace encloses that of the tests. These classes would hide the suite's from a
-/// scenario, and C# has no references for single files.
-/// A generator can't change a file, so <c>Suites.targets</c> passes them as additional files. Errors, stack traces and
-/// breakpoints still refer to the student's own files. A file that another generator must see is also compiled as it is, so this one only
-/// checks it.</remarks>
+/// <remarks>
+/// <para>For example, the student and the suite both have a class <c>Cluster</c>. Plain tests need the student's classes, whose namespace
+/// encloses that of the tests. So the student's class would hide the suite's from a scenario, and C# has no references for single files.
+/// This generator therefore writes the suite's name in full there.</para>
+/// <para>A generator can't change a file, so <c>Suites.targets</c> passes them as additional files, and this one adds changed copies.
+/// Errors, stack traces and breakpoints still refer to the student's own files. A file that another generator must see is also compiled as
+/// it is, so this one only checks it.</para>
+/// </remarks>
 [Generator(LanguageNames.CSharp)]
 internal sealed class MyTestsGenerator : IIncrementalGenerator
 {
+    // The identifiers of the algorithms in #pragma checksum.
     private const string Sha1 = "ff1816ec-aa5e-4d10-87f7-6f4963833460";
     private const string Sha256 = "8829d00f-11b8-4213-878b-770e8597ac16";
 
@@ -26,24 +30,34 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
         context.RegisterSourceOutput(inputs, (output, input) => Write(output, input.Left.Left, input.Left.Right, input.Right));
     }
 
-    private static void Write(SourceProductionContext output, ImmutableArray<AdditionalText> files, Compilation rest, ParseOptions options)
+    // The given compilation has the files that are compiled as they are, and lacks those that this generator copies.
+    private static void Write(SourceProductionContext output, ImmutableArray<AdditionalText> files, Compilation given, ParseOptions options)
     {
-        if (files.IsEmpty || !MyTestsCode.IsIn(rest))
+        if (files.IsEmpty || !MyTestsCode.IsIn(given))
             return;
         var cancel = output.CancellationToken;
-        var compiled = rest.SyntaxTrees.Select(tree => tree.FilePath).ToImmutableHashSet(StringComparer.Ordinal);
-        var trees = files.Where(file => !compiled.Contains(file.Path)).Select(file => Parse(file, options, cancel)).ToList();
-        var code = new MyTestsCode(OwnCodec.Qualify(rest.AddSyntaxTrees(trees), trees, cancel), cancel);
-        var added = code.Compilation.SyntaxTrees.Skip(rest.SyntaxTrees.Count()).ToList();
+        var givenPaths = given.SyntaxTrees.Select(tree => tree.FilePath).ToImmutableHashSet(StringComparer.Ordinal);
+        var originals = files.Where(file => !givenPaths.Contains(file.Path)).Select(file => Parse(file, options, cancel)).ToList();
+        var code = new MyTestsCode(OwnCodec.Qualify(given.AddSyntaxTrees(originals), originals, cancel), cancel);
         var names = new MyTestsNames(code, cancel);
-        for (int i = 0; i < trees.Count; i++)
-            output.AddSource($"File{i}.cs", SourceText.From(HeadOf(trees[i], cancel) + names.TextOf(added[i]), Encoding.UTF8));
-        var unchangeable = rest.SyntaxTrees.SelectMany(names.QualifiedIn)
-            .Where(name => code.IsSimulated(name.Syntax))
-            .Select(name => name.Report(Rules.HiddenBesideGenerator, name.Syntax.GetLocation()));
-        foreach (var error in names.Conflicts().Concat(unchangeable).Concat(new UnseenNames(rest, code.Compilation, cancel).Errors()))
+
+        // OwnCodec may have replaced some of the added trees, but they keep their places after the given ones.
+        var added = code.Compilation.SyntaxTrees.Skip(given.SyntaxTrees.Count()).ToList();
+        for (int i = 0; i < originals.Count; i++)
+            output.AddSource($"File{i}.cs", SourceText.From(HeadOf(originals[i], cancel) + names.TextOf(added[i]), Encoding.UTF8));
+
+        var errors = names.Conflicts()
+            .Concat(ErrorsInUnchangeableFiles(given, code, names))
+            .Concat(new UnseenNames(given, code.Compilation, cancel).Errors());
+        foreach (var error in errors)
             output.ReportDiagnostic(error);
     }
+
+    // In a file that is compiled as it is, only the student can write a name in full.
+    private static IEnumerable<Diagnostic> ErrorsInUnchangeableFiles(Compilation given, MyTestsCode code, MyTestsNames names) =>
+        given.SyntaxTrees.SelectMany(names.QualifiedIn)
+            .Where(name => code.IsSimulated(name.Syntax))
+            .Select(name => name.Report(Rules.HiddenBesideGenerator, name.Syntax.GetLocation()));
 
     private static SyntaxTree Parse(AdditionalText file, ParseOptions options, CancellationToken cancel)
     {

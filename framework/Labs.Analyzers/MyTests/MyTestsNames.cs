@@ -6,54 +6,63 @@ using Microsoft.CodeAnalysis.Text;
 namespace Labs.Analyzers;
 
 /// <summary>Decides what a name in <c>my-tests</c> means if both the student and the lab have such a type.</summary>
-/// <remarks>A plain test means the student's type, and all other code the lab's. If the sources compile only with the same meaning
-/// everywhere, they get that one, because tests were written for releases that had these rules.</remarks>
+/// <remarks>
+/// <para>As written, such a name means the student's type. To mean the lab's, it is <i>qualified</i>: written in full. A <i>reading</i> is
+/// a choice of the uses to qualify.</para>
+/// <para>In the usual reading, a plain test means the student's type, and all other code the lab's. If that doesn't compile, two more are
+/// tried, which tests for older releases may need: the lab's type everywhere, and then the student's everywhere.</para>
+/// </remarks>
 internal sealed class MyTestsNames
 {
-    private readonly Compilation _written;
+    private readonly Compilation _asWritten;
     private readonly CancellationToken _cancel;
-    private readonly List<HiddenName> _hidden;
-    private readonly List<HiddenName> _qualified;
-    private readonly List<Diagnostic> _errors = [];
+
+    // All uses of names at which the student's type hides the lab's.
+    private readonly List<HiddenName> _clashes;
+    private readonly Reading _chosen;
 
     public MyTestsNames(MyTestsCode code, CancellationToken cancel)
     {
-        _written = code.Compilation;
+        _asWritten = code.Compilation;
         _cancel = cancel;
-        _hidden = [.. HiddenName.In(code, cancel)];
-        _qualified = [.. _hidden.Where(name => !code.IsOnlyForPlainTests(name.Syntax))];
-        if (_hidden.Count == 0)
-            return;
-
-        _errors = ErrorsWith(_qualified);
-        foreach (var other in (List<HiddenName>[])[_hidden, []])
-        {
-            if (_errors.Count == 0)
-                break;
-            var errors = ErrorsWith(other);
-            if (!PlacesOf(errors).IsProperSubsetOf(PlacesOf(_errors)))
-                continue;
-            _qualified = other;
-            _errors = errors;
-        }
+        _clashes = [.. HiddenName.In(code, cancel)];
+        _chosen = _clashes.Count == 0 ? new Reading(qualified: [], errors: []) : ChooseReading(code);
     }
 
     /// <summary>Returns the compilation in which each name has its meaning.</summary>
-    public Compilation Resolved() => With(_qualified);
+    public Compilation Resolved() => With(_chosen.Qualified);
 
     /// <summary>Returns the text of a file in which each name has its meaning.</summary>
-    public SourceText TextOf(SyntaxTree file) => TextOf(file, _qualified);
+    public SourceText TextOf(SyntaxTree file) => TextOf(file, _chosen.Qualified);
 
     /// <summary>Returns the names of a file that have their meaning only if they are written in full.</summary>
-    public IEnumerable<HiddenName> QualifiedIn(SyntaxTree file) => _qualified.Where(name => name.Syntax.SyntaxTree == file);
+    public IEnumerable<HiddenName> QualifiedIn(SyntaxTree file) => _chosen.Qualified.Where(name => name.Syntax.SyntaxTree == file);
 
     /// <summary>Returns an explanation for each name with two meanings that a compile error may be about.</summary>
     public IEnumerable<Diagnostic> Conflicts() =>
-        from uses in _hidden.GroupBy(name => name.Text, StringComparer.Ordinal)
-        let error = _errors.Find(error => Mentions(error, uses.Key) || uses.Any(name => IsInLineOf(error, name.Syntax)))
+        from uses in _clashes.GroupBy(name => name.Text, StringComparer.Ordinal)
+        let error = _chosen.Errors.Find(error => Mentions(error, uses.Key) || uses.Any(name => IsInLineOf(error, name.Syntax)))
         where error is not null
         let place = error.Location.GetLineSpan()
         select uses.First().Report(Rules.NameOfTwoTypes, Location.Create(place.Path, error.Location.SourceSpan, place.Span));
+
+    private Reading ChooseReading(MyTestsCode code)
+    {
+        var usual = Compile([.. _clashes.Where(name => !code.IsOnlyForPlainTests(name.Syntax))]);
+        var afterTryingLabs = KeepBetter(usual, otherQualified: _clashes);
+        return KeepBetter(afterTryingLabs, otherQualified: []);
+    }
+
+    // Another reading is better only if it removes an error, and adds none.
+    private Reading KeepBetter(Reading best, List<HiddenName> otherQualified)
+    {
+        if (best.Errors.Count == 0)
+            return best;
+        var other = Compile(otherQualified);
+        return PlacesOf(other.Errors).IsProperSubsetOf(PlacesOf(best.Errors)) ? other : best;
+    }
+
+    private Reading Compile(List<HiddenName> qualified) => new(qualified, ErrorsWith(qualified));
 
     private static bool Mentions(Diagnostic error, string name) =>
         Regex.IsMatch(error.GetMessage(CultureInfo.InvariantCulture), $@"\b{name}\b", RegexOptions.None, Regex.InfiniteMatchTimeout);
@@ -80,16 +89,25 @@ internal sealed class MyTestsNames
 
     private Compilation With(List<HiddenName> qualified)
     {
-        var compilation = _written;
+        var compilation = _asWritten;
         foreach (var file in qualified.Select(name => name.Syntax.SyntaxTree).Distinct())
             compilation = compilation.ReplaceSyntaxTree(file, file.WithChangedText(TextOf(file, qualified)));
         return compilation;
     }
 
-    // In a chain of extension methods, the last call becomes the outermost one.
+    // In a chain of extension methods, the last call becomes the outermost one: x.A().B() turns into B(A(x)). Both insert text at the same
+    // place, so the last name must come first.
     private SourceText TextOf(SyntaxTree file, List<HiddenName> qualified)
     {
         var lastFirst = qualified.Where(name => name.Syntax.SyntaxTree == file).Reverse();
         return file.GetText(_cancel).WithChanges(lastFirst.SelectMany(name => name.Qualify()).OrderBy(change => change.Span));
+    }
+
+    private sealed class Reading(List<HiddenName> qualified, List<Diagnostic> errors)
+    {
+        public List<HiddenName> Qualified => qualified;
+
+        /// <summary>The compile errors of the sources in this reading.</summary>
+        public List<Diagnostic> Errors => errors;
     }
 }

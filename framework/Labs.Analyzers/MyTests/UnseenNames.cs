@@ -6,7 +6,6 @@ namespace Labs.Analyzers;
 /// <summary>Finds what a source generator of .NET needs from the files that only <see cref="MyTestsGenerator"/> adds.</summary>
 /// <param name="seen">The compilation that all generators get.</param>
 /// <param name="whole">The same with all files of <c>my-tests</c>.</param>
-/// <param name="cancel">Cancels the work.</param>
 internal sealed class UnseenNames(Compilation seen, Compilation whole, CancellationToken cancel)
 {
     /// <summary>Returns an error for each such name.</summary>
