@@ -1,8 +1,6 @@
 namespace Labs.Reporting;
 
 /// <summary>The lines that a report has about a bug. They are safe to print, and all but the reason are indented.</summary>
-/// <param name="report">The report.</param>
-/// <param name="bug">The bug.</param>
 internal sealed class FailureText(StudentReport report, FailureGroup bug)
 {
     private const int OthersMax = 5;

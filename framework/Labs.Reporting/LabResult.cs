@@ -26,7 +26,7 @@ public sealed record LabResult
     /// <summary>The scenarios, in the lab's order.</summary>
     public required IReadOnlyList<TestResult> Tests { get; init; }
 
-    /// <summary>The elapsed time of the grading. Only this figure differs between two gradings.</summary>
+    /// <summary>The elapsed time of the grading. Unlike the verdicts, it differs between two gradings.</summary>
     public required TimeSpan WallTime { get; init; }
 
     /// <summary>The sandbox around the submission. It depends on the system.</summary>

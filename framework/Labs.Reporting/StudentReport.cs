@@ -2,6 +2,9 @@ namespace Labs.Reporting;
 
 /// <summary>A result as students see it, from which all report files are made. Its text is safe to print, and each score is between 0 and
 /// the scenario's points, so all files have the same points.</summary>
+/// <remarks>A hidden scenario is <i>concealed</i>, unless <see cref="ShowsHidden"/> is set: it appears only as <c>Hidden_scenario_1</c>
+/// with its points. <see cref="Result"/> still has everything, so a report file must take names and failures from <see cref="Tests"/> and
+/// <see cref="Bugs"/>.</remarks>
 /// <param name="Result">The result.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StudentReport(LabResult Result)
@@ -46,15 +49,12 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Returns a scenario's maximum points.</summary>
     public static int PointsOf(TestResult test) => Math.Max(0, test.Points);
 
-    /// <summary>Selects the pictures that the student may see.</summary>
-    /// <param name="pictures">The files, by the scenario's name.</param>
-    public IReadOnlyDictionary<string, string> Visible(IReadOnlyDictionary<string, string> pictures) => pictures
-        .Where(picture => ShowsSeeds && !Result.Tests.Any(test => test.Name == picture.Key && IsConcealed(test))).ToDictionary();
-
-    /// <summary>The bugs, in the order in which to fix them; null to list them by scenario and <see cref="CauseOf"/>.</summary>
+    /// <summary>The bugs as the grader has grouped them, in the order in which to fix them. Without it, the report groups them itself, by
+    /// <see cref="CauseOf"/>.</summary>
     internal IReadOnlyList<FailureGroup>? Order { get; init; }
 
-    /// <summary>The source of the words; null to show only the kinds and the reasons that the result stores.</summary>
+    /// <summary>The grader's explanations of failures. Without them, the report shows the kinds and reasons that the result
+    /// stores.</summary>
     internal IReportWords? Words { get; init; }
 
     /// <summary>The titles of the lab's parts, by their letters.</summary>
@@ -63,8 +63,51 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Whether the seeds come from a secret. They also do if they are not shown.</summary>
     internal bool HasSecretSeeds { get => field || !ShowsSeeds; init; }
 
+    // ---- What the student may see -----------------------------------------------------------------------------------------------
+
+    /// <summary>The scenarios, without those of an optional part that is not written yet. Of a concealed scenario, only the points and the
+    /// verdict remain.</summary>
+    internal IReadOnlyList<TestResult> Tests
+    {
+        get
+        {
+            int hidden = 0;
+            return [.. Result.Shown.Tests.Select(test => IsConcealed(test) ? OnlyPoints(test, ++hidden) : test)];
+        }
+    }
+
     /// <summary>The bugs that the student may see, in order.</summary>
     internal IEnumerable<FailureGroup> Bugs => (Order ?? ByCause()).Where(bug => !IsConcealed(bug.Test));
+
+    // Advice may quote a trial, so a concealed scenario gives none.
+    private IEnumerable<TestResult> UnconcealedTests => Result.Shown.Tests.Where(test => !IsConcealed(test));
+
+    /// <summary>Selects the pictures that the student may see.</summary>
+    /// <param name="pictures">The files, by the scenario's name.</param>
+    public IReadOnlyDictionary<string, string> Visible(IReadOnlyDictionary<string, string> pictures) => pictures
+        .Where(picture => ShowsSeeds && !Result.Tests.Any(test => test.Name == picture.Key && IsConcealed(test))).ToDictionary();
+
+    private bool IsConcealed(TestResult test) => test.IsHidden && !ShowsHidden;
+
+    // A submission controls the texts of its failures, and also its numbers of calls and events. So none of them is copied.
+    private static TestResult OnlyPoints(TestResult test, int number) => new()
+    {
+        Name = $"Hidden_scenario_{number}",
+        Part = test.Part,
+        IsHidden = true,
+        Points = test.Points,
+        Score = test.Score,
+        Verdict = test.Verdict,
+        Passed = 0,
+        Failed = 0,
+        Inconclusive = 0,
+        Failures = [],
+        VirtualTime = TimeSpan.Zero,
+        Rpcs = 0,
+        Events = 0,
+    };
+
+    // ---- Wording ----------------------------------------------------------------------------------------------------------------
 
     internal IReadOnlyList<PartResult> Parts =>
     [
@@ -77,36 +120,30 @@ public sealed record StudentReport(LabResult Result)
         .Select(lab => $"The scenarios ran on the model of {lab}, and not on your own {lab}.")
         .Concat(Result.Shown.Notes).Select(note => PlainText.Line(note));
 
-    /// <summary>The scenarios, without those of an optional part that is not written yet. All files use only these, so that none
-    /// can reveal a hidden scenario.</summary>
-    internal IReadOnlyList<TestResult> Tests
-    {
-        get
-        {
-            int hidden = 0;
-            return [.. Result.Shown.Tests.Select(test => IsConcealed(test) ? OnlyPoints(test, ++hidden) : test)];
-        }
-    }
-
     internal string Lab => PlainText.Line(Result.Lab);
 
+    /// <summary>The points for a title: those that count under the course's rules, with a remark on what the grade covers.</summary>
     internal string HeadlinePoints => PlainText.Line(FinalPoints ?? Points) + Coverage.RemarkOn(Result);
 
+    /// <summary>The sum of the scenarios, before the course's rules. It also says if the submission was not run.</summary>
     internal string Total => $"{Points}{Coverage.RemarkOn(Result)}{(Refusal is null ? "" : ": the submission was not run")}";
 
     private string Points => LabResult.DescribePoints(Score, MaxScore, Result.HiddenPoints);
 
     /// <summary>The seeds and versions that are needed to repeat the grade.</summary>
-    internal IEnumerable<(string Name, string Value)> Receipt =>
-    [
-        ("seedSet", Hex.Format(Result.BaseSeed)),
-        ("suiteHash", Result.SuiteHash),
-        ("framework", Result.Framework),
-        ("submissionHash", Result.SubmissionHash),
-        .. Result.CourseRelease is { } release ? [("courseRelease", PlainText.Line(release, most: 100))] : Array.Empty<(string, string)>(),
-        .. Result.HiddenPoints > 0 ? [("hiddenPoints", $"{Result.HiddenPoints}")] : Array.Empty<(string, string)>(),
-        .. Result.Coverage is { } coverage ? [("coverage", coverage.Name())] : Array.Empty<(string, string)>(),
-    ];
+    internal IEnumerable<(string Name, string Value)> Receipt
+    {
+        get
+        {
+            yield return ("seedSet", Hex.Format(Result.BaseSeed));
+            yield return ("suiteHash", Result.SuiteHash);
+            yield return ("framework", Result.Framework);
+            yield return ("submissionHash", Result.SubmissionHash);
+            if (Result.CourseRelease is { } release) yield return ("courseRelease", PlainText.Line(release, most: 100));
+            if (Result.HiddenPoints > 0) yield return ("hiddenPoints", $"{Result.HiddenPoints}");
+            if (Result.Coverage is { } coverage) yield return ("coverage", coverage.Name());
+        }
+    }
 
     internal string RefusalText => PlainText.Lines(Refusal ?? "", RefusalMax);
 
@@ -146,7 +183,7 @@ public sealed record StudentReport(LabResult Result)
 
     /// <summary>Returns the advice, each with the command that repeats its trial; null if its seed is secret.</summary>
     internal IEnumerable<(string[] Lines, string? Command)> AdviceTexts() =>
-        from advice in Words?.AdviceIn([.. Result.Shown.Tests.Where(test => !IsConcealed(test))]) ?? []
+        from advice in Words?.AdviceIn([.. UnconcealedTests]) ?? []
         select (advice.Lines.Select(SafeLine).ToArray(), ShowsSeeds ? Replay(advice.Scenario, advice.Seed) : null);
 
     /// <summary>Returns the command that repeats a failed trial in the student's repository.</summary>
@@ -164,33 +201,13 @@ public sealed record StudentReport(LabResult Result)
         ReplayCommand.For("replay", Result.Lab, scenario, seed, Result.Framework)
         + string.Concat(Result.Models.Select(lab => $" --with-model {lab}")));
 
-    private bool IsConcealed(TestResult test) => test.IsHidden && !ShowsHidden;
-
-    // A submission controls the texts of its failures, and also its numbers of calls and events. So none of them is copied.
-    private static TestResult OnlyPoints(TestResult test, int number) => new()
-    {
-        Name = $"Hidden_scenario_{number}",
-        Part = test.Part,
-        IsHidden = true,
-        Points = test.Points,
-        Score = test.Score,
-        Verdict = test.Verdict,
-        Passed = 0,
-        Failed = 0,
-        Inconclusive = 0,
-        Failures = [],
-        VirtualTime = TimeSpan.Zero,
-        Rpcs = 0,
-        Events = 0,
-    };
-
     private static IEnumerable<TrialFailure> OfEachKind(TestResult test) =>
         test.Failures.OrderBy(failure => failure.Evidence is null).DistinctBy(failure => failure.Kind);
 
     private IEnumerable<FailureGroup> ByCause() => Tests
         .SelectMany(OfEachKind, (test, failure) => (Test: test, Failure: failure))
-        .OrderBy(one => IsPassed(one.Test))
-        .GroupBy(one => CauseOf(one.Failure), (_, alike) => FailureGroup.Of(alike));
+        .OrderBy(found => IsPassed(found.Test))
+        .GroupBy(found => CauseOf(found.Failure), (_, alike) => FailureGroup.Of(alike));
 
     private static string Count(int trials) => trials == 1 ? "1 trial" : $"{trials} trials";
 }

@@ -44,7 +44,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
     /// <remarks>Any thread can call this method.</remarks>
     public void Wake() => Post(new Work(null, static _ => { }, null));
 
-    /// <summary>Ends the loop after the current turn, without the work that is still queued.</summary>
+    /// <summary>Ends the loop after the current round. Work that is queued for a later round never runs.</summary>
     public void Stop()
     {
         lock (_gate)

@@ -4,6 +4,13 @@ using System.Net.Sockets;
 namespace Labs.Runtime;
 
 /// <summary>The connections of a process.</summary>
+/// <remarks>
+/// <para>A request to another process takes that process's <see cref="Route"/>, which dials one <see cref="Connection"/>. A connection has
+/// two <see cref="Lane"/>s, for small and for large messages, and each lane has a <see cref="Backlog"/> for times when the other end is
+/// slow. The reply returns on the caller's connection. So two processes that call each other have two connections.</para>
+/// <para>Only the event loop's thread can use this class, except for <see cref="Add"/>, <see cref="Remove"/> and <see cref="Dispose"/>.
+/// New connections are accepted on other threads, and then handed to the loop.</para>
+/// </remarks>
 internal sealed class Network : IDisposable
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
@@ -11,11 +18,13 @@ internal sealed class Network : IDisposable
 
     private readonly NodeHost _host;
     private readonly Socket _listener;
-    private readonly Dictionary<int, Route> _routes = [];
-    private readonly HashSet<string> _cut = new(StringComparer.Ordinal);
-    private readonly List<Lane> _dirty = [];
-    private readonly HashSet<Connection> _connections = [];
+    private readonly Dictionary<int, Route> _routesByPort = [];
+    private readonly HashSet<string> _cutAddresses = new(StringComparer.Ordinal);
+    private readonly List<Lane> _lanesToFlush = [];
     private bool _isAccepting;
+
+    // The lock of _connections guards both of these.
+    private readonly HashSet<Connection> _connections = [];
     private bool _isClosed;
 
     public Network(NodeHost host)
@@ -43,17 +52,17 @@ internal sealed class Network : IDisposable
         _isAccepting = true;
     }
 
-    public bool IsCut(string address) => _cut.Contains(address);
+    public bool IsCut(string address) => _cutAddresses.Contains(address);
 
     /// <summary>Drops messages from and to a node.</summary>
     /// <remarks>Calls that wait for it end without a reply.</remarks>
     public void Cut(string address)
     {
-        if (_cut.Add(address) && _routes.TryGetValue(_host.Options.Ports[address], out var route))
+        if (_cutAddresses.Add(address) && _routesByPort.TryGetValue(_host.Options.Ports[address], out var route))
             route.Lose(address);
     }
 
-    public void Restore(string address) => _cut.Remove(address);
+    public void Restore(string address) => _cutAddresses.Remove(address);
 
     /// <summary>Sends a request.</summary>
     public void Send(Call call, string type, byte[] payload)
@@ -71,23 +80,22 @@ internal sealed class Network : IDisposable
             return;
         }
 
-        if (!_routes.TryGetValue(port, out var route))
-            _routes.Add(port, route = new Route(_host, port));
+        if (!_routesByPort.TryGetValue(port, out var route))
+            _routesByPort.Add(port, route = new Route(_host, port));
         route.Send(call, type, payload);
     }
 
-    /// <summary>Flushes a channel at the end of the round.</summary>
-    public void FlushLater(Lane lane) => _dirty.Add(lane);
+    /// <summary>Flushes a lane at the end of the round.</summary>
+    public void FlushLater(Lane lane) => _lanesToFlush.Add(lane);
 
     public void Flush()
     {
-        foreach (var lane in _dirty)
+        foreach (var lane in _lanesToFlush)
             lane.Flush();
-        _dirty.Clear();
+        _lanesToFlush.Clear();
     }
 
     /// <summary>Registers an open connection, so that it is closed when the nodes stop.</summary>
-    /// <remarks>Any thread can call this method.</remarks>
     public void Add(Connection connection)
     {
         lock (_connections)
@@ -103,7 +111,6 @@ internal sealed class Network : IDisposable
     }
 
     /// <summary>Forgets a connection that has ended.</summary>
-    /// <remarks>Any thread can call this method.</remarks>
     public void Remove(Connection connection)
     {
         lock (_connections)
@@ -124,6 +131,7 @@ internal sealed class Network : IDisposable
             connection.Close();
     }
 
+    // A request for a node that is not in this process, or has not run yet, is dropped like a lost message.
     private void Deliver(string target, Request request)
     {
         if (_host.FindLocal(target) is { } node)
@@ -174,7 +182,10 @@ internal sealed class Network : IDisposable
         Deliver(frame.Target, new Request(frame.Type, frame.Payload, reply =>
         {
             if (!IsCut(frame.Source))
-                connection.Send(new Frame(frame.Call, "", "", "", reply));
+                connection.Send(ReplyTo(frame, reply));
         }));
     }
+
+    // The number of the call is enough for the caller, so a reply names no nodes and no type.
+    private static Frame ReplyTo(Frame request, byte[] reply) => new(request.Call, "", "", "", reply);
 }

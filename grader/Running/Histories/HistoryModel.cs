@@ -22,7 +22,7 @@ internal abstract class HistoryModel(string name)
     /// <summary>Checks a history, and prints the verdict with the evidence.</summary>
     /// <param name="text">The file.</param>
     /// <param name="html">The HTML file for a picture of the history; null for none.</param>
-    /// <param name="timeLimit">The time after which the check gives up.</param>
+    /// <param name="timeLimit">The time after which a search for a legal order gives up. The other checks ignore it.</param>
     /// <param name="context">The command's context.</param>
     /// <returns>The exit status for the verdict.</returns>
     /// <exception cref="InputException">The file has an invalid line.</exception>

@@ -4,7 +4,17 @@ using Labs.Reporting;
 namespace Labs.Grader.Running;
 
 /// <summary>Parses the operation in a line of a history.</summary>
-/// <remarks>Fields may be left out if the meaning is clear.</remarks>
+/// <remarks>
+/// <para>Every line needs <c>client</c>, <c>op</c> and <c>call</c>. Without <c>return</c>, the operation never returned. Every write needs
+/// a <c>value</c>, and so does a read that returned, unless its result is <c>no-key</c>. The models differ as follows.</para>
+/// <list type="bullet">
+/// <item>A register needs no <c>key</c>, and its value may be null. A cas needs <c>expected</c>, and <c>ok</c> is false if it
+/// failed.</item>
+/// <item>Plain keys: a get of null means the empty text.</item>
+/// <item>Versioned keys: each put and each successful get needs a <c>version</c>. Only this model has a <c>result</c> other than ok.</item>
+/// <item>Sessions: each operation that returned needs its stamp, which is written as <c>version</c>. A value may be null.</item>
+/// </list>
+/// </remarks>
 internal sealed class OperationReader(ServiceModel model, HistoryLine line)
 {
     private static readonly Dictionary<string, OperationResult> Results = new()
@@ -26,8 +36,10 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
     public Operation Read()
     {
         var kind = Kind();
-        var result = Result(kind);
-        if (!HasReturned) result = OperationResult.Ok;
+
+        // The result's fields must be valid even if the operation never returned, and so has no result.
+        var writtenResult = Result(kind);
+        var result = HasReturned ? writtenResult : OperationResult.Ok;
         return new Operation(line.Required("client"), kind, Key(), line.Required("call"), line.Number("return"))
         {
             Value = Value(kind, result),
@@ -75,14 +87,15 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
 
     private long Version(OperationKind kind, OperationResult result)
     {
-        bool isRequired = (HasVersions && kind == OperationKind.Put)
-            || ((HasVersions || HasStamps) && HasReturned && result == OperationResult.Ok);
-        return isRequired ? line.Required("version") : 0;
+        bool isSentByClient = HasVersions && kind == OperationKind.Put;
+        bool isInAnswer = (HasVersions || HasStamps) && HasReturned && result == OperationResult.Ok;
+        return isSentByClient || isInAnswer ? line.Required("version") : 0;
     }
 
+    // Combines the fields "result" and "ok", either of which may be missing.
     private OperationResult Result(OperationKind kind)
     {
-        var named = Named();
+        var named = ResultField();
         if (line.Text("ok") is not "false") return named ?? OperationResult.Ok;
         if (named == OperationResult.Ok) throw new FormatException("ok is false, but the result is 'ok'; remove the wrong one");
         if (kind == OperationKind.Cas) return OperationResult.Refused;
@@ -93,7 +106,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
             : $"ok can't be false for a {Name(kind)}; remove the line if the operation certainly did not happen, or remove return if that is unknown");
     }
 
-    private OperationResult? Named()
+    private OperationResult? ResultField()
     {
         if (line.Text("result") is not { } name) return null;
         string shown = PlainText.Line(name, HistoryLine.ShownMax);

@@ -12,8 +12,6 @@ namespace Labs.Grader.Running;
 /// <remarks>Workers are killed and restarted at random moments.</remarks>
 internal sealed class JobRun : IDisposable
 {
-    private const int KeyLength = 32;
-
     // Without this limit, a job would never end if its tasks took longer than the workers live.
     private const int KillsPerWorkerMax = 3;
 
@@ -37,7 +35,6 @@ internal sealed class JobRun : IDisposable
 
     /// <summary>Starts the coordinator and the workers.</summary>
     /// <param name="suite">The lab's suite.</param>
-    /// <param name="submission">The submission.</param>
     /// <param name="folder">The folder that the workers share.</param>
     /// <param name="workers">The number of workers.</param>
     /// <param name="print">Receives messages about the run, one line at a time.</param>
@@ -46,7 +43,7 @@ internal sealed class JobRun : IDisposable
         _print = print;
         _addresses = [.. Enumerable.Range(0, workers).Select(JobDeployment.WorkerAddress), JobDeployment.CoordinatorAddress];
         var ports = _addresses.Zip(LoopbackPorts.Find(_addresses.Length)).ToDictionary();
-        _job = new NodeJob(suite, submission.Job.Images, ports, RandomNumberGenerator.GetBytes(KeyLength))
+        _job = new NodeJob(suite, submission.Job.Images, ports, RandomNumberGenerator.GetBytes(NodeJob.KeyLength))
         {
             Disk = folder.Path,
             Inputs = [.. folder.Inputs.Keys],
@@ -68,7 +65,6 @@ internal sealed class JobRun : IDisposable
     private NodeProcess Coordinator => _processes[^1];
 
     /// <summary>Runs until the job is finished and all workers have ended.</summary>
-    /// <param name="cancel">Cancels the run.</param>
     /// <returns>The reason for the failure; null on success.</returns>
     /// <exception cref="GraderException">The machine has ended a process.</exception>
     public string? Run(CancellationToken cancel)

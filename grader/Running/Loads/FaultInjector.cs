@@ -3,9 +3,10 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>Injects faults at random moments, and ends each after a while.</summary>
-/// <remarks>The next fault waits until the service has answered, to measure how long each fault stopped it. Servers may still be down or
-/// catching up at that time. A majority always keeps working, unless all servers are killed at once.</remarks>
-/// <param name="service">The service.</param>
+/// <remarks>The next fault waits until the service has answered, to measure how long each fault stopped it, and then for a random rest.
+/// Servers may still be down or catching up at that time, but <see cref="WorkingMin"/> of them keep working, unless all are killed at once.
+/// A service with a <see cref="Deployment.Recovery"/> is spared more: it has one fault at a time, it gets that time after each, and its
+/// servers are not killed together.</remarks>
 /// <param name="deployment">The faults that the service promises to survive.</param>
 /// <param name="kinds">The kinds of faults to inject, without <see cref="FaultKind.Members"/>.</param>
 /// <param name="record">The record of faults.</param>
@@ -13,17 +14,20 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
 {
     private const int KillsPerKillOfAll = 6;
 
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(1000);
-    private static readonly TimeSpan FaultMin = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan FaultMax = TimeSpan.FromMilliseconds(1500);
-    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(1000);
+    private static readonly TimeSpan FaultDurationMin = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan FaultDurationMax = TimeSpan.FromMilliseconds(1500);
+    private static readonly TimeSpan CrashCheckPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Random _random = new();
+
+    // The faults that have begun, by the times at which they end.
     private readonly PriorityQueue<InjectedFault, TimeSpan> _active = new();
     private readonly HashSet<int> _hit = [];
-    private TimeSpan _next;
-    private TimeSpan _nextCheck;
-    private bool _isAnswered;
+    private TimeSpan _nextCrashCheck;
+
+    // The time at which the next fault is due; null until the service has answered after the last one.
+    private TimeSpan? _restEnd;
 
     /// <summary>The servers that have a fault now.</summary>
     public IReadOnlySet<int> Hit => _hit;
@@ -32,39 +36,43 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
     public void Step()
     {
         var now = record.Elapsed;
-        if (_active.TryPeek(out var fault, out var end) && end <= now) End(_active.Dequeue());
+        if (_active.TryPeek(out _, out var end) && end <= now) End(_active.Dequeue());
         RestartFailed(now);
         if (kinds.Count == 0 || !record.IsAnswered) return;
-        if (!_isAnswered || (deployment.Recovery is not null && _hit.Count > 0))
-        {
-            _isAnswered = true;
-            _next = now + (deployment.Recovery ?? TimeSpan.Zero) + (_random.NextDouble() * PauseMax);
-        }
-        else if (_next <= now && Draw() is { } drawn)
-        {
+
+        // The time to recover begins only when no fault is left, so until then the rest starts again at each step.
+        bool mustStillRecover = NeedsRecovery && _hit.Count > 0;
+        if (_restEnd is null || mustStillRecover)
+            _restEnd = now + (deployment.Recovery ?? TimeSpan.Zero) + (_random.NextDouble() * RestMax);
+        else if (_restEnd <= now && Draw() is { } drawn)
             Begin(drawn);
+    }
+
+    private bool NeedsRecovery => deployment.Recovery is not null;
+
+    /// <summary>The number of members that must keep working: usually a majority.</summary>
+    private int WorkingMin
+    {
+        get
+        {
+            // A group of one or two has no majority to keep.
+            int members = service.Members.Count;
+            if (members < 3) return 0;
+            return NeedsRecovery ? 1 : (members / 2) + 1;
         }
     }
 
-    // The minimum number of working servers. A group of one or two has no majority to keep.
-    private int WorkingMin => (service.Members.Count, deployment.Recovery) switch
-    {
-        ( < 3, _) => 0,
-        (_, not null) => 1,
-        var (all, _) => (all / 2) + 1,
-    };
-
-    // Prefers the leader.
+    // Draws a fault, which hits a working leader at least half of the time. Returns null if that fault is not allowed now.
     private InjectedFault? Draw()
     {
         var kind = kinds[_random.Next(kinds.Count)];
         int[] working = [.. service.Working.Intersect(service.Members).Except(_hit)];
         int[] leaders = [.. service.Leaders.Intersect(working)];
-        bool isCut = _active.UnorderedItems.Any(active => active.Element.Kind == FaultKind.Cut);
+        bool hasActiveCut = _active.UnorderedItems.Any(active => active.Element.Kind == FaultKind.Cut);
         // This comes first, because a refused fault is drawn again at once. Otherwise each wait would end in a kill of all servers.
-        if (working.Length <= WorkingMin || (kind == FaultKind.Cut && isCut)) return null;
-        bool isAll = kind == FaultKind.Kill && deployment.Recovery is null && _random.Next(KillsPerKillOfAll) == 0;
-        if (isAll)
+        if (working.Length <= WorkingMin || (kind == FaultKind.Cut && hasActiveCut)) return null;
+        bool killsAll = kind == FaultKind.Kill && !NeedsRecovery && _random.Next(KillsPerKillOfAll) == 0;
+        if (killsAll)
             return new InjectedFault(kind, [.. service.Servers.Except(service.Down)], leaders.Length > 0, record.Elapsed) { HitAll = true };
         int[] from = leaders.Length > 0 && _random.Next(2) == 0 ? leaders : working;
         int server = from[_random.Next(from.Length)];
@@ -84,9 +92,9 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
         }
 
         _hit.UnionWith(fault.Servers);
-        _isAnswered = false;
-        record.Add(fault with { At = record.Elapsed });
-        _active.Enqueue(fault, record.Elapsed + FaultMin + (_random.NextDouble() * (FaultMax - FaultMin)));
+        _restEnd = null;
+        record.AddFault(fault with { At = record.Elapsed });
+        _active.Enqueue(fault, record.Elapsed + FaultDurationMin + (_random.NextDouble() * (FaultDurationMax - FaultDurationMin)));
     }
 
     private void Inject(InjectedFault fault)
@@ -106,8 +114,8 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
     // A server that crashed by itself restarts like one that was killed.
     private void RestartFailed(TimeSpan now)
     {
-        if (now < _nextCheck) return;
-        _nextCheck = now + CheckPeriod;
+        if (now < _nextCrashCheck) return;
+        _nextCrashCheck = now + CrashCheckPeriod;
         service.Restore(service.Down.Except(_hit));
     }
 }

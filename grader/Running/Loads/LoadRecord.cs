@@ -5,7 +5,8 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>Records the clients' operations during a load, and how long each fault stopped the service.</summary>
-/// <remarks>Recording starts with <see cref="Begin"/>. All members are thread-safe.</remarks>
+/// <remarks>Recording starts with <see cref="Begin"/>. Operations, faults and changes arrive on different threads, so a lock guards them.
+/// <see cref="Faults"/> and <see cref="Changes"/> are not copies, so they must not be read while others are being added.</remarks>
 /// <param name="file">The history's file.</param>
 /// <param name="model">The service's legal behaviour.</param>
 /// <param name="recovered">Called for each fault as soon as its <see cref="InjectedFault.Outage"/> is known.</param>
@@ -16,13 +17,11 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 
     private readonly Lock _lock = new();
     private readonly HistoryWriter _writer = new(file, model);
-    private readonly List<float> _latencies = [];
-    private readonly List<InjectedFault> _faults = [];
-    private readonly List<MemberChange> _changes = [];
+    private readonly List<float> _latenciesInMs = [];
+    private readonly OutageMeter _outages = new();
+
+    // The stopwatch's timestamp at Begin; 0 before. The times of the operations that arrive are such timestamps, too.
     private long _start;
-    private TimeSpan _lastReturn;
-    private int _answeredChanges;
-    private int _answeredFaults;
     private bool _isClosed;
 
     /// <summary>The time since the load began; zero before.</summary>
@@ -33,7 +32,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     {
         get
         {
-            lock (_lock) return _latencies.Count;
+            lock (_lock) return _latenciesInMs.Count;
         }
     }
 
@@ -48,42 +47,39 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     {
         get
         {
-            lock (_lock) return _answeredFaults == _faults.Count;
+            lock (_lock) return _outages.AreFaultsMeasured;
         }
     }
 
     /// <summary>The injected faults, in order.</summary>
-    public IReadOnlyList<InjectedFault> Faults => _faults;
+    public IReadOnlyList<InjectedFault> Faults => _outages.Faults;
 
     /// <summary>The changes of the members and of the leader, in order.</summary>
-    public IReadOnlyList<MemberChange> Changes => _changes;
+    public IReadOnlyList<MemberChange> Changes => _outages.Changes;
 
     /// <summary>Called for each change as soon as its <see cref="MemberChange.Outage"/> is known.</summary>
     public Action<MemberChange>? Changed { get; init; }
 
     /// <summary>The longest time in which no operation returned.</summary>
-    public TimeSpan LongestOutage { get; private set; }
+    public TimeSpan LongestOutage => _outages.LongestGap;
 
     /// <summary>Starts the recording.</summary>
     public void Begin() => _start = Stopwatch.GetTimestamp();
 
     /// <summary>Adds an operation to the history that has returned before the load, and doesn't count for its figures.</summary>
+    /// <remarks>It takes no lock, so it must be called before <see cref="Begin"/>.</remarks>
     public void AddBeforeStart(Operation operation) => Try(() => _writer.Write(operation with { Call = 0, Return = 0 }));
 
     /// <summary>Records a fault that was just injected.</summary>
-    public void Add(InjectedFault fault)
+    public void AddFault(InjectedFault fault)
     {
-        lock (_lock)
-        {
-            _faults.Add(fault);
-            foreach (var change in _changes.Skip(_answeredChanges)) change.HadFault = true;
-        }
+        lock (_lock) _outages.AddFault(fault);
     }
 
     /// <summary>Records a change that is about to begin.</summary>
-    public void Add(MemberChange change)
+    public void AddChange(MemberChange change)
     {
-        lock (_lock) _changes.Add(change);
+        lock (_lock) _outages.AddChange(change);
     }
 
     /// <summary>Records that the command of a change has ended.</summary>
@@ -93,7 +89,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     }
 
     /// <summary>Records operations in the order of their returns.</summary>
-    public void Add(IReadOnlyList<Operation> operations)
+    public void AddOperations(IReadOnlyList<Operation> operations)
     {
         lock (_lock)
         {
@@ -101,7 +97,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
             if (_isClosed || _start == 0 || Problem is not null) return;
             Try(() =>
             {
-                foreach (var operation in operations) Add(operation);
+                foreach (var operation in operations) WriteAndMeasure(operation);
             });
         }
     }
@@ -111,9 +107,10 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     {
         lock (_lock)
         {
-            if (_latencies.Count == 0) return TimeSpan.Zero;
-            _latencies.Sort();
-            return TimeSpan.FromMilliseconds(_latencies[(int)Math.Min(_latencies.Count - 1, (long)_latencies.Count * percent / 100)]);
+            if (_latenciesInMs.Count == 0) return TimeSpan.Zero;
+            _latenciesInMs.Sort();
+            int index = (int)Math.Min(_latenciesInMs.Count - 1, (long)_latenciesInMs.Count * percent / 100);
+            return TimeSpan.FromMilliseconds(_latenciesInMs[index]);
         }
     }
 
@@ -139,7 +136,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         }
     }
 
-    private void Add(Operation operation)
+    private void WriteAndMeasure(Operation operation)
     {
         _writer.Write(operation with
         {
@@ -152,32 +149,10 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
             return;
         }
 
-        _latencies.Add((float)Stopwatch.GetElapsedTime(operation.Call, returned).TotalMilliseconds);
-        AnswerFaults(Stopwatch.GetElapsedTime(_start, operation.Call), Stopwatch.GetElapsedTime(_start, returned));
-        MeasureOutages(Stopwatch.GetElapsedTime(_start, operation.Call), Stopwatch.GetElapsedTime(_start, returned));
-    }
-
-    // A service may answer for a while after a change has begun, so the first answer says nothing.
-    private void MeasureOutages(TimeSpan called, TimeSpan returned)
-    {
-        for (int i = _answeredChanges; i < _changes.Count; i++)
-            _changes[i].Outage = Max(_changes[i].Outage, returned - Max(_lastReturn, _changes[i].At));
-        for (; _answeredChanges < _changes.Count && called >= _changes[_answeredChanges].Until; _answeredChanges++)
-            Changed?.Invoke(_changes[_answeredChanges]);
-        LongestOutage = Max(LongestOutage, returned - _lastReturn);
-        _lastReturn = returned;
-    }
-
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    private void AnswerFaults(TimeSpan called, TimeSpan returned)
-    {
-        for (; _answeredFaults < _faults.Count && called >= _faults[_answeredFaults].At; _answeredFaults++)
-        {
-            var fault = _faults[_answeredFaults];
-            fault.Outage = returned - fault.At;
-            recovered(fault);
-        }
+        _latenciesInMs.Add((float)Stopwatch.GetElapsedTime(operation.Call, returned).TotalMilliseconds);
+        var (calledAt, returnedAt) = (Stopwatch.GetElapsedTime(_start, operation.Call), Stopwatch.GetElapsedTime(_start, returned));
+        _outages.MeasureFaults(calledAt, returnedAt, recovered);
+        _outages.MeasureGap(calledAt, returnedAt, Changed);
     }
 }
 

@@ -112,7 +112,7 @@ internal sealed class LoadRun(
 
     private void Receive(IReadOnlyList<Operation> operations, bool hasEnded)
     {
-        record.Add(operations);
+        record.AddOperations(operations);
         if (hasEnded) _ended.TrySetResult();
     }
 }

@@ -5,7 +5,6 @@ namespace Labs.Grader.Running;
 /// <summary>Adds and removes members and transfers the leadership at random moments, one change after the other.</summary>
 /// <remarks>The group has its first size or one member more. Other faults can begin during a change. A removed server keeps running, so the
 /// members must cope with its requests.</remarks>
-/// <param name="service">The service.</param>
 /// <param name="request">The number of servers and clients.</param>
 /// <param name="record">The record of changes.</param>
 internal sealed class MemberChanger(RunningService service, RunRequest request, LoadRecord record)
@@ -32,7 +31,7 @@ internal sealed class MemberChanger(RunningService service, RunRequest request, 
             {
                 HadFault = hit.Count > 0 || !record.IsAnswered,
             };
-            record.Add(begun);
+            record.AddChange(begun);
             // The load leaves out the last client.
             _running = (begun, service.Clients.CallAsync(new CommandCall(name, [], server), request.Clients));
         }

@@ -7,6 +7,8 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The process that runs all clients, so that a single clock measures all operations.</summary>
+/// <remarks>A load ends in steps. An order asks the clients to stop drawing operations. When the last one has finished, or the order's
+/// timeout has passed, all operations are reported, including the unfinished ones. After that, no operation is reported.</remarks>
 internal sealed class ClientSide
 {
     private static readonly TimeSpan ReportPeriod = 50.Milliseconds();
@@ -17,11 +19,12 @@ internal sealed class ClientSide
     private readonly Client[] _clients;
     private readonly Func<CommandCall, Task<CommandReply>>[] _commands;
 
-    // Used only by the clients' common thread.
-    private List<Operation> _ended = [];
-    private bool _isEnding;
-    private int _busy;
-    private bool _isOver;
+    // The clients' common thread uses these. The two exceptions are StartLoad, before the load runs, and ReportFailureAsync, after the
+    // host has failed.
+    private List<Operation> _unreported = [];
+    private bool _isAskedToStop;
+    private int _busyClients;
+    private bool _hasReportedEnd;
 
     /// <summary>Starts the clients.</summary>
     public ClientSide(NodeJob job, Deployment deployment, Subject subject, NodeHost host, ReportOutbox outbox)
@@ -35,11 +38,11 @@ internal sealed class ClientSide
         {
             if (id == 0) node.Every(ReportPeriod, Report);
             var perform = deployment.StartClient(subject, node, servers);
-            _clients[id] = new Client(id, node, deployment.Model, perform, operation => _ended.Add(operation));
+            _clients[id] = new Client(id, node, deployment.Model, perform, operation => _unreported.Add(operation));
             _commands[id] = deployment.StartCommands(subject, node, servers, perform);
             if (id == clients.Length - 1) outbox.Send(new NodeReport(IsReady: true));
         }))];
-        _ = EndAsync(host.Failure);
+        _ = ReportFailureAsync(host.Failure);
     }
 
     /// <summary>Returns the address of a client.</summary>
@@ -66,19 +69,25 @@ internal sealed class ClientSide
             }
             else if (order.Load is { } load)
             {
-                Func<Client, Task> send = _deployment is ServiceDeployment declared
-                    ? client => declared.LoadAsync(client.Node, client.DoAsync, load.Prefix, load.Gets, () => _isEnding)
-                    : new Workload(_deployment.Model, load, () => _isEnding).RunAsync;
-                _busy = load.Clients;
-                for (int id = 0; id < load.Clients; id++) Start(id, client => WorkAsync(client, send));
+                StartLoad(load);
             }
             else if (order.EndLoad is { } timeout)
             {
-                Start(0, client => EndLoadAsync(client, timeout));
+                Start(0, client => StopClientsAsync(client, timeout));
             }
         }
     }
 
+    private void StartLoad(LoadOrder load)
+    {
+        Func<Client, Task> send = _deployment is ServiceDeployment declared
+            ? client => declared.LoadAsync(client.Node, client.DoAsync, load.Prefix, load.Gets, () => _isAskedToStop)
+            : new Workload(_deployment.Model, load, () => _isAskedToStop).RunAsync;
+        _busyClients = load.Clients;
+        for (int id = 0; id < load.Clients; id++) Start(id, client => WorkAsync(client, send));
+    }
+
+    // Starts an activity on the clients' thread, and doesn't wait for it.
     private void Start(int id, Func<Client, Task> activity) => _ = _nodes[id].InvokeAsync(() =>
     {
         _clients[id].Node.Start(() => activity(_clients[id]));
@@ -88,39 +97,40 @@ internal sealed class ClientSide
     private async Task WorkAsync(Client client, Func<Client, Task> send)
     {
         await send(client);
-        if (--_busy == 0) EndLoad();
+        _busyClients--;
+        if (_busyClients == 0) ReportEndOfLoad();
     }
 
-    private async Task EndLoadAsync(Client client, TimeSpan timeout)
+    private async Task StopClientsAsync(Client client, TimeSpan timeout)
     {
-        _isEnding = true;
+        _isAskedToStop = true;
         await client.Node.Delay(timeout);
-        if (_busy > 0) EndLoad();
+        if (_busyClients > 0) ReportEndOfLoad();
     }
 
-    private void EndLoad()
+    private void ReportEndOfLoad()
     {
         ReportAll();
         // Operations that return later were already reported as unfinished.
-        _isOver = true;
+        _hasReportedEnd = true;
         _outbox.Send(new NodeReport(HasEndedLoad: true));
     }
 
     private void Report()
     {
-        if (_ended.Count == 0 || _isOver) return;
-        _outbox.Send(new NodeReport(Operations: _ended));
-        _ended = [];
+        if (_unreported.Count == 0 || _hasReportedEnd) return;
+        _outbox.Send(new NodeReport(Operations: _unreported));
+        _unreported = [];
     }
 
     /// <summary>Reports all operations, including unfinished ones, which may or may not have taken effect.</summary>
     private void ReportAll()
     {
-        _ended.AddRange(_clients.Select(client => client?.Current).OfType<Operation>());
+        _unreported.AddRange(_clients.Select(client => client?.Current).OfType<Operation>());
         Report();
     }
 
-    private async Task EndAsync(Task<NodeFailure> failing)
+    private async Task ReportFailureAsync(Task<NodeFailure> failing)
     {
         var failure = await failing;
         ReportAll();

@@ -11,6 +11,9 @@ namespace Labs.Grader.Running;
 internal sealed record NodeJob(
     SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyDictionary<string, int> Ports, byte[] Key)
 {
+    /// <summary>The number of bytes in the key that the processes of a run share.</summary>
+    public const int KeyLength = 32;
+
     /// <summary>The server's address; null for the clients' process.</summary>
     public string? Address { get; init; }
 

@@ -61,7 +61,8 @@ internal sealed partial class Prompt
         Change(CommandCall.Remove, "removes server N from the members; its process keeps running"),
     ];
 
-    private string Spares() => _request.Spares == 1 ? $"only {_request.Servers}" : $"{_request.Servers} to {_request.Machines - 1}";
+    private string Spares() =>
+        _request.Spares == 1 ? $"only {_request.Servers}" : $"{_request.Servers} to {_request.ServersAndSpares - 1}";
 
     private PromptCommand Change(string name, string help) => new($"{name} N", help, words =>
     {

@@ -7,7 +7,6 @@ namespace Labs.Grader.Running;
 /// <summary>A service to run, with its options.</summary>
 /// <param name="Suite">The lab's suite.</param>
 /// <param name="Deployment">The lab's description of its service.</param>
-/// <param name="Submission">The submission.</param>
 /// <param name="Servers">The number of servers.</param>
 /// <param name="Clients">The number of clients.</param>
 internal sealed record RunRequest(BuiltSuite Suite, Deployment Deployment, LoadedSubmission Submission, int Servers, int Clients)
@@ -16,7 +15,7 @@ internal sealed record RunRequest(BuiltSuite Suite, Deployment Deployment, Loade
     public int Spares { get; init; }
 
     /// <summary>The number of servers with the spares.</summary>
-    public int Machines => Servers + Spares;
+    public int ServersAndSpares => Servers + Spares;
 
     /// <summary>The way in which servers answer gets; null for the lab's usual one.</summary>
     public string? Reads { get; init; }

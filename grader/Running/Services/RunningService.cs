@@ -22,8 +22,6 @@ namespace Labs.Grader.Running;
 /// </remarks>
 internal sealed class RunningService : IRealServers, IDisposable
 {
-    private const int KeyLength = 32;
-
     private readonly ServiceMonitor _monitor;
     private readonly ServiceNetwork _network;
     private readonly RunRequest _request;
@@ -31,8 +29,10 @@ internal sealed class RunningService : IRealServers, IDisposable
     private readonly Action<string> _printLeader;
     private readonly NodeJob _job;
     private readonly string[] _addresses;
+
+    // Each server's process; null while it is down. The ServiceNetwork reads this same array.
     private readonly NodeProcess?[] _processes;
-    private readonly SortedSet<int> _used = [];
+    private readonly SortedSet<int> _everStarted = [];
     private ServerStatus? _lastLeader;
 
     /// <summary>Starts all processes and waits until they are ready.</summary>
@@ -41,7 +41,6 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <param name="print">Receives messages about the run, one line at a time.</param>
     /// <param name="printLeader">Called for each new leader.</param>
     /// <param name="ended">Called for finished operations, one call at a time. The second argument is whether the load has ended.</param>
-    /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="InputException">The submission can't run.</exception>
     public RunningService(
         RunRequest request,
@@ -53,7 +52,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     {
         (_request, _disks, _monitor, _printLeader) = (request, disks, new ServiceMonitor(print), printLeader);
         var deployment = request.Deployment;
-        _addresses = [.. Enumerable.Range(0, request.Machines).Select(Deployment.ServerAddress)];
+        _addresses = [.. Enumerable.Range(0, request.ServersAndSpares).Select(Deployment.ServerAddress)];
         _addresses = [.. _addresses, .. deployment.Coordinators.Select(name => $"{name}/0")];
         _processes = new NodeProcess?[_addresses.Length];
         _network = new ServiceNetwork(_addresses, _processes, _monitor);
@@ -64,7 +63,7 @@ internal sealed class RunningService : IRealServers, IDisposable
             request.Submission.Job.Suite,
             request.Submission.Job.Images,
             _addresses.Zip(ports).Concat(clients.Select(client => (client, ports[^1]))).ToDictionary(),
-            RandomNumberGenerator.GetBytes(KeyLength))
+            RandomNumberGenerator.GetBytes(NodeJob.KeyLength))
         {
             Options = new ServiceOptions(request.Servers, request.Reads),
         };
@@ -97,8 +96,8 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
     }
 
-    // A submission that can't add members doesn't see the spares.
-    private int Machines => Clients.Missing.ContainsKey(CommandCall.Add) ? _request.Servers : _request.Machines;
+    // The number of servers and usable spares. A submission that can't add members doesn't see the spares.
+    private int UsableServerCount => Clients.Missing.ContainsKey(CommandCall.Add) ? _request.Servers : _request.ServersAndSpares;
 
     /// <summary>The numbers of all servers, without the coordinator and the spares that have never run.</summary>
     public IReadOnlyList<int> Servers => ServersWith(_ => true);
@@ -134,8 +133,8 @@ internal sealed class RunningService : IRealServers, IDisposable
     {
         lock (_monitor.Gate)
         {
-            string[] members = Machines > _request.Servers ? [$"the members are {string.Join(", ", Members)}"] : [];
-            return [.. _used.Select(Describe), .. members];
+            string[] members = UsableServerCount > _request.Servers ? [$"the members are {string.Join(", ", Members)}"] : [];
+            return [.. _everStarted.Select(Describe), .. members];
         }
     }
 
@@ -147,16 +146,17 @@ internal sealed class RunningService : IRealServers, IDisposable
 
     /// <summary>Returns a server's name for messages.</summary>
     public string Name(int server) =>
-        server < _request.Machines ? $"server {server}" : _request.Deployment.Coordinators[server - _request.Machines];
+        IsCoordinator(server) ? _request.Deployment.Coordinators[server - FirstCoordinator] : $"server {server}";
 
     /// <summary>Finds a server by its number, or the coordinator by its name.</summary>
     /// <exception cref="InputException">There is no such server.</exception>
     public int Find(string name)
     {
         List<string> coordinators = [.. _request.Deployment.Coordinators];
-        if (coordinators.Contains(name)) return _request.Machines + coordinators.IndexOf(name);
-        if (int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out int server) && server < Machines) return server;
-        string all = Machines == 1 ? "there is only server 0" : $"servers are 0 to {Machines - 1}";
+        if (coordinators.Contains(name)) return FirstCoordinator + coordinators.IndexOf(name);
+        bool isNumber = int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out int server);
+        if (isNumber && server < UsableServerCount) return server;
+        string all = UsableServerCount == 1 ? "there is only server 0" : $"servers are 0 to {UsableServerCount - 1}";
         string coordinator = string.Concat(coordinators.Select(other => $", and there is {other}"));
         throw new InputException($"there is no server '{PlainText.Line(name)}'; {all}{coordinator}");
     }
@@ -171,9 +171,9 @@ internal sealed class RunningService : IRealServers, IDisposable
         NodeProcess[] killed;
         lock (_monitor.Gate)
         {
-            if (servers.Any(server => server >= _request.Machines))
+            if (servers.Any(IsCoordinator))
                 throw new InputException($"{Name(servers.Max())} can't be killed, because the service depends on it; pause it or cut its connections");
-            killed = [.. servers.Select(Up)];
+            killed = [.. servers.Select(ProcessOf)];
             foreach (int server in servers) _processes[server] = null;
             foreach (var process in killed) process.Kill();
         }
@@ -198,7 +198,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>Starts the spares that have never run.</summary>
     public void StartSpares()
     {
-        lock (_monitor.Gate) Start([.. Enumerable.Range(0, Machines).Except(_used)]);
+        lock (_monitor.Gate) Start([.. Enumerable.Range(0, UsableServerCount).Except(_everStarted)]);
     }
 
     /// <summary>Pauses servers, which don't notice it.</summary>
@@ -209,10 +209,10 @@ internal sealed class RunningService : IRealServers, IDisposable
         {
             foreach (int server in servers)
             {
-                if (Up(server).IsPaused) throw new InputException($"{Name(server)} is already paused");
+                if (ProcessOf(server).IsPaused) throw new InputException($"{Name(server)} is already paused");
             }
 
-            foreach (int server in servers) Up(server).Pause();
+            foreach (int server in servers) ProcessOf(server).Pause();
         }
     }
 
@@ -224,8 +224,8 @@ internal sealed class RunningService : IRealServers, IDisposable
         {
             foreach (int server in servers)
             {
-                if (!Up(server).IsPaused) throw new InputException($"{Name(server)} is not paused");
-                Up(server).Resume();
+                if (!ProcessOf(server).IsPaused) throw new InputException($"{Name(server)} is not paused");
+                ProcessOf(server).Resume();
             }
         }
     }
@@ -240,7 +240,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     public void Isolate(params IReadOnlyList<int> servers) => _network.Cut(
         from server in servers
         from other in Enumerable.Range(0, _processes.Length)
-        where other != server && (other < Machines || other >= _request.Machines)
+        where other != server && (other < UsableServerCount || IsCoordinator(other))
         select (server, other));
 
     /// <summary>Ends all network faults.</summary>
@@ -263,7 +263,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     public void EndFaults()
     {
         Heal();
-        lock (_monitor.Gate) Restore([.. _used]);
+        lock (_monitor.Gate) Restore([.. _everStarted]);
     }
 
     /// <inheritdoc/>
@@ -292,7 +292,7 @@ internal sealed class RunningService : IRealServers, IDisposable
             // A spare with a disk may have become a member in an earlier run.
             for (int i = 0; i < _processes.Length; i++)
             {
-                if (i < _request.Servers || i >= _request.Machines || _disks.Has(_addresses[i])) StartProcess(i);
+                if (!IsSpare(i) || _disks.Has(_addresses[i])) StartProcess(i);
             }
 
             Clients.Start();
@@ -310,12 +310,12 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
 
         bool All(Func<NodeProcess, bool> state) =>
-            _used.Select(server => _processes[server]).Append(Clients.Process).All(process => process is not null && state(process));
+            _everStarted.Select(server => _processes[server]).Append(Clients.Process).All(process => process is not null && state(process));
     }
 
     private void StartProcess(int server)
     {
-        _used.Add(server);
+        _everStarted.Add(server);
         string address = _addresses[server];
         var job = _job with { Address = address, Disk = _disks.Of(address), CutOff = _network.AddressesCutOff(server) };
         _processes[server] = new NodeProcess(job, (process, report) => Received(server, process, report));
@@ -354,12 +354,18 @@ internal sealed class RunningService : IRealServers, IDisposable
 
     // ---- States --------------------------------------------------------------------------------------------------------------
 
+    private int FirstCoordinator => _request.ServersAndSpares;
+
+    private bool IsCoordinator(int server) => server >= FirstCoordinator;
+
+    private bool IsSpare(int server) => server >= _request.Servers && !IsCoordinator(server);
+
     private int[] ServersWith(Func<NodeProcess?, bool> state)
     {
-        lock (_monitor.Gate) return [.. _used.Where(server => server < _request.Machines && state(_processes[server]))];
+        lock (_monitor.Gate) return [.. _everStarted.Where(server => !IsCoordinator(server) && state(_processes[server]))];
     }
 
-    private NodeProcess Up(int server) => _processes[server] ?? throw new InputException($"{Name(server)} is down");
+    private NodeProcess ProcessOf(int server) => _processes[server] ?? throw new InputException($"{Name(server)} is down");
 
     private string Describe(int server)
     {
@@ -372,8 +378,8 @@ internal sealed class RunningService : IRealServers, IDisposable
             _ => "is up",
         };
         // A removed server may never learn of its removal.
-        if (server < _request.Machines && !Members.Contains(server)) state += "; it is not a member";
-        var others = _used.Intersect(_network.CutOff(server)).Select(Name).ToList();
+        if (!IsCoordinator(server) && !Members.Contains(server)) state += "; it is not a member";
+        var others = _everStarted.Intersect(_network.CutOff(server)).Select(Name).ToList();
         return $"{Name(server)} {state}{(others.Count == 0 ? "" : $"; it is cut off from {string.Join(", ", others)}")}";
     }
 }

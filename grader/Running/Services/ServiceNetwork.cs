@@ -21,7 +21,6 @@ internal sealed class ServiceNetwork(IReadOnlyList<string> addresses, IReadOnlyL
 
     /// <summary>Drops all messages between the servers of each pair.</summary>
     /// <remarks>It waits until all servers have confirmed the cuts, so that no later message passes.</remarks>
-    /// <param name="pairs">The pairs.</param>
     /// <param name="endsOthers">Whether all other cuts end.</param>
     public void Cut(IEnumerable<(int One, int Other)> pairs, bool endsOthers = false)
     {

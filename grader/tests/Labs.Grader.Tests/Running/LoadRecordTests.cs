@@ -30,8 +30,8 @@ public sealed class LoadRecordTests
         record.Begin();
         Operation[] operations = [new(0, OperationKind.Get, "x", 1, 2) { Value = "" }];
 
-        record.Add(operations);
-        record.Add(operations);
+        record.AddOperations(operations);
+        record.AddOperations(operations);
 
         Assert.That(record.Problem, Is.EqualTo("the history can't be written: no space left"));
     }
@@ -44,11 +44,11 @@ public sealed class LoadRecordTests
         record.Begin();
         long start = Stopwatch.GetTimestamp();
         var change = new MemberChange("add", 3, HitLeader: false, TimeSpan.FromSeconds(9_000)) { Until = TimeSpan.FromSeconds(13_500) };
-        record.Add(change);
+        record.AddChange(change);
 
-        record.Add([Get(0, 8), Get(8, 10), Get(10, 13), Get(13, 14)]);
+        record.AddOperations([Get(0, 8), Get(8, 10), Get(10, 13), Get(13, 14)]);
         Assert.That(reported, Is.Empty);
-        record.Add([Get(14, 15), Get(15, 21)]);
+        record.AddOperations([Get(14, 15), Get(15, 21)]);
 
         Assert.That(reported, Has.Count.EqualTo(1));
         Assert.That(change.Outage.TotalSeconds, Is.EqualTo(3_000).Within(1));
