@@ -51,7 +51,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// <summary>The evidence that a report shows if it has room.</summary>
     public IEnumerable<Evidence> Shown => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
 
-    /// <summary>All evidence, with each folded call by itself.</summary>
+    /// <summary>All evidence, with the calls unfolded. Equal calls stay folded, and a very long list begins with a summary.</summary>
     public IEnumerable<Evidence> InFull => Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.InFull ?? [evidence]);
 
     /// <summary>The most relevant of the known causes; null if there is none.</summary>

@@ -58,11 +58,11 @@ internal enum FactKind
     /// <summary>A request that would have brought the failure's key or value, but never arrives.</summary>
     LostRequest,
 
-    /// <summary>The turn that has made a peer forget its first consent.</summary>
+    /// <summary>The turn that has made a peer forget its first vote.</summary>
     Reset,
 
-    /// <summary>A peer's consent in the round that led to the failure, although it knew better.</summary>
-    Consent,
+    /// <summary>A peer's vote in the round that led to the failure, although it knew better.</summary>
+    Vote,
 
     /// <summary>The line that has made the wrong result: a server's reply to a read, or else the method's return.</summary>
     Result,

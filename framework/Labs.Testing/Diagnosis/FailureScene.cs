@@ -8,7 +8,10 @@ namespace Labs.Testing;
 /// <see cref="Reply"/> is the <see cref="FocusEvent"/>. The get's return is the <see cref="FirstSymptom"/>. The check of the history, at
 /// the end of the run, is the <see cref="FailureEvent"/>.</para>
 /// <para>A stall has no wrong event. So its focus is the failure event, and it has no <see cref="OffendingEvent"/>, <see cref="Reply"/> or
-/// <see cref="Task"/>. <see cref="FailureShape"/> tells which members matter for the other shapes.</para>
+/// <see cref="WorkerTask"/>. <see cref="FailureShape"/> tells which members matter for the other shapes.</para>
+/// <para><see cref="Followed"/> is the widest of the three members that name a piece of work. If <see cref="Operation"/> is set, it is that
+/// operation; otherwise it is the <see cref="WorkerTask"/>, if there is one. In a stall, <see cref="WaitChain.Operation"/> is always
+/// followed, but it is the <see cref="Operation"/> only if a client has invoked it.</para>
 /// </remarks>
 internal sealed class FailureScene
 {
@@ -28,6 +31,7 @@ internal sealed class FailureScene
         Turns = new TurnIndex(Index, Fields);
         _check = new FailedCheck(run);
 
+        // IsStall, FailureEvent and Throw need only Run and _check, so they can be read from here on.
         if (IsStall)
         {
             Operation = chain?.Operation is { Begin.Event: EventKind.Invoke } ofClient ? ofClient : null;
@@ -38,9 +42,9 @@ internal sealed class FailureScene
         else
         {
             Operation = _check.WrongOperation;
-            Task = FailedOperation.CitedTask(Index, FailureEvent);
-            Followed = Operation ?? Task ?? FailedOperation.UpToException(Index, Throw) ?? WorkOverBudget();
-            OffendingEvent = Task?.End ?? _check.FindOffendingEvent();
+            WorkerTask = FailedOperation.CitedTask(Index, FailureEvent);
+            Followed = Operation ?? WorkerTask ?? FailedOperation.UpToException(Index, Throw) ?? WorkOverBudget();
+            OffendingEvent = WorkerTask?.End ?? _check.FindOffendingEvent();
             (Reply, FocusEvent, Nodes) = LookBackFrom(Operation?.End ?? OffendingEvent ?? FailureEvent, Operation);
         }
     }
@@ -61,7 +65,7 @@ internal sealed class FailureScene
     public FailureShape Shape => Run.Failure?.Kind switch
     {
         _ when IsStall => Demand is null ? FailureShape.Stall : FailureShape.UnmetDemand,
-        _ when IsJudged => Operation is null ? FailureShape.WrongState : FailureShape.WrongResult,
+        _ when IsFailedCheck => Operation is null ? FailureShape.WrongState : FailureShape.WrongResult,
         FailureKind.Budget => FailureShape.OverBudget,
         _ => FailureShape.FailedCode,
     };
@@ -70,7 +74,7 @@ internal sealed class FailureScene
     public bool IsStall => Run is { Failure.Kind: FailureKind.Liveness, Explanation: null } && _check.WrongOperation?.End is null;
 
     /// <summary>Whether a check has refused a result or a state, or has waited in vain.</summary>
-    public bool IsJudged => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
+    public bool IsFailedCheck => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
 
     /// <summary>The event in which the check has failed.</summary>
     public TraceEvent FailureEvent => _check.FailureEvent;
@@ -100,7 +104,7 @@ internal sealed class FailureScene
     public TracedOperation? Operation { get; }
 
     /// <summary>The worker's task that the check has cited; null if there is none.</summary>
-    public TracedOperation? Task { get; }
+    public TracedOperation? WorkerTask { get; }
 
     /// <summary>The work whose calls the report lists: that operation or task, a call of the scenario that doesn't return, or the work
     /// of a client that has thrown or has broken a budget. It is null if there is none.</summary>
@@ -141,6 +145,7 @@ internal sealed class FailureScene
     {
         var condition = Index.ConditionAt(node, FocusEvent.Id);
         int lastStep = StateOf(node).Moment;
+        // After a restart, the fields are the old ones until the new incarnation has made a step.
         bool isConstructed = lastStep >= 0 && Fields.Steps[lastStep].Incarnation >= (condition?.Start?.Incarnation ?? 0);
         return condition is { IsDown: false } && isConstructed && Fields.Nodes.Contains(node);
     }
@@ -183,14 +188,14 @@ internal sealed class FailureScene
         return (reply, focus, [.. causes.Prepend(focus).Where(TracedEvents.IsAtNode).Select(cause => cause.Node).Distinct()]);
     }
 
-    // The constructor calls this, so TrafficFinder.Example may use only the run, its index and the failure event.
     private TracedOperation? WorkOverBudget()
     {
         if (Run.Traffic is not null)
-            return FailedOperation.OfMessage(Index, TrafficFinder.Example(this));
+            return FailedOperation.OfMessage(Index, TrafficFinder.Example(Run, Index));
         return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.AwaitedJustBefore(Index, FailureEvent) : null;
     }
 
+    // The event at which the run went wrong; null if that is unknown. FirstSymptom would fall back on the failure event then.
     private TraceEvent? FirstWrongEvent()
     {
         if (Run.Failure is null or { Kind: FailureKind.Nondeterministic })
@@ -199,7 +204,7 @@ internal sealed class FailureScene
             return FirstSymptom;
         if (Operation is { IsWrong: true })
             return Operation.End;
-        // The check of a history doesn't always show its wrong answer, and a full trace may have dropped it.
+        // The check of a history doesn't always show its wrong answer, and a trace with gaps may have dropped it.
         bool isOfHistory = Run.Failure.Violation.Topic == ViolationTopic.Order || Index.Last(EventKind.Conflict) is not null;
         return isOfHistory ? null : FailureEvent;
     }

@@ -7,6 +7,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A cause has a kind that can explain this shape, lies in the failure's causal past, and is not a <see cref="Bystander"/>. For
 /// example, after a wrong result, the <see cref="Loss"/> of its key comes before the line that has made the <see cref="Result"/>.</para>
+/// <para>The order and the causes are decided separately. The <i>candidates</i> come first, even those that are no causes.</para>
 /// <para>A report marks the lead with <c>&gt;</c>. To let a new kind of row get that mark, give it its own <see cref="FactKind"/>, and add
 /// that to the list of each shape of failure that it can explain. Then run the benchmark <c>marks</c>. If the row points at the bug in
 /// fewer than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
@@ -22,15 +23,16 @@ internal static class Ranking
     private static readonly FactKind[] OfWrongResult =
         [Divergence, Loss, LostRequest, LastWrite, Undoing, AnswerSetter, LastSetter, Result];
     private static readonly FactKind[] OfWrongState =
-        [Divergence, Loss, Revival, Reset, Consent, Delivery, Undoing, LastSetter, FailingTurn];
+        [Divergence, Loss, Revival, Reset, Vote, Delivery, Undoing, LastSetter, FailingTurn];
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
 
     /// <summary>Returns the facts that say something, the most relevant one first. Equally relevant facts keep their order.</summary>
     public static List<Evidence> Order(FailureScene scene, IReadOnlyList<Evidence> facts)
     {
         var kinds = KindsThatExplain(scene);
+        // The row of a blank turn without a line would say only that the code has run.
         var informative = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
-        var weighed = IsExplainedByRestart(scene, informative) ? informative.ConvertAll(SetAsideIfGeneral) : informative;
+        var weighed = IsExplainedByRestart(scene, informative) ? informative.ConvertAll(SetAsideIfOtherOrFailingTurn) : informative;
         var judged = WithCauses(scene, weighed, kinds);
 
         // The facts that can explain the failure come first, in the order of their kinds. The others follow by relevance.
@@ -50,6 +52,7 @@ internal static class Ranking
         LastWrite or AnswerSetter => Trust.None,
         Wait when cause.Event.Variant == EventVariant.ForDelay => Trust.Line,
         // Code that waits for a reply or a task is usually right. The bug is in the code that should end the wait.
+        // An event that a protocol has declared is no such wait: it has made the demand.
         Wait when cause.Event.Variant != EventVariant.Declared => Trust.None,
         _ => Trust.Turn,
     };
@@ -69,10 +72,9 @@ internal static class Ranking
     private static bool IsExplainedByRestart(FailureScene scene, List<Evidence> facts) =>
         scene.FirstSymptom == scene.FailureEvent && facts.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start });
 
-    private static Evidence SetAsideIfGeneral(Evidence fact) =>
+    private static Evidence SetAsideIfOtherOrFailingTurn(Evidence fact) =>
         fact.Kind is Other or FailingTurn ? fact with { Relevance = Relevance.Aside } : fact;
 
-    // Sets IsCause of each fact.
     private static List<Evidence> WithCauses(FailureScene scene, List<Evidence> facts, FactKind[] kinds)
     {
         // No wait is a cause if the chain ends in a handler's plain answer. The run doesn't show whether that answer is wrong, or the
@@ -82,17 +84,18 @@ internal static class Ranking
         return facts.ConvertAll(fact => fact with { IsCause = !scene.MayBeFaultOfScenario && IsCause(fact) });
 
         bool IsCause(Evidence fact) =>
-            causalKinds.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
+            causalKinds.Contains(fact.Kind) && CanBeCause(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
     }
 
-    // Returns the facts of one kind that can lead. Of a chain of waits, that is only the last link, which is nearest to the bug.
+    // Returns the facts of one kind that go to the front. Of a chain of waits, that is only the last link that can be a cause, which is
+    // nearest to the bug. Earlier links stay behind, but may still be causes.
     private static IEnumerable<Evidence> CandidatesOf(FactKind kind, List<Evidence> facts)
     {
-        var found = facts.Where(fact => fact.Kind == kind && CanLead(fact));
+        var found = facts.Where(fact => fact.Kind == kind && CanBeCause(fact));
         return kind == Wait ? found.TakeLast(1) : found;
     }
 
-    private static bool CanLead(Evidence fact)
+    private static bool CanBeCause(Evidence fact)
     {
         // A link of a chain without a line is about the suite's own nodes and faults.
         bool isSuiteLink = fact is { Kind: Wait, Source: null };

@@ -170,7 +170,7 @@ internal sealed class ReportLayout(FailureReport report)
     // Returns the optional interface that the submission lacks, if it could explain this kind of failure.
     private string? MissingProbe()
     {
-        if (report.Diagnosis?.Scene is not { IsJudged: true, Run.Failure.Cause: null } scene)
+        if (report.Diagnosis?.Scene is not { IsFailedCheck: true, Run.Failure.Cause: null } scene)
             return null;
         var state = scene.Index.Events.SelectMany(happened => happened.State ?? []);
         return state.FirstOrDefault(value => value.Role == StateRole.MissingProbe)?.Name;

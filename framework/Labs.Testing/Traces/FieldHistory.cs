@@ -6,7 +6,8 @@ namespace Labs.Testing;
 /// <summary>The look-ups in a run's <see cref="FieldLog"/>, which records how the student's fields have changed.</summary>
 /// <remarks>A <i>path</i> stands for one value, such as <c>Store._table["k"].Version</c>, and is an index into <see cref="Paths"/>. A
 /// <i>step</i> is the changes that one node's code has made without a pause. A <i>moment</i> is an index into <see cref="Steps"/>, which
-/// has the steps of all nodes in order.</remarks>
+/// has the steps of all nodes in order. A step's <see cref="FieldStep.Applied"/> is no moment, but an index of the replicated
+/// log.</remarks>
 internal sealed class FieldHistory
 {
     /// <summary>The parent of all main objects.</summary>

@@ -73,7 +73,7 @@ public sealed class RunIndex
     /// <summary>Returns the last event of a kind; null if there is none.</summary>
     public TraceEvent? Last(EventKind kind) => Events.LastOrDefault(happened => happened.Event == kind);
 
-    /// <summary>Returns the call that an event belongs to; null if it belongs to none, or if the request was dropped.</summary>
+    /// <summary>Returns the call that an event belongs to; null if it belongs to none, or if the trace lacks the request.</summary>
     public TracedCall? CallOf(TraceEvent happened) => happened?.Peer is null ? null : _calls.GetValueOrDefault(happened.Call);
 
     /// <summary>Returns the event that led to another one; null if there is none.</summary>
@@ -131,7 +131,7 @@ public sealed class RunIndex
     /// <summary>Returns the events of an activity at a node, in order.</summary>
     internal IEnumerable<TraceEvent> ActivityOf(int activity, string node) => Activities[(node, activity)];
 
-    /// <summary>Whether a full trace has dropped events between two others.</summary>
+    /// <summary>Whether the trace has dropped events between two others.</summary>
     internal bool HasGapBetween(TraceEvent first, TraceEvent last) => Gaps.Exists(gap => gap.Id > first.Id && gap.Id < last.Id);
 
     private static bool IsPlain(TracedCall call) => call.Events.Select(happened => happened.Event).SequenceEqual(Answered);

@@ -129,7 +129,7 @@ internal sealed class ActionText(Wording words, Folding folding)
         string sent = actions[0].IsOfSuite
             ? $"calls {request} on {Targets(actions)}{times}"
             : $"sends {request} to {Targets(actions)}{times}";
-        var byFate = actions.GroupBy(folding.FateOf, (_, alike) => alike.ToList()).ToList();
+        var byFate = actions.GroupBy(folding.OutcomeKeyOf, (_, alike) => alike.ToList()).ToList();
         if (byFate.Count == 1)
         {
             string fate = actions[0].Fate == CallFate.None ? "" : $"; {Fate(actions)}";
@@ -164,7 +164,7 @@ internal sealed class ActionText(Wording words, Folding folding)
 
     private static string Replies(List<OperationAction> actions) => MessageSeries.Text(actions.Select(action => action.Reply!));
 
-    // Remembers the request for the next row, so each row calls it only once.
+    // Remembers the request, so that the next text can refer to it. The order of the calls therefore matters.
     private string WriteRequest(List<OperationAction> actions)
     {
         var first = actions[0].Event;

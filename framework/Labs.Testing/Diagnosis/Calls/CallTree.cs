@@ -17,6 +17,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
     private const int FoldsByFateMax = 6;
     private const int LastFoldsAlone = 3;
     private const int FoldsInStretchMin = 4;
+    private const int BroadcastFoldsMax = 2;
     private const int VerboseFoldsMax = 1000;
 
     private readonly OperationActions _actions = new(index);
@@ -34,9 +35,9 @@ internal sealed class CallTree(RunIndex index, Wording words)
         var text = new ActionText(words, _folding);
         List<Evidence> foldRows = [];
         List<Evidence> relatedRows = [];
-        foreach (var stretch in Stretches(folds))
+        foreach (var group in Groups(folds))
         {
-            if (stretch is [var fold])
+            if (group is [var fold])
             {
                 bool isLast = fold == folds[^1];
                 foldRows.Add(RowOf(fold));
@@ -44,8 +45,8 @@ internal sealed class CallTree(RunIndex index, Wording words)
                 continue;
             }
 
-            var summary = Summary([.. stretch.SelectMany(member => member.Actions)], depth);
-            foldRows.AddRange(stretch.Select(member => RowOf(member) with { CountedIn = summary }));
+            var summary = Summary([.. group.SelectMany(member => member.Actions)], depth);
+            foldRows.AddRange(group.Select(member => RowOf(member) with { CountedIn = summary }));
             // The next row must not refer to a request that may be left out.
             text.ForgetLastRequest();
         }
@@ -61,7 +62,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
         new ActionText(words, _folding).Of(new Fold([[.. calls.Select(_actions.OfCall)]]));
 
     /// <summary>Returns a value that is equal for calls that end alike.</summary>
-    public object FateOf(TracedCall call) => _folding.FateOf(_actions.OfCall(call));
+    public object OutcomeKeyOf(TracedCall call) => _folding.OutcomeKeyOf(_actions.OfCall(call));
 
     private static Evidence AsBackground(Evidence row) =>
         row with { Relevance = Relevance.Background, CountedIn = row.CountedIn is { } summary ? AsBackground(summary) : null };
@@ -76,13 +77,14 @@ internal sealed class CallTree(RunIndex index, Wording words)
         return byType.Count < byFate.Count ? byType : byFate;
     }
 
+    // Cuts the folds into groups, each of which is a stretch or a single fold that stands alone.
     // The first fold, the first doubtful one, the longest one and the last ones stand alone. The folds between two of these form one
     // stretch if they are many, and otherwise stand alone, too. So ten folds may be cut into 1, 6, 1, 1 and 1.
-    private static List<Fold[]> Stretches(List<Fold> folds)
+    private static List<Fold[]> Groups(List<Fold> folds)
     {
         var doubtful = folds.Find(fold => fold.Actions.Exists(action => action.IsDoubtful));
         var longest = folds.MaxBy(fold => fold.Actions.Count);
-        List<Fold[]> stretches = [];
+        List<Fold[]> groups = [];
         List<Fold> between = [];
         foreach (var (i, fold) in folds.Index())
         {
@@ -93,12 +95,15 @@ internal sealed class CallTree(RunIndex index, Wording words)
                 continue;
             }
 
-            stretches.AddRange(between.Chunk(between.Count < FoldsInStretchMin ? 1 : between.Count));
+            if (between.Count >= FoldsInStretchMin)
+                groups.Add([.. between]);
+            else
+                groups.AddRange(between.Select(single => new[] { single }));
             between.Clear();
-            stretches.Add([fold]);
+            groups.Add([fold]);
         }
 
-        return stretches;
+        return groups;
     }
 
     private IEnumerable<Evidence> VerboseRows(List<OperationAction> actions, int depth)
@@ -111,6 +116,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
             yield return AtDepth(text.Of(fold), depth);
     }
 
+    // Marks the row of a handler's action as such. It becomes a circumstance, so it is never a cause.
     private static Evidence AtDepth(Evidence row, int depth) =>
         depth == 0 ? row : row with { Text = $"in its handler, {row.Text}", Depth = depth, Kind = FactKind.Circumstance };
 
@@ -126,11 +132,11 @@ internal sealed class CallTree(RunIndex index, Wording words)
         return isCurrent ? rows : rows.Select(AsBackground);
     }
 
-    // One call of a round to several peers says nothing about the others, so rounds that give many folds are only counted.
+    // One call of a broadcast says nothing about the others, so broadcasts that give many folds are only counted.
     private List<Evidence> RowsOfServer(List<OperationAction> actions, int depth)
     {
-        bool hasRounds = actions.DistinctBy(action => (action.Event.At, action.Event.Type)).Count() < actions.Count;
-        if (!hasRounds || _folding.ByFate(actions).Count <= 2)
+        bool hasBroadcasts = actions.DistinctBy(action => (action.Event.At, action.Event.Type)).Count() < actions.Count;
+        if (!hasBroadcasts || _folding.ByFate(actions).Count <= BroadcastFoldsMax)
             return Rows(actions, depth);
         return [AsBackground(Summary(actions, depth))];
     }

@@ -14,16 +14,16 @@ internal sealed class Folding
 
     /// <summary>Joins the actions with the same request, target and reply. Only their times are left out.</summary>
     public List<Fold> Exactly(IEnumerable<OperationAction> actions) =>
-        Of(actions, action => (FateOf(action), action.Event.Peer ?? action.Event.Text, action.Event.Content, action.Reply?.Content));
+        Of(actions, action => (OutcomeKeyOf(action), action.Event.Peer ?? action.Event.Text, action.Event.Content, action.Reply?.Content));
 
     /// <summary>Joins the actions with the same type of request, and the same fate.</summary>
-    public List<Fold> ByFate(IEnumerable<OperationAction> actions) => Of(actions, FateOf);
+    public List<Fold> ByFate(IEnumerable<OperationAction> actions) => Of(actions, OutcomeKeyOf);
 
     /// <summary>Joins the actions with the same type of request.</summary>
     public List<Fold> ByType(IEnumerable<OperationAction> actions) => Of(actions, TypeOf);
 
     /// <summary>Returns a value that is equal for actions that end alike. Their replies have one line and one form.</summary>
-    public object FateOf(OperationAction action)
+    public object OutcomeKeyOf(OperationAction action)
     {
         string form = FormOf((action.SuiteResult ?? action.Reply)?.Value);
         return (TypeOf(action), action.Fate, action.SuiteResult?.Type, action.Reply?.Source, action.Reply?.Caller, form);

@@ -22,7 +22,7 @@ internal sealed class OperationActions(RunIndex index)
         return FromEvents([.. effects.Where(effect => effect.Node == operation.Begin.Node)], operation.End, keepsCallsToPeers: false);
     }
 
-    /// <summary>Lists the actions that the handlers of a call have made before they replied.</summary>
+    /// <summary>Lists the actions that the handlers of a call have made up to and including the instant of their reply.</summary>
     public IEnumerable<OperationAction> OfHandlers(TracedCall call) =>
         call.Events.Where(arrival => arrival.Event == EventKind.Receive).SelectMany(OfHandler);
 

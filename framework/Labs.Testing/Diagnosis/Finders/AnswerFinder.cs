@@ -18,7 +18,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         // The chain of a stall already lists the calls of its operation.
         if (scene.Followed is not { } operation || operation == scene.Chain?.Operation)
             return [];
-        bool hasWrongResult = scene.IsJudged && scene.Operation?.End is not null;
+        bool hasWrongResult = scene.IsFailedCheck && scene.Operation?.End is not null;
         if (!hasWrongResult)
             return [.. Title(operation), .. _tree.Rows(_actions.Of(operation))];
 

@@ -53,7 +53,8 @@ internal static class ClockFinder
         return rows;
     }
 
-    /// <summary>Finds the drift of a failing node's clock. It matters in comparison, so the row has those of its group, too.</summary>
+    /// <summary>Finds the drifts of the clocks in the failing nodes' groups. The row is about a failing node if one of them
+    /// drifts.</summary>
     public static IEnumerable<Evidence> Drift(FailureScene scene)
     {
         var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);

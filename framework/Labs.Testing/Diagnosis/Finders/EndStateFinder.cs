@@ -116,7 +116,7 @@ internal sealed class EndStateFinder(FailureScene scene)
     // Returns how far the sizes of a value on two servers are apart; 0 if one of them has no size.
     private decimal Distance(NodeState one, NodeState other, int path) => Math.Abs((SizeOf(one, path) - SizeOf(other, path)) ?? 0);
 
-    // Returns a number, or the length of a list or table that both servers use; null for other values.
+    // Returns a number, or the length of a list or table; null for other values, and for an empty collection.
     private decimal? SizeOf(NodeState state, int path)
     {
         int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && !state.IsMember(item));

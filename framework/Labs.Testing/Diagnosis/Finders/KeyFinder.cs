@@ -9,6 +9,8 @@ namespace Labs.Testing;
 /// <para>If the check has marked a transaction, the rows tell what became of its write. Otherwise they tell the execution of a refused put,
 /// a loss, a lost request, the last change, and how the servers disagree. <see cref="KeyHistory"/> has the changes, and judges
 /// losses.</para>
+/// <para>A <i>transaction</i> is an operation on several keys. A check <i>marks</i> it with a <see cref="TracedOperation.Conflict"/>, which
+/// names the key and the value that it has written there.</para>
 /// </remarks>
 internal sealed class KeyFinder
 {
@@ -35,7 +37,7 @@ internal sealed class KeyFinder
 
     public IEnumerable<Evidence> Find()
     {
-        if (_scene.IsStall || !_scene.IsJudged || !_fields.IsWhole || _entries.Count == 0)
+        if (_scene.IsStall || !_scene.IsFailedCheck || !_fields.IsWhole || _entries.Count == 0)
             return [];
         var execution = ExecutionOfRefusedPut();
         var history = new KeyHistory(_scene, _entries, upTo: _scene.FocusEvent);
@@ -58,15 +60,16 @@ internal sealed class KeyFinder
         return store is null ? [] : [RowOf(store, history)];
     }
 
-    // What became of the value that a marked transaction has written. The mark of a transaction has that value, but no kind.
+    // What became of the value that a marked transaction has written.
     private IEnumerable<Evidence> FateOfMarkedWrite(TracedOperation transaction, KeyHistory history)
     {
-        if (transaction.Conflict?.Operation is not { Kind: null, Value: { } value })
+        if (MarkedValueOf(transaction) is not { } value)
             yield break;
         string server = history.AnswererOrLastWriter;
         if (history.LastLoss() is { } loss && TracedEvents.AreInSameGroup(loss.Node, server) && loss.Step.Event > transaction.End?.Id)
             yield return RowOf(loss, history) with { Kind = FactKind.Loss };
 
+        // The first trail leaves out restarts, which can drop the value, too. The second has all changes, but only of one server.
         var trail = new WriteTrail(_fields, history.OncePerCommand(), transaction.Begin, value);
         var withRestarts = new WriteTrail(_fields, history.Changes.FindAll(change => change.Node == server), transaction.Begin, value);
         // A server that drops a value may only obey a wrong decision, so this is not known to be the bug.
@@ -76,6 +79,10 @@ internal sealed class KeyFinder
         foreach (var change in trail.FindStore() is { } store ? [store] : trail.FirstAndLastChanges())
             yield return RowOf(change, history);
     }
+
+    // Only the mark of a transaction has a value but no kind, so this is null for all other operations.
+    private static string? MarkedValueOf(TracedOperation operation) =>
+        operation.Conflict?.Operation is { Kind: null } mark ? mark.Value : null;
 
     private IEnumerable<Evidence> LastChanges(KeyHistory history, bool isExecutionShown)
     {
@@ -88,6 +95,7 @@ internal sealed class KeyFinder
         var lastOfAnswerer = history.Changes.FindLast(change => change.Node == history.Answerer && !change.IsRestartOfMachine);
         var last = history.OriginOf(lastOfAnswerer ?? loss ?? history.Changes[^1]);
         var disagreement = Disagreement(history);
+        // The last change can be a cause if it is the only clue. Otherwise it is background at most, or has its row as the loss already.
         // The result of a write is often wrong although all servers are right, so their values say less about it.
         bool isOnlyClue = !Failing.IsWrite && loss is null && disagreement is null;
         bool isShownAsLoss = loss is not null && loss.Command == last.Command;
@@ -99,7 +107,8 @@ internal sealed class KeyFinder
             yield return disagreement with { Relevance = Failing.IsWrite ? Relevance.Aside : Relevance.Background };
     }
 
-    // An operation can be wrong because it has returned at all. It then has no result, or it has read the value that was last written.
+    // An operation can be wrong because it has returned at all. It then has no result, or it has read the value that was last written. For
+    // example, a server that is cut off from the majority answers a get, although it should let it wait.
     private bool IsWrongOnlyByReturning()
     {
         if (Failing.IsRead)

@@ -19,13 +19,14 @@ internal sealed class MachineLife
         {
             var step = fields.Steps[stepIndex];
             List<int> changed = [.. step.Changes.Keys.Where(compared.Contains)];
+            // The hash is the XOR of all values, so a step replaces only those that it changes.
             hash ^= HashOf(fields.Before(stepIndex), changed) ^ HashOf(fields.After(stepIndex), changed);
             var previous = States.LastOrDefault();
             if (previous?.Index == step.Applied && changed.Count == 0)
                 continue;
-            bool isLate = previous?.Index == step.Applied && step.Applied > 0;
-            IsQueued |= isLate && previous!.IsChange;
-            IsDelayed |= isLate && previous!.At < step.At;
+            bool isAtSameIndex = previous?.Index == step.Applied && step.Applied > 0;
+            IsQueued |= isAtSameIndex && previous!.IsChange;
+            IsDelayed |= isAtSameIndex && previous!.At < step.At;
             bool isChange = changed.Count > 0 && !step.IsStart;
             States.Add(new MachineState(this, stepIndex, step.At, step.Applied, hash) { IsChange = isChange });
             _lastStepIndexes[hash] = stepIndex;
@@ -70,6 +71,7 @@ internal sealed class MachineLife
 }
 
 /// <summary>The state of a machine from one step on.</summary>
+/// <param name="Index">The index of the log that the suite has last passed to the machine; 0 if there is none.</param>
 internal sealed record MachineState(MachineLife Life, int StepIndex, TimeSpan At, int Index, ulong Hash)
 {
     /// <summary>Whether its fields differ from those of the state before it.</summary>

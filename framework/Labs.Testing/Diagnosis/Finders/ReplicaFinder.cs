@@ -12,7 +12,7 @@ internal sealed class ReplicaFinder(FailureScene scene)
     /// <summary>Finds the first difference. It may be harmless, such as a counter, so the first one in other fields follows.</summary>
     public IEnumerable<Evidence> Find()
     {
-        if (!scene.IsJudged)
+        if (!scene.IsFailedCheck)
             yield break;
         List<int> fields = [.. _fields.Fields.Where(IsReplicated)];
         for (int count = 0; count < FactsMax && fields.Count > 0; count++)

@@ -20,7 +20,7 @@ internal sealed class RoundFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        if (!scene.IsJudged || scene.Operation is not null || scene.OffendingEvent is not { } offending)
+        if (!scene.IsFailedCheck || scene.Operation is not null || scene.OffendingEvent is not { } offending)
             return [];
         var decision = scene.Citations.FirstOrDefault(citation => citation.Value is null)?.Event ?? offending;
         var round = RoundBefore(decision);
@@ -131,7 +131,7 @@ internal sealed class RoundFinder(FailureScene scene)
             .Count(time => time > firstVote.At && time < secondRequest.At);
     }
 
-    private Evidence SuspectRowOf(TracedCall vote) => RowOf(vote) with { Kind = FactKind.Consent };
+    private Evidence SuspectRowOf(TracedCall vote) => RowOf(vote) with { Kind = FactKind.Vote };
 
     private Evidence RowOf(TracedCall vote)
     {

@@ -24,7 +24,7 @@ internal sealed class ShardFinder
 
     public IEnumerable<Evidence> Find()
     {
-        if (_scene.Key?.Shard is not { } shard || !_scene.IsJudged || !_fields.IsWhole)
+        if (_scene.Key?.Shard is not { } shard || !_scene.IsFailedCheck || !_fields.IsWhole)
             yield break;
         var servers = _fields.Nodes.Where(node => _scene.IsUp(node) && AppliedBy(node) > 0)
             .GroupBy(TracedEvents.GroupOf, (_, group) => Representative(group))

@@ -14,7 +14,7 @@ internal sealed class StallTurnFinder(FailureScene scene)
         // An unmet demand has rows about its value instead.
         if (!scene.IsStall || scene.Chain is not { Run.Expected: not null } chain || scene.Demand is not null)
             return [];
-        // If a server refuses an operation, SliceFinder tells what it has read.
+        // If a server refuses an operation, DecisionFinder.FindForRefusal tells what it has read.
         bool isRefused = scene.Followed is not null && chain.Links.Any(clue => clue.IsPlainAnswer);
         if (isRefused)
             return [];

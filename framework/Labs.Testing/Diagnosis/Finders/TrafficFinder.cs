@@ -8,6 +8,7 @@ namespace Labs.Testing;
 internal static class TrafficFinder
 {
     private const int SendersMax = 4;
+    private const int SmallShareDivisor = 4;
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
@@ -23,8 +24,8 @@ internal static class TrafficFinder
                 continue;
             var example = ExampleOf(scene.Index, traffic, row) ?? scene.FailureEvent;
             var fact = new Evidence(Total(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
-            bool isSmall = countsBytes && 4 * sum.Bytes < largest.Bytes;
-            // The rows of an operation have the example already.
+            bool isSmall = countsBytes && SmallShareDivisor * sum.Bytes < largest.Bytes;
+            // Only the largest sender's row quotes its example, and only if no operation is followed, whose rows have it already.
             if (row != largest || example.Peer is null || scene.Followed is not null)
             {
                 var relevance = row == largest ? Relevance.Supporting : Relevance.Background;
@@ -38,8 +39,8 @@ internal static class TrafficFinder
     }
 
     /// <summary>Returns the message that stands for those of the largest sender; null if the trace has none.</summary>
-    public static TraceEvent? Example(FailureScene scene) =>
-        scene.Run.Traffic is { Rows: [var largest, ..] } traffic ? ExampleOf(scene.Index, traffic, largest) : null;
+    public static TraceEvent? Example(RunResult run, RunIndex index) =>
+        run.Traffic is { Rows: [var largest, ..] } traffic ? ExampleOf(index, traffic, largest) : null;
 
     // The rows of an operation's calls have their total, and their pauses, too.
     private static bool IsAmongCalls(FailureScene scene, CountedTraffic traffic, CountedTraffic.Row row) =>

@@ -13,7 +13,8 @@ internal static class TurningPointFinder
         // A budget has no failing event, so its nodes are only those that happened to run last.
         if (scene is { Run.Failure.Kind: FailureKind.Budget, OffendingEvent: null })
             return [];
-        // The row of a crash or a restart also names the other nodes that have it at the same instant.
+        // The row of a crash or a restart also names the other nodes that have it at the same instant. Rows of other kinds are merged in
+        // the same way, but name only their own node.
         return OfNodes(scene).DistinctBy(point => (point.At, point.Event.Event, point.Event.Variant, TracedEvents.GroupOf(point.Node)));
     }
 
@@ -32,7 +33,8 @@ internal static class TurningPointFinder
     private static IEnumerable<Evidence?> OfNode(FailureScene scene, string node)
     {
         var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.FocusEvent.Id).ToList();
-        var points = conditions.Zip(conditions.Skip(1), (before, after) => Describe(scene, before, after)).OfType<Evidence>().ToList();
+        var points = conditions.Zip(conditions.Skip(1), (before, after) => ChangeRowOrNull(scene, before, after))
+            .OfType<Evidence>().ToList();
         yield return points.LastOrDefault();
         // A step-down doesn't bring back what a restart has lost.
         if (points.FindLast(point => point.Event.Event is EventKind.Crash or EventKind.Start) is { } outage && outage != points[^1])
@@ -63,8 +65,9 @@ internal static class TurningPointFinder
             return null;
         var others = cut.Begin.CutOff!;
         // The last change may only have restored another link.
-        var begin = changes.Where(change => change.Id <= cut.Begin.Id).Reverse().TakeWhile(change => others.All(change.CutOff!.Contains));
-        cut = cut with { Begin = begin.Last() };
+        var sinceCutLatestFirst = changes.Where(change => change.Id <= cut.Begin.Id).Reverse()
+            .TakeWhile(change => others.All(change.CutOff!.Contains));
+        cut = cut with { Begin = sinceCutLatestFirst.Last() };
         var messages = scene.Index.Events.Where(one => one.Id <= scene.FocusEvent.Id && cut.Contains(one))
             .Where(one => (one.Node == node && others.Contains(one.Peer)) || (one.Peer == node && others.Contains(one.Node)))
             .ToList();
@@ -78,10 +81,10 @@ internal static class TurningPointFinder
         return new Evidence($"is cut off from {scene.Words.Names(named)}{way}{cut.Until}", cut.Begin) { Relevance = Relevance.Background };
     }
 
-    private static Evidence? Describe(FailureScene scene, NodeCondition before, NodeCondition after)
+    private static Evidence? ChangeRowOrNull(FailureScene scene, NodeCondition before, NodeCondition after)
     {
         var change = after.Since;
-        // A node that crashes before the run has begun has nothing to lose.
+        // At time 0, a node has nothing to lose yet, so only a change that leaves it down can get a row.
         if (change.At == TimeSpan.Zero && !after.IsDown)
             return null;
         if (change.Event == EventKind.Crash)
@@ -94,7 +97,8 @@ internal static class TurningPointFinder
         return hasSteppedDown ? new Evidence($"steps down as {before.RoleName}", change) : null;
     }
 
-    // Groups that only call others, such as workers, need no disk, and their roles are just colours in the picture.
+    // Groups that only call others, such as workers, need no disk, and their roles are just colours in the picture. A group that makes no
+    // calls counts as servers.
     private static bool IsServer(FailureScene scene, string node)
     {
         string group = TracedEvents.GroupOf(node);
@@ -111,6 +115,7 @@ internal static class TurningPointFinder
         return new Evidence($"restarts{disk}{outage}", start) { Input = start, Sequel = scene.Words.AlsoAtOthers(start) };
     }
 
+    // Only a restart has an input. Its row stays even if the chain has its event.
     private static bool IsInChain(FailureScene scene, Evidence point) =>
         point.Input is null && scene.Chain?.Links.Any(link => link.Event == point.Event) == true;
 }

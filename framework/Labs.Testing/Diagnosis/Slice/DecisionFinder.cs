@@ -25,7 +25,7 @@ internal sealed class DecisionFinder(FailureScene scene)
     /// <summary>Explains the result of the failure's work, if that has called another group, and is no task and has not thrown.</summary>
     public IEnumerable<Evidence> FindForCaller()
     {
-        if (scene.Followed is not { } work || scene.Task is not null || scene.Throw is not null)
+        if (scene.Followed is not { } work || scene.WorkerTask is not null || scene.Throw is not null)
             return [];
         var events = new OperationActions(scene.Index).EventsOf(work);
         if (events.Find(IsRequestToOtherGroup) is not { } request)

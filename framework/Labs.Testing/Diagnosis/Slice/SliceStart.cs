@@ -16,12 +16,12 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         if (scene.Operation is { } operation && scene.FirstSymptom.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.FocusEvent, FirstRequest(scene, operation)]);
         // The check has refused a whole task, and not its last turn.
-        if (scene.Task is { } task)
+        if (scene.WorkerTask is { } task)
             return From(SliceGoal.Guess, [task.End]);
         if (scene.OffendingEvent is { } offending)
             return From(GoalFor(offending, scene), [ActionBehind(offending, scene), .. scene.Citations.Select(cited => cited.Event)]);
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.Followed is null)
-            return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
+            return From(SliceGoal.Action, [TrafficFinder.Example(scene.Run, scene.Index)]);
 
         // The check has named no event, so the last thing that a node has told the suite is all that is known.
         return From(SliceGoal.Guess, [scene.Run.Failure?.Kind == FailureKind.Safety ? scene.Index.Last(EventKind.Call) : null]);

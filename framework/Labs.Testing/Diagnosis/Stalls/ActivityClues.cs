@@ -27,18 +27,23 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
             return [];
         var events = EventsOf(begin, until);
         var allCalls = run.CallsOf(events);
+        // Calls outside the stall count only if the activity has no others.
         var calls = allCalls.Any(run.OverlapsStall) ? Array.FindAll(allCalls, run.OverlapsStall) : allCalls;
         if (LongWaits(begin, until).OrderBy(run.LengthOf).LastOrDefault() is { } longest)
             return Wait(prefix, longest, begin, calls);
+        // Any call counts if the activity is followed only up to an event. Otherwise, its last call must be open or have ended late.
         bool isCalling = calls is [.., var last] && (until is not null || last.End is null || run.InSecondHalf(last.End));
-        return isCalling ? CallClues.Calls(prefix, calls) : Idle(prefix, begin, events, calls);
+        return isCalling ? CallClues.OngoingCalls(prefix, calls) : Idle(prefix, begin, events, calls);
     }
 
     /// <summary>Lists the waits of an activity that have used a large part of its time in the stall.</summary>
+    /// <remarks>Unlike <see cref="StalledRun.LongWaitThreshold"/>, this measure shrinks for an activity that begins late or ends
+    /// early.</remarks>
     public IEnumerable<TraceEvent> LongWaits(TraceEvent begin, TraceEvent? until)
     {
         var timeInStall = (until?.At ?? run.End) - (begin.At > run.Begin ? begin.At : run.Begin);
-        // A wait for a single reply is told with its call. The holder of a lock no longer waits for that lock.
+        // A wait for a single reply is told with its call. If begin has taken a lock, as in LockHolder, the activity no longer waits for
+        // that lock.
         return EventsOf(begin, until)
             .Where(wait => wait.Event == EventKind.Waits && wait.Variant != EventVariant.ForReply && !QueuesAtLineOf(wait, begin))
             .Where(wait => EndOf(wait) >= run.Begin && run.LengthOf(wait) * StalledRun.LongWaitDivisor >= timeInStall);
@@ -97,13 +102,12 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
         var awaited = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
         var slow = Array.FindAll(awaited, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
         if (slow.Length > 0)
-            return [row, .. CallClues.Batch(awaited, slow)];
+            return [row, .. CallClues.ExactCalls(awaited, slow)];
 
         var reason = ExceptionFinder.StallingIn(run.ActivityOf(wait).Where(later => later.Id > wait.Id))
-            ?? _nodes.Obstacle(wait.Node, wait)
-            ?? ContractCall(begin, wait)
+            ?? ObstacleOrContractCall(begin, wait)
             ?? CallsDuring(wait, calls)
-            ?? (awaited.Length > 0 ? CallClues.Batch(awaited, awaited) : HandedOverWork(begin, wait));
+            ?? (awaited.Length > 0 ? CallClues.ExactCalls(awaited, awaited) : HandedOverWork(begin, wait));
         return [IsOpen(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
     }
 
@@ -119,7 +123,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
     private IEnumerable<Evidence>? CallsDuring(TraceEvent wait, TracedCall[] calls)
     {
         var during = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < EndOf(wait));
-        return during.Length == 0 ? null : CallClues.Calls("", during);
+        return during.Length == 0 ? null : CallClues.OngoingCalls("", during);
     }
 
     // The activity neither waits long nor calls any more. It has thrown, or it polls, or it has ended without a result:
@@ -128,34 +132,37 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
     {
         bool hasCalled = calls.Length > 0;
         var past = hasCalled ? PastCalls(prefix, calls) : [];
-        string unusedPrefix = hasCalled ? "" : prefix;
+        string prefixIfFirstRow = hasCalled ? "" : prefix;
         if (ExceptionFinder.StallingIn(events) is { } thrown)
             return [.. past, .. thrown];
         if (Array.FindLast(events, IsOpenWait) is { } poll)
         {
-            var polls = new Evidence($"{unusedPrefix}sends nothing, and waits for {words.What(poll)} again and again", poll);
+            var polls = new Evidence($"{prefixIfFirstRow}sends nothing, and waits for {words.What(poll)} again and again", poll);
             return [.. past, polls, .. hasCalled ? [] : HandedOverWork(begin, poll)];
         }
 
         bool owesResult = begin.Event is EventKind.Pending or EventKind.Receive && run.Index.CallOf(begin)?.Reply is null;
         if (!owesResult)
             return past;
-        return [.. past, new($"{unusedPrefix}depends on a task that no code completes", begin), .. HandedOverWork(begin, begin)];
+        return [.. past, new($"{prefixIfFirstRow}depends on a task that no code completes", begin), .. HandedOverWork(begin, begin)];
     }
 
     // These calls have ended, so the activity doesn't wait for them. But they have led it to where it is, which is worth two rows.
-    private IEnumerable<Evidence> PastCalls(string prefix, TracedCall[] calls) => CallClues.Calls(prefix, calls).Take(2)
+    private IEnumerable<Evidence> PastCalls(string prefix, TracedCall[] calls) => CallClues.OngoingCalls(prefix, calls).Take(2)
         .Select((clue, i) => clue with { Relevance = i > 0 ? Relevance.Background : Relevance.Supporting });
 
     // An activity has handed its work to other code of its node, and waits for the result. What that code has done is among its effects.
+    // If the trace has no wait of the activity, its beginning stands in for the wait.
     private IEnumerable<Evidence> HandedOverWork(TraceEvent begin, TraceEvent wait)
     {
         var calls = run.CallsOf(run.EffectsAtNode(begin).Where(effect => effect.Activity != begin.Activity && effect.At <= EndOf(wait)));
         return ExceptionFinder.StallingIn(run.EffectsAtNode(begin))
-            ?? _nodes.Obstacle(wait.Node, wait)
-            ?? ContractCall(begin, wait)
-            ?? (calls.Length == 0 ? [] : CallClues.Calls("", calls));
+            ?? ObstacleOrContractCall(begin, wait)
+            ?? (calls.Length == 0 ? [] : CallClues.OngoingCalls("", calls));
     }
+
+    private IEnumerable<Evidence>? ObstacleOrContractCall(TraceEvent begin, TraceEvent wait) =>
+        _nodes.Obstacle(wait.Node, wait) ?? ContractCall(begin, wait);
 
     // If the work has led to a call of the lab's contract, such as the delivery of a command, only the last step is missing:
     // "calls Apply(...), but that doesn't end the wait"

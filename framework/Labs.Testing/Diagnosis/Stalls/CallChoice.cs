@@ -104,7 +104,7 @@ internal sealed class CallChoice(StalledRun run, Wording words, string[] lagging
         return [.. notLost.Skip(lastUnlike + 1)];
     }
 
-    private bool EndAlike(TracedCall one, TracedCall other) => _tree.FateOf(one).Equals(_tree.FateOf(other));
+    private bool EndAlike(TracedCall one, TracedCall other) => _tree.OutcomeKeyOf(one).Equals(_tree.OutcomeKeyOf(other));
 
     private static List<TracedCall> Preferring(List<TracedCall> calls, Predicate<TracedCall> isBetter) =>
         calls.Exists(isBetter) ? calls.FindAll(isBetter) : calls;

@@ -4,13 +4,15 @@ using static Labs.Testing.Wording;
 namespace Labs.Testing;
 
 /// <summary>Describes the calls of a stall, and follows those that <see cref="CallChoice"/> picks into their handlers.</summary>
-/// <remarks><see cref="Calls"/> and <see cref="Batch"/> tell both sides: what the caller has sent, and what the target has done with it.
+/// <remarks><see cref="OngoingCalls"/> and <see cref="ExactCalls"/> tell both sides: what the caller has sent, and what the target has done
+/// with it.
 /// <see cref="InTarget"/> and <see cref="InBlocker"/> tell only the target's side. Each array has calls of one node, in order.</remarks>
 /// <param name="lagging">The servers that lack what the scenario waits for; none if the chain begins elsewhere.</param>
 internal sealed class CallClues(StalledRun run, Wording words, ActivityClues activities, string[] lagging)
 {
-    // Even a server that picks its peers at random rarely skips the same peer for this many calls.
-    private const int OvertakenMin = 40;
+    // Even a server that picks its peers at random rarely skips the same peer for this many calls. Only the second half of a loop is looked
+    // at, so the loop needs twice as many.
+    private const int SkippingCallsMin = 40;
 
     private readonly CallTree _tree = new(run.Index, words);
     private readonly CallChoice _choice = new(run, words, lagging);
@@ -19,7 +21,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     /// them.</summary>
     /// <param name="prefix">The words before the first verb, such as <c>as leader, </c>; often empty.</param>
     /// <param name="calls">At least one call.</param>
-    public IEnumerable<Evidence> Calls(string prefix, TracedCall[] calls)
+    public IEnumerable<Evidence> OngoingCalls(string prefix, TracedCall[] calls)
     {
         var types = CallChoice.OngoingTypes(calls);
         var sent = types.Select(ofType => SeriesRow(prefix, ofType));
@@ -27,12 +29,12 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         // A handler that holds up its reply is what the caller waits for, whatever the other calls return.
         return sent.Concat(inTargets.FirstOrDefault(LeadsIntoHandler) ?? inTargets.SelectMany(rows => rows));
 
-        // A plain answer is a single row that is no wait.
+        // A plain answer is a single row that is no wait. One with further rows about a leader's null counts as leading into the handler.
         static bool LeadsIntoHandler(Evidence[] rows) => rows.Length > 1 || rows is [{ Event.Event: EventKind.Waits }];
     }
 
     /// <summary>Tells exactly these calls of a node, and follows the slow ones.</summary>
-    public IEnumerable<Evidence> Batch(TracedCall[] calls, TracedCall[] slow) => calls.GroupBy(call => call.Send.Type)
+    public IEnumerable<Evidence> ExactCalls(TracedCall[] calls, TracedCall[] slow) => calls.GroupBy(call => call.Send.Type)
         .Select(ofType => _tree.Row(ofType) with { Kind = _choice.KindOf(slow[^1]) })
         .Concat(InTarget(slow));
 
@@ -56,7 +58,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         // The picture opens at this event, and what went wrong is usually just before the first round.
         var withSameReply = toTarget[(Array.FindLastIndex(toTarget, call => call.Content.Reply != last.Content.Reply) + 1)..];
         var first = withSameReply.Length >= CallChoice.RoundsMin ? withSameReply[0] : toTarget[0];
-        return [AnswerRow(first, "") with { Kind = _choice.KindOf(last) }, .. NullFromLeader(last)];
+        return [AnswerRow(first, isLast: false) with { Kind = _choice.KindOf(last) }, .. NullFromLeader(last)];
     }
 
     /// <summary>Follows the result of <see cref="CallChoice.ToBlocker"/>. Unlike <see cref="InTarget"/>, it tells the last answer, "answers
@@ -68,9 +70,9 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             return CutOffTarget(last) ?? SlowHandler(toBlocker);
 
         // A handler may only pass on the refusal of another server.
-        var ofHandler = new OperationActions(run.Index).OfHandlers(last).Select(step => step.Call).OfType<TracedCall>();
+        var ofHandler = new OperationActions(run.Index).OfHandlers(last).Select(action => action.Call).OfType<TracedCall>();
         var toNext = _choice.ToBlocker(ofHandler.Where(call => call.Answer?.Id < last.Reply!.Id));
-        return [AnswerRow(last, "the last "), .. NullFromLeader(last), .. toNext is null ? [] : InBlocker(toNext)];
+        return [AnswerRow(last, isLast: true), .. NullFromLeader(last), .. toNext is null ? [] : InBlocker(toNext)];
     }
 
     // One row for the last unbroken series of calls of one type. If the requests differ, a detail quotes the most telling one.
@@ -105,7 +107,9 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             return $"{NeverOrNoLonger([leader])} to {AsLeader(leader)}";
 
         // A server must not skip a peer for long. A client may stay with any server that it can reach.
-        bool isNeglect = first.IsWithinGroup ? ofType.Length >= 2 * OvertakenMin : !asked.Any(target => run.AreConnected(caller, target));
+        bool isNeglect = first.IsWithinGroup
+            ? ofType.Length >= 2 * SkippingCallsMin
+            : !asked.Any(target => run.AreConnected(caller, target));
         return skipped.Length > 0 && isNeglect ? $"{NeverOrNoLonger(skipped)} to {words.Names(skipped)}, which it can reach" : null;
 
         string NeverOrNoLonger(string[] servers) => sent.Any(call => servers.Contains(call.Target)) ? "no longer" : "never";
@@ -147,12 +151,13 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         return [answered, .. NullFromLeader(slowest).Union(waits)];
     }
 
-    private Evidence AnswerRow(TracedCall call, string beforeType)
+    private Evidence AnswerRow(TracedCall call, bool isLast)
     {
         var reply = call.Reply!;
         bool isAsLeader = _choice.IsToLeader(call) && run.LeadsSince(call.Target) < reply.Id;
         string role = isAsLeader ? $"as {run.AtEnd(call.Target)!.RoleName}, " : "";
-        var row = ReplyText.Row(run.Index, call, $"{role}answers {beforeType}{call.Send.Type} with {Message(reply)}");
+        string request = isLast ? $"the last {call.Send.Type}" : $"{call.Send.Type}";
+        var row = ReplyText.Row(run.Index, call, $"{role}answers {request} with {Message(reply)}");
         return row with { IsPlainAnswer = true };
     }
 

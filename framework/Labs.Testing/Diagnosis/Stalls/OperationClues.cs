@@ -9,7 +9,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
 {
     private const int ExchangesMax = 2;
 
-    private readonly OperationActions _steps = new(run.Index);
+    private readonly OperationActions _actions = new(run.Index);
     private readonly CallChoice _choice = new(run, words, lagging: []);
     private readonly ActivityClues _activities = new(run, words, lagging: []);
 
@@ -17,11 +17,11 @@ internal sealed class OperationClues(StalledRun run, Wording words)
     /// <param name="pending">The scenario's call that performs it.</param>
     public IEnumerable<Evidence> Of(TracedOperation operation, TraceEvent pending)
     {
-        var steps = _steps.Of(operation);
-        if (EndsWithFreshCall(steps))
-            steps.RemoveAt(steps.Count - 1);
-        TracedCall[] calls = [.. steps.Select(step => step.Call).OfType<TracedCall>()];
-        Evidence[] chain = calls.Length == 0 ? [.. _activities.Follow("", pending)] : [.. FromCalls(steps, calls, pending)];
+        var actions = _actions.Of(operation);
+        if (EndsWithFreshCall(actions))
+            actions.RemoveAt(actions.Count - 1);
+        TracedCall[] calls = [.. actions.Select(action => action.Call).OfType<TracedCall>()];
+        Evidence[] chain = calls.Length == 0 ? [.. _activities.Follow("", pending)] : [.. FromCalls(actions, calls, pending)];
 
         string text = $"begins {words.Operation(operation)}, which doesn't return in time";
         if (run.Expected is not null && run.Begin - operation.Begin.At > run.LongWaitThreshold)
@@ -31,25 +31,28 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         return chain.Prepend(new Evidence(text, operation.Begin) { Source = pause?.Source, Caller = pause?.Caller });
     }
 
-    // A call that has only just been sent says nothing yet. It stays if it is the only step, or was sent together with the one before.
-    private bool EndsWithFreshCall(List<OperationAction> steps) => steps is [.., var previous, { Call.End: null } last]
+    // A call that has only just been sent says nothing yet. It stays if it is the only action, or was sent together with the one before.
+    private bool EndsWithFreshCall(List<OperationAction> actions) => actions is [.., var previous, { Call.End: null } last]
         && run.End - last.Event.At < run.LongWaitThreshold
         && last.Event.At > previous.Event.At;
 
+    // The delays that begin after the last call, in the second half of the stall, and have not ended.
     private IEnumerable<TraceEvent> OpenPausesAfter(TracedCall[] calls, TraceEvent pending) => run.ActivityOf(pending)
         .Where(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null } && run.InSecondHalf(wait))
         .Where(wait => calls.Length == 0 || wait.Id > calls[^1].Send.Id);
 
-    private IEnumerable<Evidence> FromCalls(List<OperationAction> steps, TracedCall[] calls, TraceEvent pending)
+    // The rows of an operation that has made calls: what it has sent, and then its waits and the blocker's rows, the cause last.
+    private IEnumerable<Evidence> FromCalls(List<OperationAction> actions, TracedCall[] calls, TraceEvent pending)
     {
         // The targets and types of the calls that the operation has not got past.
         var ongoing = calls.Where(call => run.InSecondHalf(call.End ?? run.Failure))
             .Select(call => (call.Target, call.Send.Type)).ToHashSet();
         var toBlocker = _choice.ToBlocker(calls.Where(call => run.OverlapsStall(call) && ongoing.Contains((call.Target, call.Send.Type))));
+        // The blocker is the server that keeps the operation from going on. It either holds up its reply, or answers without helping.
         bool isHeldUp = toBlocker is not null && _choice.IsHeldUp(toBlocker[^1]);
         var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == toBlocker![0].Target };
         // In the order of time, the calls that the operation has got past come first.
-        List<Evidence> sent = [.. _activities.CallClues.NeverAsked(calls), .. Diagnosis.InOrderOfTime(tree.Rows(steps))];
+        List<Evidence> sent = [.. _activities.CallClues.NeverAsked(calls), .. Diagnosis.InOrderOfTime(tree.Rows(actions))];
 
         var waits = Waits(calls, pending);
         if (waits.Count == 0 && ongoing.Count == 0)
@@ -91,7 +94,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
             call.Send.At > wait.At && call.Send.At < end && end - call.Send.At < run.LongWaitThreshold;
     }
 
-    // A full trace drops calls, but keeps waits. So it doesn't show whether the calls have stopped during such a wait.
+    // A trace with gaps has dropped calls, but kept waits. So it doesn't show whether the calls have stopped during such a wait.
     private bool IsAmongDroppedCalls(TraceEvent wait, TracedCall[] calls)
     {
         int next = Array.FindIndex(calls, call => call.Send.Id > wait.Id);

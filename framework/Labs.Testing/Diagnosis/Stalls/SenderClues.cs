@@ -21,7 +21,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         if (neglected.Length > 0)
             return Neglect(prefix, sender, neglected, calls.FindLast(call => neglected.Contains(call.Target)));
         TracedCall[] inStall = [.. calls.Where(run.OverlapsStall)];
-        return inStall.Length == 0 ? [] : LongWaitAround(prefix, inStall) ?? CallClues.Calls(prefix, inStall);
+        return inStall.Length == 0 ? [] : LongWaitAround(prefix, inStall) ?? CallClues.OngoingCalls(prefix, inStall);
     }
 
     /// <summary>Tells all calls of a node during the stall; null if it has made none. If a server of another group simply answers them,
@@ -31,7 +31,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         TracedCall[] calls = [.. run.Calls.Where(call => call.Caller == sender && run.OverlapsStall(call))];
         if (calls.Length == 0)
             return null;
-        Evidence[] chain = [.. CallClues.Calls("", calls)];
+        Evidence[] chain = [.. CallClues.OngoingCalls("", calls)];
         if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
             return chain;
         var ofInformant = CallsOfInformant(answer.Event.Node, sender);

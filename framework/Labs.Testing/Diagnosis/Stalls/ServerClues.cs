@@ -69,7 +69,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
             ?? (run.InSecondHalf(last.Send) ? _senders.AllCallsOf(last.Caller) : null);
 
         int KindsOfAnswer(IEnumerable<TracedCall> calls) =>
-            calls.Where(call => call.Answer is not null && run.InSecondHalf(call.Send)).DistinctBy(_tree.FateOf).Count();
+            calls.Where(call => call.Answer is not null && run.InSecondHalf(call.Send)).DistinctBy(_tree.OutcomeKeyOf).Count();
     }
 
     // "sends Push(...) to server 2, 38 times in all", of the last node that has reached a lagging server, unless it has fallen silent.

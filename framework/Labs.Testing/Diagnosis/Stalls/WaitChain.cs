@@ -61,7 +61,7 @@ internal sealed class WaitChain
     // The first situation that applies decides where the chain begins.
     private IEnumerable<Evidence> Follow()
     {
-        // A liveness property obliges one server to follow an event. A full trace may have dropped that event.
+        // A liveness property obliges one server to follow an event. A trace with gaps may have dropped that event.
         if (Run.Expected?.Wait is { Event: > 0, Nodes: [var obliged] } awaited && Run.Index.Find(awaited.Event) is { } origin)
             return FromObligation(origin, obliged);
 

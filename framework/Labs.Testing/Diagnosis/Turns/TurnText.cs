@@ -12,7 +12,8 @@ internal sealed class TurnText(FailureScene scene)
     private readonly RunIndex _index = scene.Index;
     private readonly FieldHistory _fields = scene.Fields;
 
-    /// <summary>Describes a turn with its changes. Times are left out, and so are tasks if anything else has changed.</summary>
+    /// <summary>Describes a turn with its changes. Times are left out, and so are tasks if more than tasks and Booleans has
+    /// changed.</summary>
     public Evidence Of(Turn turn)
     {
         var changes = FieldChange.In(turn, _fields).FindAll(change => !_fields.Paths[change.Path].IsTime);
