@@ -9,7 +9,8 @@ namespace Labs.Testing;
 /// elections. For example, a wait of 5 s with a grace of 2 s and no elections ends after 7 s. The last two parts can grow during the wait.
 /// With real processes, a wait has no such deadline.</para>
 /// <para>If the rule is only <i>advice</i>, the three loops differ at the deadline. <see cref="PollAsync"/> ends the faults and returns.
-/// <see cref="WaitAsync"/> ends the faults and waits once more. <see cref="AskAsync"/> has no answer to return, so it throws.</para>
+/// <see cref="WaitAsync"/> ends the faults and waits once more. <see cref="AskAsync"/> has no answer to return, so it throws.
+/// While <see cref="EndingRepair"/> is set, <see cref="PollAsync"/> throws, too.</para>
 /// </content>
 public abstract partial class Cluster
 {
@@ -271,7 +272,7 @@ public abstract partial class Cluster
         }
 
         // The scenario's later checks may rely on the faults, or on the wait. So the judge is told that something was left out of this
-        // run: if one of those checks fails, the trial is only unchecked.
+        // run: if one of those checks fails, the trial is only unchecked, unless no fault can excuse the failure.
         World.Kernel.Judge.AddFault(() => "progress after an advisory timeout").Suppress();
         EndFaults();
     }
@@ -294,13 +295,14 @@ public abstract partial class Cluster
     }
 
     // A large trial may wait for many minutes, and each look at its data is costly. So it looks less often the longer it has waited:
-    // it pauses for a twentieth of the time so far.
+    // it pauses for a twentieth of the time so far, if that is longer than the usual interval.
     private TimeSpan NextPoll(TimeSpan start) => Grace == TimeSpan.Zero
         ? PollInterval
         : TimeSpan.FromTicks(Math.Max(PollInterval.Ticks, (World.Now - start).Ticks / 20));
 
     private bool HasTimedOut(WaitLimit limit) => !IsReal && IsPast(limit);
 
+    // The deadline of the comment at the top. WaitAsync calculates the same one, so change both together.
     private bool IsPast(WaitLimit limit)
     {
         var excess = World.Now - limit.Start - limit.Usual - Grace;

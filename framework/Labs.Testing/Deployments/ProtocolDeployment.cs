@@ -4,7 +4,7 @@ using Labs.Framework;
 namespace Labs.Testing;
 
 /// <summary>The deployment of a declared protocol: the prompt gives requests to servers, and they print their upcalls and views.</summary>
-/// <remarks>For example, the user types <c>broadcast 1 hello</c>. <see cref="StartCommands"/> runs in the client's process, and sends a
+/// <remarks>For example, the user types <c>broadcast 1 7</c>. <see cref="StartCommands"/> runs in the client's process, and sends a
 /// <see cref="TypedRequest"/> to server 1. In that server's process, <see cref="PerformAsync"/> reads the inputs and calls the student's
 /// code. Each input has a <i>word</i>, which is its type and syntax.</remarks>
 internal sealed class ProtocolDeployment(Type type) : Deployment

@@ -118,7 +118,8 @@ public sealed class ServiceDeployment : Deployment
     /// <summary>Returns an operation that the service can answer at its start.</summary>
     public Operation FirstOperation()
     {
-        // It takes the first operation for which the model has an outcome in its initial state, given an example input.
+        // In the order of their roles, it takes the first operation for which the model has an outcome in its initial state, given an
+        // example input.
         var first = _service.Operations.OrderBy(operation => operation.Role)
             .FirstOrDefault(one => one.Outcomes(_service.Initial, FinalReads.ExampleOf(one.Words)).Length > 0, _service.Operations[0]);
         return Encode(first, FinalReads.ExampleOf(first.Words));

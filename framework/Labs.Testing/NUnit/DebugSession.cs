@@ -2,8 +2,9 @@ namespace Labs.Testing;
 
 /// <summary>Runs one trial of a scenario under a debugger: the one that a report has shown last.</summary>
 /// <remarks>
-/// <para>The trial runs untraced and unprobed, so each breakpoint is hit in one pass, unless an exception of the suite makes it run again.
-/// No file is written, because a picture of code that isn't woven would lack its lines.</para>
+/// <para>The trial runs untraced and unprobed, so each breakpoint is hit in one pass. It runs again only after an exception of the suite,
+/// or if a saved plan has passed with a step cut short. No file is written, because a picture of code that isn't woven would lack its
+/// lines.</para>
 /// <para><see cref="ShownFailure.Keep"/> passes each trial that a report shows to <see cref="ShownTrials"/>, which chooses the one to
 /// debug. This class is called by a test, or by <c>labs/DebugEntry.cs</c>, which is the program that F5 starts.</para>
 /// </remarks>

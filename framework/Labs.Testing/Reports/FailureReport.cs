@@ -45,7 +45,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The number of failed trials, such as '3 of 17 trials failed'; empty for a single run.</summary>
     public string Count { get; init; } = "";
 
-    /// <summary>The share of the scenario's trials that failed in this way, from 0 to 1.</summary>
+    /// <summary>The share of the scenario's trials that failed, in any way, from 0 to 1.</summary>
     public double Share { get; init; }
 
     /// <summary>The submission's line that failed, and its callers. If they are not given, they are read from the details.</summary>

@@ -6,11 +6,11 @@ namespace Labs.Testing;
 /// debugger.</summary>
 /// <remarks>
 /// <para>Every command and <c>dotnet test</c> show failures through this class. It starts from the failure that was graded, and repeats the
-/// trial as a traced run. If that run fails in the same way, its events give the picture and the
-/// <i>timeline</i>, which lists what led to the failure.</para>
+/// trial as a traced run. If that run fails in the same way, its events give the picture and the <i>timeline</i>, which lists what led to
+/// the failure.</para>
 /// <para>A change must keep this rule: all code that explains a failure runs inside <see cref="Guarded"/>. So if that code has a bug, the
 /// reader still gets the failure's reason, with a note.</para>
-/// <para>So each method that explains can change <see cref="Report"/>, and their order matters. Call <see cref="Draw"/> first, which adds
+/// <para>Each method that explains can change <see cref="Report"/>, so their order matters. Call <see cref="Draw"/> first, which adds
 /// the picture's path; then <see cref="Keep"/>; and <see cref="Lines"/> last, so that the lines have the path and all notes.</para>
 /// </remarks>
 internal sealed class ShownFailure

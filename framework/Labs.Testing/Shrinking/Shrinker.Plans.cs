@@ -41,7 +41,7 @@ public sealed partial class Shrinker
         from start in Enumerable.Range(0, steps.Count - length)
         select WithoutAll(steps.GetRange(start, length));
 
-    // Neighbours count as a range. Of the steps a, b, c and d, it leaves out ac, ad and bd.
+    // Of the steps a, b, c and d, it leaves out ac, ad and bd. Neighbours are left to WithoutRanges, so neither method tries cd.
     private IEnumerable<Attempt> WithoutDistantPairs(List<string> steps) =>
         from first in Enumerable.Range(0, steps.Count)
         from second in Enumerable.Range(first + 2, Math.Max(0, steps.Count - first - 2))

@@ -22,6 +22,7 @@ public sealed class Scenario
 
     // Three questions give a scenario's kind. Is its code a search (this field)? Are its steps fixed (Plan)? Whose is it (IsMine and
     // IsHidden)? For example, a hidden plan runs a search's code with fixed steps, so this field is true for it, but IsSearch is not.
+    // It is also true for all scenarios that a declaration generates, even for the staged ones.
     private readonly bool _hasSearchCode;
 
     private Scenario(ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, bool hasSearchCode)

@@ -20,7 +20,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     // While threads run, this lock guards all other fields. A thread runs its trial outside the lock.
     private readonly object _gate = new();
 
-    // The result for each seed; null if its trial has not run, or must run again.
+    // The result for each seed; null if its trial has not ended, has thrown, or must run again.
     private readonly TrialResult?[] _results = new TrialResult?[seeds.Count];
     private readonly List<TrialThread> _liveThreads = [];
     private Exception? _firstError;
@@ -68,6 +68,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         return needed;
     }
 
+    // Runs the trials from the first one without a result up to, but not including, 'end'. The calling thread only watches for hangs.
     private void RunOn(int threads, int end)
     {
         lock (_gate)
@@ -90,6 +91,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         }
     }
 
+    // Whether no more trials are needed: there is enough to report, and the scenario can't pass even if all the others do.
     private bool HasEnough()
     {
         bool hasSeenEnough = _hasEndlessTrial || _tally.Failed + _tally.NotChecked >= BadMax;
@@ -153,7 +155,8 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
             bool hasMetLimit = error is OutOfMemoryException || (result is not null && HasMetHostLimit(result));
             if (hasMetLimit && _threadCount > 1)
             {
-                // Another thread may have caused this. So the result is dropped, no new trial begins, and Run repeats it on one thread.
+                // Another thread may have caused this. So the result is dropped, no new trial begins, and Run repeats it on one thread,
+                // unless an endless trial has been found.
                 _mustRerunAlone = true;
                 return;
             }

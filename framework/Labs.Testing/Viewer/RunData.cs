@@ -125,7 +125,7 @@ internal sealed class RunData(RunPage page)
         Column("node", happened => NameIndex(happened.Node));
         Column("kind", happened => TextIndex(happened.Kind));
         Column("text", happened => RowTextIndex(happened));
-        // The distance back to the cause, or 0 if there is none; and back to the first event of the call.
+        // The distance back to the cause, or 0 if there is none; and back to the first event of the call, or NoEvent if there is none.
         Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id);
         Column("call", happened => happened.Call == 0 ? NoEvent : happened.Id - happened.Call);
         Column("peer", happened => NameIndex(happened.Peer));
@@ -173,6 +173,7 @@ internal sealed class RunData(RunPage page)
     {
         data["nodes"] = ArrayOf(NodeColumns.Of(index), node => NameIndex(node));
         // For each node, its conditions in the order of time. Each lasts from its event until the next one's.
+        // A condition's "epoch" is the node's term, view or ballot. Its "role" is a StateRole, whose numbers elements.js repeats.
         data["conditions"] = ArrayOf(index.Nodes, node => new JsonArray(NameIndex(node), ConditionsOf(node)));
         // An operation's "place" is its number in the longest legal order, or 0.
         data["operations"] = ArrayOf(index.Operations, operation => new JsonObject
@@ -201,6 +202,7 @@ internal sealed class RunData(RunPage page)
         data["violation"] = EventIndex(scene.FirstSymptom);
         data["breaking"] = EventIndex(scene.OffendingEvent ?? scene.FirstSymptom);
         data["isBrokenByEvent"] = scene.OffendingEvent is not null;
+        // "thrown" is the event at which the student's code threw; NoEvent if the failure has no stack trace of that code.
         // Each await throws an exception again, and only the first time shows its line.
         var thrown = index.Events.Take(EventIndex(scene.FirstSymptom)).Reverse().TakeWhile(happened => happened.Event == EventKind.Throw);
         bool hasStack = Run.Failure?.Details.Split('\n').Any(StudentFrames.Has) == true;

@@ -35,7 +35,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
 
     /// <summary>Marks each return of a method of a lab's contract.</summary>
     /// <remarks>In C#, <c>return result;</c> becomes <c>if (isEvent) SourceMarks.Exits(result, hasResult, file, line, name); return
-    /// result;</c>. The result is on top of the stack, and each mark takes a copy of it.</remarks>
+    /// result;</c>. For a task, there is no <c>if</c>. The result is on top of the stack, and each mark takes a copy of it.</remarks>
     /// <param name="method">The method, which returns a value or a task.</param>
     /// <param name="name">Its name in events.</param>
     /// <param name="isEvent">The variable that says whether this call of the method is an event.</param>

@@ -17,6 +17,8 @@ internal sealed class SourceMarkWeaver
 
     private readonly ModuleDefinition _module;
     private readonly HashSet<string> _replyTypes;
+
+    // The methods that contain a site with an effect, named as in MarkSite.Owner. A method that only calls one of them is not listed.
     private readonly HashSet<string> _methodsWithEffects;
 
     private SourceMarkWeaver(ModuleDefinition module, MarkSite[] sites)
