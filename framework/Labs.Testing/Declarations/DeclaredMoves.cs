@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>Draws the plan of a declared service or protocol: its start, one strategy, and its end.</summary>
-/// <remarks>The strategies know no algorithm. They aim most faults at the server that seems busiest.</remarks>
 internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
 {
     /// <summary>Defines the large steps, if the scenario has any. Call it at the end of the search's constructor.</summary>

@@ -39,7 +39,6 @@ internal interface ICallDraw
     NodeHandle? AnyReady();
 
     /// <summary>Draws a call of a client, if it is ready.</summary>
-    /// <param name="client">The client.</param>
     /// <param name="isWrite">Whether the call changes the state or observes it; by default, any.</param>
     /// <param name="within">The time for which the plan waits for the call's effect.</param>
     void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default);

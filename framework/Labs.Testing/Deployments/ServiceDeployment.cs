@@ -121,8 +121,8 @@ public sealed class ServiceDeployment : Deployment
         // In the order of their roles, it takes the first operation for which the model has an outcome in its initial state, given an
         // example input.
         var first = _service.Operations.OrderBy(operation => operation.Role)
-            .FirstOrDefault(one => one.Outcomes(_service.Initial, FinalReads.ExampleOf(one.Words)).Length > 0, _service.Operations[0]);
-        return Encode(first, FinalReads.ExampleOf(first.Words));
+            .FirstOrDefault(one => one.Outcomes(_service.Initial, ExampleInput.For(one.Words)).Length > 0, _service.Operations[0]);
+        return Encode(first, ExampleInput.For(first.Words));
     }
 
     /// <summary>Lets a client of a load test call operations without a pause. The last client to stop reads what is stored.</summary>

@@ -42,7 +42,7 @@ internal sealed class LastingCut : Moves
         _early = new PlannedRequests(requests, run, "just before the lasting cut, ");
         _atCut = new PlannedRequests(requests, run, "during the lasting cut, ");
         _late = new PlannedRequests(requests, run, "late in the lasting cut, ");
-        run.Unrepeated.UnionWith(run.Forms.Skip(earlierForms));
+        run.ExcludeFromRepeats(earlierForms);
     }
 
     /// <summary>Whether the plan has asked for this ending.</summary>

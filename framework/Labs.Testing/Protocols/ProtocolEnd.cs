@@ -3,12 +3,14 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Demands what must hold eventually, and the budgets. It is created when the last fault has ended.</summary>
-/// <remarks>A goal can hold by chance before the servers have settled. So it may break again until its limit, and must then last.</remarks>
-/// <param name="protocol">The protocol.</param>
+/// <remarks>A goal can hold by chance before the servers have settled. So it may break again until its limit, and must then last.
+/// Begin with <see cref="SettleAsync"/> or <see cref="OutlastLimitsAsync"/>. <see cref="StayHealthyAsync"/> can only follow them.</remarks>
 /// <param name="cut">A cut that stays, and has its own goals; null if the network works.</param>
 internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cut = null)
 {
     private const int PollsPerTimeout = 5;
+
+    // In timeouts of the protocol: how long the goals must hold, how long budgets are measured, and how long one of zero is measured.
     private const int StableTimeouts = 10;
     private const int HealthyTimeouts = 20;
     private const int SilentTimeouts = 240;
@@ -28,21 +30,24 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     /// <summary>The announcement that ends when the goals have held; null if there is none.</summary>
     public IDisposable? Story { get; init; }
 
-    /// <summary>Waits until all goals have held for a while.</summary>
-    public Task SettleAsync() => SettleAsync(_start);
+    // Only the steps of a large trial add grace to the limits.
+    private bool HasGrown => protocol.Cluster.Grace > TimeSpan.Zero;
+
+    /// <summary>Waits until all goals have held for a while, even if that is before their limits.</summary>
+    public Task SettleAsync() => DemandGoalsAsync(_start);
 
     /// <summary>Waits until all goals have held for a while after their limits.</summary>
     public Task OutlastLimitsAsync()
     {
         var longest = _goals.Select(goal => goal.Rule.Limit).DefaultIfEmpty(protocol.ProgressLimit).Max();
-        return SettleAsync(_start + longest + (StableTimeouts * protocol.Timeout));
+        return DemandGoalsAsync(_start + longest + (StableTimeouts * protocol.Timeout));
     }
 
     /// <summary>Goes on past all limits, to find a goal that breaks only now and then, and checks the budgets of idle servers.</summary>
     public async Task StayHealthyAsync()
     {
         // A large trial has no budgets, and its limits are far away.
-        if (protocol.Cluster.Grace > TimeSpan.Zero)
+        if (HasGrown)
             return;
         await WatchUntilAsync(_start + _properties.RecoveryTime);
         var budgets = _properties.Budgets.FindAll(budget => budget.IsPerSecond && _properties.IsHealthy(Harm.None));
@@ -58,46 +63,24 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
         }
 
         foreach (var (budget, before) in budgets.Zip(totals))
-            CheckWhileIdle(budget, budget.Total() - before, _world.Now - begin);
-    }
-
-    /// <summary>Checks the budgets of a whole trial without faults.</summary>
-    public void CheckBudgetsPerRequest()
-    {
-        // The word "request" would be read as a message.
-        string requests = TraceText.List([.. protocol.Requests.Select(request => $"'{request.Name}'")], "or");
-        foreach (var budget in _properties.Budgets.Where(budget => !budget.IsPerSecond && protocol.RequestCount > 0))
-            Check(budget, (long)Math.Ceiling((decimal)budget.Total() / protocol.RequestCount), $"in all for each {requests}");
+            BudgetChecks.WhileIdle(protocol, budget, budget.Total() - before, _world.Now - begin);
     }
 
     private static IReadOnlyList<Goal> GoalsOf(ProtocolDeclaration protocol, Reachability? cut) =>
         cut is null ? protocol.Goals : protocol.Properties.CutGoals.ConvertAll(goal => goal.During(cut));
 
-    private async Task SettleAsync(TimeSpan earliest)
+    private async Task DemandGoalsAsync(TimeSpan earliest)
     {
         using var story = Story;
-        _world.Kernel.ExtraTime += 2 * (_properties.RecoveryTime + protocol.ProgressLimit + (HealthyTimeouts * protocol.Timeout)).Ticks;
+        // The scenario's own time limit must not end this wait, or a later StayHealthyAsync. So it grows by twice their estimated time.
+        var estimate = _properties.RecoveryTime + protocol.ProgressLimit + (HealthyTimeouts * protocol.Timeout);
+        _world.Kernel.ExtraTime += 2 * estimate.Ticks;
         string awaited = cut is null ? "what must hold eventually" : "what must hold while the cut lasts";
         var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;
         using var wait = protocol.Cluster.BeginWait(awaited, usualLimit, timedOut: null);
         _unmet.UnionWith(_goals);
         _world.AddInvariant(_ => CheckAfterChange());
         await WatchUntilAsync(earliest);
-    }
-
-    // An average is rounded down, because a periodic message may fall into the time once more. But a budget of zero allows nothing.
-    private void CheckWhileIdle(Budget budget, long used, TimeSpan time)
-    {
-        if (budget.Rule.Limit == 0)
-            Check(budget, used, "while the servers were idle");
-        else
-            Check(budget, used * TimeSpan.TicksPerSecond / time.Ticks, "per second");
-    }
-
-    private void Check(Budget budget, long used, string per)
-    {
-        _properties.Applied.Add(budget.Rule.Id);
-        budget.Rule.Check(_world, used, $"{budget.Unit} {per}");
     }
 
     private async Task WatchUntilAsync(TimeSpan earliest)
@@ -111,7 +94,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             CheckAfterChange();
             // A check may read more than the logs, so all of them run once more at the end.
             foreach (var goal in _goals.Where(goal => _unmet.Contains(goal) || IsOver()))
-                Check(goal);
+                CheckGoal(goal);
             // The work of servers that keep all goals is not work without an answer.
             if (_unmet.Count == 0)
                 _world.Kernel.Progress.Completions++;
@@ -129,14 +112,15 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             return;
         _checkedEvents = protocol.Recorder.Count;
         foreach (var goal in _goals.Where(goal => !_unmet.Contains(goal)))
-            Check(goal);
+            CheckGoal(goal);
     }
 
-    private void Check(Goal goal)
+    private void CheckGoal(Goal goal)
     {
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
         {
             var lastChange = protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
+            // The getter of the cut's Since sets this again if the lab's check reads it.
             cut?.WasSinceRead = false;
             var breach = _properties.Run(goal.Rule, lastChange, () => goal.Check(server.Id));
             // A check that sorts work into before and during the cut can't judge work that the cut has interrupted.
@@ -149,7 +133,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             return;
         }
 
-        if (_unmet.Contains(goal) && protocol.Cluster.Grace == TimeSpan.Zero)
+        if (_unmet.Contains(goal) && !HasGrown)
             _world.NoteMargin(goal.Rule.Id, _world.Now - _start, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);
     }

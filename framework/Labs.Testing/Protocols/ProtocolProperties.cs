@@ -3,7 +3,6 @@ using Labs.Framework;
 namespace Labs.Testing;
 
 /// <summary>The properties of a protocol, with their rules. It runs their checks.</summary>
-/// <param name="protocol">The protocol.</param>
 /// <param name="part">The part of the running scenario; null if all properties count.</param>
 internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? part)
 {
@@ -92,7 +91,6 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     }
 
     /// <summary>Runs a check; returns the first demand that doesn't hold, or null.</summary>
-    /// <param name="rule">The rule.</param>
     /// <param name="last">The event that is checked, or the last one of the server that is checked; null if there is none.</param>
     /// <param name="check">The lab's code.</param>
     public BreachException? Run(Rule rule, ProtocolEvent? last, Action check)

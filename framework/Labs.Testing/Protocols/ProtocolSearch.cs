@@ -79,6 +79,6 @@ internal sealed class ProtocolSearch : PlanSearch
         _end = new ProtocolEnd(_protocol);
         await _end.SettleAsync();
         if (Faults.Allowed == Harm.None)
-            _end.CheckBudgetsPerRequest();
+            BudgetChecks.PerRequest(_protocol);
     }
 }

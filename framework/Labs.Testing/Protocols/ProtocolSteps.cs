@@ -110,7 +110,7 @@ internal sealed class ProtocolSteps : ICallDraw
     public void Example()
     {
         foreach (var request in _protocol.Requests)
-            _steps[request.Name]([Clients[^1], .. FinalReads.ExampleOf(request.Words)]);
+            _steps[request.Name]([Clients[^1], .. ExampleInput.For(request.Words)]);
         _search.Time.Wait(_protocol.Timeout);
     }
 

@@ -4,10 +4,9 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The moves of a search that concern the clients of any service, and their messages. The clocks must run.</summary>
-/// <param name="search">The search.</param>
+/// <remarks>A <i>move</i> draws one or more steps. A <i>round</i> lasts until the next style, a set of random weights, is drawn.</remarks>
 /// <param name="dice">The search's random choices.</param>
 /// <param name="servers">The nodes that answer operations.</param>
-/// <param name="clients">The clients.</param>
 /// <param name="operations">Draws the service's operations.</param>
 internal sealed class ClientMoves<TClient>(
     SearchParts search, Dice dice, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<TClient> clients, OperationDraw<TClient> operations)
@@ -19,12 +18,12 @@ internal sealed class ClientMoves<TClient>(
     private readonly SearchFaults _faults = search.Faults;
     private readonly SearchMessages _messages = search.Messages;
     private readonly RandomFaults _random = search.RandomFaults;
-    private (int Race, int LostAnswer, int EarlierRequest, int ReplyToCopy) _percent;
-    private (SimulatedNode? From, SimulatedNode? To, TimeSpan Most, int Left) _slow;
+    private MovePercents _percent;
+    private SlowLink _slowLink;
     private int _racesLeft;
 
-    /// <summary>The client whose next answer is lost.</summary>
-    public TClient? Unanswered { get; set; }
+    /// <summary>The client whose next answer is lost, and which is then cut off until a step recovers it; null for none.</summary>
+    public TClient? NextToBeCutOff { get; set; }
 
     /// <summary>Draws the kinds and the number of the faults at points.</summary>
     public void DrawFaultStyle()
@@ -36,42 +35,37 @@ internal sealed class ClientMoves<TClient>(
     /// <summary>Draws how often the other moves happen at points.</summary>
     public void DrawPointStyle()
     {
-        _percent = (dice.Pick(KvOdds.Race), dice.Pick(KvOdds.LostAnswer), dice.Pick(KvOdds.EarlierRequest), dice.Pick(KvOdds.ReplyToCopy));
-        (_racesLeft, _slow) = (KvOdds.RacesMax, default);
+        _percent = new MovePercents(
+            dice.Pick(KvOdds.Race), dice.Pick(KvOdds.LostAnswer), dice.Pick(KvOdds.EarlierRequest), dice.Pick(KvOdds.ReplyToCopy));
+        (_racesLeft, _slowLink) = (KvOdds.RacesMax, default);
         _repeatedTypes.Clear();
     }
 
     /// <summary>Lets no more steps happen at points, until the next style is drawn.</summary>
-    public void DrawNothingAtPoints() => (_random.Left, _percent, _slow) = (0, default, default);
+    public void DrawNothingAtPoints() => (_random.Left, _percent, _slowLink) = (0, default, default);
 
     /// <summary>Draws late messages, operations that race with others, and answers that don't arrive.</summary>
     public void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
             return;
-        if (_slow.Left > 0 && (message.From, message.To) == (_slow.From, _slow.To) && dice.Chance(KvOdds.LateOnSlowLink))
-        {
-            _slow.Left--;
-            _messages.Hold(dice.Between(_slow.Most / 4, _slow.Most));
-        }
-
+        DrawDelayOnSlowLink(message);
         if (point.IsIdle)
             return;
-        if (message.IsReply && servers.Contains(message.From) && clients.Any(client => client.Node == message.To)
-            && (message.To == Unanswered?.Node || dice.Chance(_percent.LostAnswer)))
+
+        // At most one of these moves happens at a point.
+        if (IsAnswerToClient(message) && (message.To == NextToBeCutOff?.Node || dice.Chance(_percent.LostAnswer)))
         {
-            // Anything can happen to the service before the client repeats its request.
-            (_percent.LostAnswer, Unanswered) = (0, null);
-            _messages.Lose();
-            _faults.CutOff(message.To, SearchFaults.Forever);
+            LoseAnswerAndCutOff(message.To);
         }
-        else if (dice.Chance(_percent.Race) && _racesLeft-- > 0)
+        else if (dice.Chance(_percent.Race) && _racesLeft > 0)
         {
+            _racesLeft--;
             Draw(operations.AnyReady());
         }
-        else if (dice.Chance(_percent.EarlierRequest) && Predecessor(message) is { } earlier)
+        else if (dice.Chance(_percent.EarlierRequest) && EarlierRequestLike(message) is { } earlier)
         {
-            // An earlier request of the same type arrives first.
+            _repeatedTypes.Add(message.Type);
             _messages.Deliver(earlier);
         }
         else if (dice.Chance(_percent.ReplyToCopy))
@@ -82,7 +76,7 @@ internal sealed class ClientMoves<TClient>(
 
     /// <summary>Lets the next messages from one node to another be late.</summary>
     public void DrawSlowLink(SimulatedNode from, SimulatedNode to) =>
-        _slow = (from, to, dice.Pick(KvOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(KvOdds.SlowLinkMessages));
+        _slowLink = new SlowLink(from, to, dice.Pick(KvOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(KvOdds.SlowLinkMessages));
 
     /// <summary>Draws an operation whose answer is lost. Its client is cut off, and can repeat it only after something else has
     /// happened.</summary>
@@ -90,7 +84,8 @@ internal sealed class ClientMoves<TClient>(
     {
         if (operations.AnyReady() is not { } client)
             return;
-        Draw(Unanswered = client, dice.Chance(KvOdds.RetryOfWrite));
+        NextToBeCutOff = client;
+        Draw(client, isWrite: dice.Chance(KvOdds.RetryOfWrite));
         if (dice.Chance(KvOdds.OperationBeforeRetry))
             Draw(operations.AnyReady());
         meanwhile();
@@ -101,7 +96,7 @@ internal sealed class ClientMoves<TClient>(
     public void DrawEndOfRetry(TClient client)
     {
         Draw(operations.AnyReady(), isWrite: true, 3 * _random.Timeout);
-        Unanswered = null;
+        NextToBeCutOff = null;
         _faults.Recover(client.Node);
         operations.Await(client, 3 * _random.Timeout);
         Draw(client, isWrite: false);
@@ -140,11 +135,42 @@ internal sealed class ClientMoves<TClient>(
 
     private void Draw(TClient? client, bool? isWrite = null, TimeSpan within = default) => operations.Draw(client, isWrite, within);
 
-    // Each type of request is repeated only once in a round, so that frequent types leave room for rare ones.
-    private SearchMessage? Predecessor(SearchMessage message) =>
-        !message.IsReply && !_repeatedTypes.Contains(message.Type) && _messages.All.TakeLast(RecentMessages).LastOrDefault(
-            old => !old.IsReply && (old.To, old.Type) == (message.To, message.Type) && old.Step < message.Step) is { } earlier
-        && _repeatedTypes.Add(message.Type) ? earlier : null;
+    private void DrawDelayOnSlowLink(SearchMessage message)
+    {
+        bool isOnSlowLink = _slowLink.MessagesLeft > 0 && (message.From, message.To) == (_slowLink.From, _slowLink.To);
+        if (!isOnSlowLink || !dice.Chance(KvOdds.LateOnSlowLink))
+            return;
+        _slowLink.MessagesLeft--;
+        _messages.Hold(dice.Between(_slowLink.DelayMax / 4, _slowLink.DelayMax));
+    }
+
+    private bool IsAnswerToClient(SearchMessage message) =>
+        message.IsReply && servers.Contains(message.From) && clients.Any(client => client.Node == message.To);
+
+    // Anything can then happen to the service before the client repeats its request. No further answer is lost by chance in this round.
+    private void LoseAnswerAndCutOff(SimulatedNode client)
+    {
+        _percent.LostAnswer = 0;
+        NextToBeCutOff = null;
+        _messages.Lose();
+        _faults.CutOff(client, SearchFaults.Forever);
+    }
+
+    // The latest request of an earlier step with the same type and receiver; null if there is none. Each type of request is repeated
+    // only once in a round, so that frequent types leave room for rare ones.
+    private SearchMessage? EarlierRequestLike(SearchMessage message)
+    {
+        if (message.IsReply || _repeatedTypes.Contains(message.Type))
+            return null;
+        return _messages.All.TakeLast(RecentMessages)
+            .LastOrDefault(old => !old.IsReply && (old.To, old.Type) == (message.To, message.Type) && old.Step < message.Step);
+    }
+
+    // The chance of each move at a point, in this round.
+    private record struct MovePercents(int Race, int LostAnswer, int EarlierRequest, int ReplyToCopy);
+
+    // A link on which some of the next messages are late. The default value has none left.
+    private record struct SlowLink(SimulatedNode? From, SimulatedNode? To, TimeSpan DelayMax, int MessagesLeft);
 }
 
 /// <summary>The ways in which a search draws the operations of its service.</summary>

@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>The condition that a server crashes only after a time without faults.</summary>
 /// <remarks>Faults of clocks don't count, and neither do crashes and pauses of clients.</remarks>
 /// <param name="faults">The faults of the search.</param>
-/// <param name="servers">The servers.</param>
 /// <param name="calm">Returns that time.</param>
 internal sealed class CrashLimit(SearchFaults faults, IReadOnlyList<SimulatedNode> servers, Func<TimeSpan> calm)
 {

@@ -44,6 +44,6 @@ public enum Harm
     /// <summary>All faults of single messages.</summary>
     Messages = Lose | Hold | Duplicate,
 
-    /// <summary>All faults that end again.</summary>
+    /// <summary>All faults except <see cref="Stop"/>.</summary>
     All = Crash | Pause | Cut | Messages | Drift | Jump,
 }

@@ -1,6 +1,7 @@
 namespace Labs.Testing;
 
-/// <summary>The probabilities with which <see cref="KvSearch"/> and its parts draw, in percent unless the name says otherwise.</summary>
+/// <summary>The probabilities with which <see cref="KvSearch"/> and its parts draw, also for declarations, in percent unless the name says
+/// otherwise.</summary>
 /// <remarks>A trial or a round draws one value from each list. A list with zeros switches its move off in some of them.</remarks>
 internal static class KvOdds
 {

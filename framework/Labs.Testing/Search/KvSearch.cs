@@ -137,7 +137,7 @@ public abstract class KvSearch : PlanSearch
     {
         if (Scale.Drawn is not (Dimensions.Durations or Dimensions.Repetitions) || AnyReady() is not { } client)
             return;
-        Append(_moves.Unanswered = client, _texts.NextValue(), _texts.Key);
+        Append(_moves.NextToBeCutOff = client, _texts.NextValue(), _texts.Key);
         DrawOperation(AnyReady(), isWrite: false, 3 * RandomFaults.Timeout);
         // A put in the same key would hide that the append is executed twice, so the repeated operation has its own key.
         if (AnyReady() is { } other)

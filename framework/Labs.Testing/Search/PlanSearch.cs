@@ -13,6 +13,10 @@ namespace Labs.Testing;
 /// solution as a black box: it sees the types of messages, and effects such as saves, but not their content. The steps are drawn while the
 /// trial runs, so a fault can be aimed at what has just happened, such as a commit. A <i>point</i> is such a moment within a step: before a
 /// message arrives, or after an effect.</para>
+/// <para>A search runs in one of two modes. Usually the clocks run, and each message arrives unless a step takes it. After
+/// <see cref="StopClocks"/>, the clocks stand still and messages wait, so that only steps fire timers and deliver messages.</para>
+/// <para>An <i>exhaustive search</i> draws nothing. It replays a small situation, a <i>start</i> (<see cref="DefineStart"/>), again and
+/// again, and adds the steps that <see cref="ListAt"/> names at its points.</para>
 /// <para>A lab derives its own search. The constructor states the fault model (<see cref="Faults"/>) and defines the lab's
 /// <see cref="Steps"/>. <see cref="Draw"/> calls steps, and <see cref="FinishAsync"/> demands progress after the repair. The cluster's
 /// invariants run after every event, as in any scenario.</para>
@@ -35,7 +39,7 @@ public abstract class PlanSearch
     private readonly SearchTies _ties;
     private readonly List<(NodeHandle Client, Task Done)> _operations = [];
     private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreached = [];
-    private readonly Dictionary<string, bool> _situations = [];
+    private readonly Dictionary<string, bool> _wasReached = [];
     private readonly List<Action> _starts = [];
     private bool _isRepaired;
 
@@ -45,17 +49,20 @@ public abstract class PlanSearch
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
         World.Kernel.Deviations?.IsPlanned = true;
-        _run = new PlanRun(World, DrawAllAt, ListAt, World.Kernel.Checks.IsProbed ? Look : null);
+        _run = new PlanRun(World, DrawAllAt, ListAt, World.Kernel.Checks.IsProbed ? CheckCoverage : null);
         _interceptor = new SearchInterceptor(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
+
+        // The parts define their steps in this order, before those of the lab. If a text fits several kinds of step, the first one wins.
         Time = new SearchTime(World, _run, _interceptor, Steps);
         Faults = new SearchFaults(World, _interceptor, Steps, Time);
         Messages = new SearchMessages(World, _run, _interceptor, Steps, Faults, Time);
         RandomFaults = new RandomFaults(World, Dice, Faults, Messages, Time);
         Parts = new SearchParts(cluster, _run, _interceptor, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
-        var parts = Parts;
-        (Scale, Endings, _ties) = (new SearchScale(parts), new SearchEndings(parts), new SearchTies(parts));
+        Scale = new SearchScale(Parts);
+        Endings = new SearchEndings(Parts);
+        _ties = new SearchTies(Parts);
     }
 
     /// <summary>The world that the nodes run in.</summary>
@@ -98,7 +105,8 @@ public abstract class PlanSearch
     private protected SearchParts Parts { get; }
 
     // The schedule that has the plan; null if the plan is drawn.
-    private Schedule? Given => World.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
+    private Schedule? ReplayedSchedule =>
+        World.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
 
     /// <summary>Runs the trial: the plan of the schedule, or else a drawn one.</summary>
     public Task RunAsync()
@@ -108,7 +116,7 @@ public abstract class PlanSearch
         kernel.EventLoop.RunUntil(kernel.Now);
         kernel.Interceptor = _interceptor;
         if (kernel.Checks.IsProbed)
-            World.Search = new() { Situations = _situations };
+            World.Search = new() { Situations = _wasReached };
         try
         {
             RunPlan();
@@ -192,14 +200,14 @@ public abstract class PlanSearch
     /// <param name="sentence">The step.</param>
     /// <param name="isDrawn">The answer for a plan that is drawn. <see cref="Draw"/> must then call the step.</param>
     protected bool WillHave(string sentence, bool isDrawn) =>
-        Given is { } schedule ? PlanStep.In(schedule.Keys!).Any(step => step.Text == sentence) : isDrawn;
+        ReplayedSchedule is { } schedule ? PlanStep.In(schedule.Keys!).Any(step => step.Text == sentence) : isDrawn;
 
     /// <summary>Names a situation that the search should reach. <c>labs soak</c> reports how often it does.</summary>
     /// <param name="situation">The situation, as a sentence.</param>
     /// <param name="holds">The condition. It gets each point, and <see langword="null"/> after each step. It may read probes.</param>
     protected void Sometimes(string situation, Func<SearchPoint?, bool> holds)
     {
-        _situations[situation] = false;
+        _wasReached[situation] = false;
         _unreached.Add((situation, holds));
     }
 
@@ -223,7 +231,7 @@ public abstract class PlanSearch
     {
         if (!IsReady(client))
             return;
-        _interceptor.Stir(client.Node);
+        _interceptor.ResetRepeats(client.Node);
         _operations.RemoveAll(earlier => earlier.Done.IsCompleted);
         _operations.Add((client, _cluster.RunAsync(async () =>
         {
@@ -241,9 +249,9 @@ public abstract class PlanSearch
 
     private void RunPlan()
     {
-        if (Given is { } schedule)
+        if (ReplayedSchedule is { } schedule)
         {
-            _run.Follow(schedule, () => _starts.ForEach(start => start()));
+            _run.Replay(schedule, () => _starts.ForEach(start => start()));
             return;
         }
 
@@ -258,6 +266,17 @@ public abstract class PlanSearch
         DrawAt(point);
     }
 
-    private void Look(SearchPoint? point) => _unreached.RemoveAll(
-        situation => _situations[situation.Name] = World.Kernel.Checks.Observe(() => situation.Holds(point)));
+    // Notes which situations of Sometimes hold. One that has held is not checked again.
+    private void CheckCoverage(SearchPoint? point)
+    {
+        for (int i = 0; i < _unreached.Count;)
+        {
+            var (name, holds) = _unreached[i];
+            _wasReached[name] = World.Kernel.Checks.Observe(() => holds(point));
+            if (_wasReached[name])
+                _unreached.RemoveAt(i);
+            else
+                i++;
+        }
+    }
 }

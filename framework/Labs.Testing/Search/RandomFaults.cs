@@ -4,10 +4,14 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Draws the faults of a plan from the fault model, at points and between steps.</summary>
-/// <remarks>Each trial has a style: some kinds of fault, some durations, and some kinds of point at which faults are likely. A lab can
-/// change the style at any time while it draws.</remarks>
+/// <remarks>Each trial has a <i>style</i>: some kinds of fault, some durations, and some kinds of point at which faults are likely. A lab
+/// can change the style at any time while it draws.</remarks>
 public sealed class RandomFaults
 {
+    // The weight of a kind of point at which the chance of a fault is PerMille.
+    private const int NeutralWeight = 2;
+    private const int PerMillePerPercent = 10;
+
     private static readonly Harm[] Kinds =
     [
         Harm.Crash, Harm.Crash, Harm.Pause, Harm.Cut, Harm.Lose, Harm.Lose, Harm.Hold, Harm.Hold, Harm.Duplicate, Harm.Duplicate,
@@ -20,13 +24,17 @@ public sealed class RandomFaults
     private readonly SearchMessages _messages;
     private readonly SearchTime _time;
     private readonly Dictionary<(string What, bool IsReply), int> _weights = [];
-    private readonly List<Ending> _endings = [];
+    private readonly List<PlannedEnd> _plannedEnds = [];
     private IReadOnlyList<Length> _lengths = [Length.Moment];
+
+    // The link whose messages are held for an ambush (both null if there is none), and the number that it may hold before it gives up.
     private (SimulatedNode? From, SimulatedNode? To) _ambush;
-    private SimulatedNode? _victim;
-    private int _chainPercent;
-    private int _chainLeft;
     private int _ambushLeft;
+
+    // A chain of faults: at the next few points of the last fault's node, the chance of another fault is at least this percentage.
+    private SimulatedNode? _chainNode;
+    private int _chainPointsLeft;
+    private int _chainPercent;
 
     internal RandomFaults(World world, Dice dice, SearchFaults faults, SearchMessages messages, SearchTime time) =>
         (_world, _dice, _faults, _messages, _time) = (world, dice, faults, messages, time);
@@ -77,16 +85,14 @@ public sealed class RandomFaults
             AmbushAt(message, point.IsIdle);
         if (point.IsIdle && !_dice.Chance(FaultOdds.AtIdlePoint))
             return;
-        EndDue();
+        EndDueFault();
         if (Left <= 0 || PerMille == 0 || Harms.Count == 0)
             return;
-        var kind = (point.What, point.Message is { IsReply: true });
-        if (!_weights.TryGetValue(kind, out int weight))
-            _weights[kind] = weight = _dice.Pick(FaultOdds.WeightsOfPoint);
-        int odds = PerMille * weight * (Touches(point, Pivot) ? FaultOdds.PivotFactor : 1) / 2;
-        if (Touches(point, _victim) && _chainLeft-- > 0)
-            odds = Math.Max(odds, 10 * _chainPercent);
-        if (_dice.Random.Next(1000) < odds && Inject(_dice.Pick(Harms), point))
+        int perMille = DrawPerMilleAt(point);
+        if (_dice.Random.Next(1000) >= perMille)
+            return;
+        bool isInjected = Inject(_dice.Pick(Harms), point);
+        if (isInjected)
             Left--;
     }
 
@@ -165,14 +171,46 @@ public sealed class RandomFaults
             _faults.Stop(node, _dice.Chance(FaultOdds.SilentStop));
     }
 
+    private static SimulatedNode OtherEnd(SearchMessage message, SimulatedNode node) => message.To == node ? message.From : message.To;
+
+    // While the clocks stand still, a node that stays down is like one whose messages are held, so a crash takes only a moment. Another
+    // fault that doesn't end at a point lasts forever, except that the copy of a request comes at once unless it was to come late.
+    private static Length ForStoppedClocks(Harm harm, Length length) => (harm, length) switch
+    {
+        (Harm.Crash, _) => Length.Moment,
+        (_, Length.UntilPoint) => Length.UntilPoint,
+        (Harm.Duplicate, Length.Moment or Length.Short or Length.Timeout) => Length.Moment,
+        _ => Length.Forever,
+    };
+
     private static bool Touches(SearchPoint point, SimulatedNode? node) =>
         node is not null && (point.Node == node || point.Message?.From == node);
+
+    // Each kind of point gets its weight when it is first seen in a style. A point of the chain's node uses up one of the chain's points.
+    private int DrawPerMilleAt(SearchPoint point)
+    {
+        var kind = (point.What, point.Message is { IsReply: true });
+        if (!_weights.TryGetValue(kind, out int weight))
+        {
+            weight = _dice.Pick(FaultOdds.WeightsOfPoint);
+            _weights[kind] = weight;
+        }
+
+        int perMille = PerMille * weight * (Touches(point, Pivot) ? FaultOdds.PivotFactor : 1) / NeutralWeight;
+        if (_chainPointsLeft <= 0 || !Touches(point, _chainNode))
+            return perMille;
+        _chainPointsLeft--;
+        return Math.Max(perMille, PerMillePerPercent * _chainPercent);
+    }
 
     private void AmbushAt(SearchMessage message, bool isIdle)
     {
         if (message.From == _ambush.From)
         {
-            _ambush = _ambushLeft-- > 0 ? _ambush : default;
+            if (_ambushLeft > 0)
+                _ambushLeft--;
+            else
+                _ambush = default;
             _messages.Hold(Timeout);
             return;
         }
@@ -189,13 +227,7 @@ public sealed class RandomFaults
     private bool Inject(Harm harm, SearchPoint point)
     {
         if ((harm & Harm.Messages) == Harm.None)
-        {
-            var node = _dice.Chance(FaultOdds.HitsAnyNode) ? _dice.Pick(_world.Nodes)
-                : point.Message is { } sent && _dice.Chance(FaultOdds.HitsSender) ? sent.From
-                : point.Node;
-            return HarmNode(harm, node, point.Message);
-        }
-
+            return HarmNode(harm, DrawVictim(point), point.Message);
         if (point.Message is not { IsTaken: false } message)
             return false;
         if (harm == Harm.Duplicate && message.IsReply)
@@ -209,15 +241,24 @@ public sealed class RandomFaults
             (harm == Harm.Hold ? _messages.Hold : _messages.Duplicate)(duration);
         if (harm == Harm.Hold && !_time.AreClocksStopped && _dice.Chance(FaultOdds.AmbushAfterHold))
             Ambush(message.From, message.To);
-        Follow(message.Caller, length, () => message.IsHeld, () => _messages.Deliver(message));
+        BeginChain(message.Caller);
+        if (length == Length.UntilPoint)
+            PlanEndAtPoint(() => message.IsHeld, () => _messages.Deliver(message));
         return true;
+    }
+
+    private SimulatedNode DrawVictim(SearchPoint point)
+    {
+        if (_dice.Chance(FaultOdds.HitsAnyNode))
+            return _dice.Pick(_world.Nodes);
+        return point.Message is { } sent && _dice.Chance(FaultOdds.HitsSender) ? sent.From : point.Node;
     }
 
     private bool HarmNode(Harm harm, SimulatedNode node, SearchMessage? message)
     {
         if (DrawDuration(harm, node) is not var (length, duration))
             return false;
-        var other = message is null ? _dice.Pick(_world.Nodes) : message.To == node ? message.From : message.To;
+        var other = message is null ? _dice.Pick(_world.Nodes) : OtherEnd(message, node);
         if (harm == Harm.Stop)
             Stop(node);
         else if (harm != Harm.Cut)
@@ -230,7 +271,9 @@ public sealed class RandomFaults
             _faults.CutLink(node, other, duration);
         else
             _faults.CutLink(other, node, duration);
-        Follow(node, length, () => _faults.InForce.Any(fault => (fault.Harm, fault.Node) == (harm, node)), () => _faults.Recover(node));
+        BeginChain(node);
+        if (length == Length.UntilPoint)
+            PlanEndAtPoint(() => _faults.InForce.Any(fault => (fault.Harm, fault.Node) == (harm, node)), () => _faults.Recover(node));
         return true;
     }
 
@@ -239,9 +282,8 @@ public sealed class RandomFaults
     private (Length Length, TimeSpan Duration)? DrawDuration(Harm harm, SimulatedNode node)
     {
         var length = _dice.Pick(_lengths);
-        // While the clocks stand still, a node that stays down is like one whose messages are held.
-        if (_time.AreClocksStopped && (harm == Harm.Crash || length != Length.UntilPoint))
-            length = harm == Harm.Crash || (harm == Harm.Duplicate && length < Length.Long) ? Length.Moment : Length.Forever;
+        if (_time.AreClocksStopped)
+            length = ForStoppedClocks(harm, length);
         var duration = TimeOf(length);
         if (length == Length.Forever && !_faults.Allows(harm, node, duration))
             duration = TimeOf(Length.Long);
@@ -259,33 +301,36 @@ public sealed class RandomFaults
         _ => SearchFaults.Forever,
     };
 
-    private void Follow(SimulatedNode victim, Length length, Func<bool> lasts, Action end)
+    private void BeginChain(SimulatedNode victim) => (_chainNode, _chainPointsLeft) = (victim, _dice.Pick(FaultOdds.PointsOfSameNode));
+
+    // Lets a fault end in the middle of other work.
+    private void PlanEndAtPoint(Func<bool> lasts, Action end)
     {
-        (_victim, _chainLeft) = (victim, _dice.Pick(FaultOdds.PointsOfSameNode));
-        if (length != Length.UntilPoint)
-            return;
-        // The fault ends in the middle of other work.
         var earliest = _time.AreClocksStopped || _dice.Chance(FaultOdds.EndsSoon) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
         int points = _dice.Between(1, _dice.Pick(FaultOdds.PointsUntilEndMax));
-        _endings.Add(new Ending(_world.Now + earliest, lasts, end) { PointsLeft = points });
+        _plannedEnds.Add(new PlannedEnd(_world.Now + earliest, lasts, end) { PointsLeft = points });
     }
 
-    private void EndDue()
+    private void EndDueFault()
     {
-        for (int i = _endings.Count - 1; i >= 0; i--)
+        for (int i = _plannedEnds.Count - 1; i >= 0; i--)
         {
-            var ending = _endings[i];
-            if (_world.Now < ending.Earliest || --ending.PointsLeft > 0)
+            var planned = _plannedEnds[i];
+            if (_world.Now < planned.Earliest)
                 continue;
-            _endings.RemoveAt(i);
-            if (ending.Lasts())
-                ending.End();
+            planned.PointsLeft--;
+            if (planned.PointsLeft > 0)
+                continue;
+            _plannedEnds.RemoveAt(i);
+            if (planned.Lasts())
+                planned.End();
             // The step may have reached other points, which change the list.
             return;
         }
     }
 
-    private sealed record Ending(TimeSpan Earliest, Func<bool> Lasts, Action End)
+    // From the earliest time on, it counts points. At the last one, it ends the fault if that still lasts.
+    private sealed record PlannedEnd(TimeSpan Earliest, Func<bool> Lasts, Action End)
     {
         public int PointsLeft { get; set; }
     }

@@ -8,9 +8,6 @@ namespace Labs.Testing;
 /// <see cref="Exchange"/>.</remarks>
 public sealed class SearchMessages
 {
-    // Beyond this number of waiting messages, the oldest one is lost.
-    private const int WaitingMax = 100;
-
     // A solution may answer each message with another one, forever.
     private const int ExchangedMax = 120;
 
@@ -20,35 +17,33 @@ public sealed class SearchMessages
     private readonly SearchFaults _faults;
     private readonly SearchTime _time;
     private readonly List<SearchMessage> _all = [];
-    private readonly List<SearchMessage> _held = [];
-    private readonly Dictionary<SearchMessage, Action> _releases = [];
+    private readonly HeldMessages _held;
     private readonly Action<(PointName Name, int Step)> _deliver;
-    private Func<SearchMessage, bool>? _isExchanged;
-    private IReadOnlyList<SimulatedNode>? _together;
+
+    // Decides which new messages arrive although the clocks stand still; null outside an exchange.
+    private Func<SearchMessage, bool>? _joinsExchange;
+
+    // The nodes whose clocks RunTogether is moving; null at other times.
+    private IReadOnlyList<SimulatedNode>? _runningGroup;
 
     internal SearchMessages(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps, SearchFaults faults, SearchTime time)
     {
         (_world, _run, _interceptor, _faults, _time) = (world, run, interceptor, faults, time);
-        interceptor.Passes = Passes;
+        _held = new HeldMessages(world);
+        interceptor.MayReachPoint = Receive;
         Lose = steps.As(StepRole.Loss).Define("lose it", DoLose);
         Hold = steps.As(StepRole.Loss).Define("hold it {}", StepWord.Duration, duration => DoHold(Harm.Hold, duration));
         Duplicate = steps.As(StepRole.Duplicate).Define(
             "duplicate it and hold the copy {}", StepWord.Duration, duration => DoHold(Harm.Duplicate, duration));
-        HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => Narrow(_ => false));
-        HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => Narrow(message => !message.IsReply));
+        HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => RestrictExchange(_ => false));
+        HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => RestrictExchange(message => !message.IsReply));
         DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
             DeliverAll([], message => message.IsReply && message.To == node));
         DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.SetOf(StepWord.OneOf(world.Nodes)), group =>
-            DeliverAll(group, message => group.Contains(message.From) && group.Contains(message.To)));
+            DeliverAll(group, message => IsWithin(group, message)));
         _deliver = steps.Passive.Define(
             "deliver {}",
-            new StepWord<(PointName Name, int Step)>(
-                "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'")
-            {
-                Examples = from node in world.Nodes.Take(1)
-                           from type in world.Network.HandledRequests.Order(StringComparer.Ordinal).Take(1)
-                           select $"{new PointName(type, node, node, IsReply: false, Ordinal: 1)}{PlanStep.Reference}1",
-            },
+            MessageWord(),
             at => DoDeliver(_all.FindLast(message => message.Step == at.Step && message.IsNamed(at.Name))));
     }
 
@@ -77,14 +72,15 @@ public sealed class SearchMessages
     public Func<SearchMessage, bool> CanBeLate { get; set; } = _ => true;
 
     /// <summary>All messages that have reached their receiver, oldest first, including the lost and the held ones.</summary>
+    /// <remarks>If a large trial loses many messages in a row, only the first of them is listed.</remarks>
     public IReadOnlyList<SearchMessage> All => _all;
 
     /// <summary>The messages that are being held, oldest first.</summary>
-    public IReadOnlyList<SearchMessage> Held => _held;
+    public IReadOnlyList<SearchMessage> Held => _held.All;
 
     /// <summary>The last held message that was let through to a node that could still use it; <see langword="null"/> if there is
     /// none.</summary>
-    public SearchMessage? LastDelivered { get; private set; }
+    public SearchMessage? LastDelivered => _held.LastDelivered;
 
     /// <summary>Whether a step at a point has lost or held a message since the last <see cref="Exchange"/> began.</summary>
     public bool WasCutShort { get; private set; }
@@ -97,7 +93,6 @@ public sealed class SearchMessages
     }
 
     /// <summary>Does something, and lets the new messages between some nodes arrive until none is left. Call it inside a step.</summary>
-    /// <param name="group">The nodes.</param>
     /// <param name="begin">The action that causes the first messages.</param>
     /// <param name="until">A condition that ends the exchange earlier.</param>
     public void Exchange(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
@@ -110,12 +105,20 @@ public sealed class SearchMessages
             return;
         }
 
-        var (outer, left) = (_isExchanged, ExchangedMax);
+        var (outer, left) = (_joinsExchange, ExchangedMax);
         WasCutShort = false;
-        _isExchanged = message => group.Contains(message.From) && group.Contains(message.To) && until?.Invoke() != true && left-- > 0;
+        _joinsExchange = Admit;
         begin();
         _time.Settle();
-        _isExchanged = outer;
+        _joinsExchange = outer;
+
+        bool Admit(SearchMessage message)
+        {
+            if (!IsWithin(group, message) || until?.Invoke() == true)
+                return false;
+            left--;
+            return left >= 0;
+        }
     }
 
     /// <summary>Ends the calls from one node to another whose request or reply is held. Call it inside a step.</summary>
@@ -131,7 +134,7 @@ public sealed class SearchMessages
     /// messages are lost, so that they don't push out the held ones.</summary>
     internal void RunTogether(IReadOnlyList<SimulatedNode> group, TimeSpan time, Func<bool> mayGoOn)
     {
-        _together = group;
+        _runningGroup = group;
         for (long left = time.Ticks; left > 0 && mayGoOn();)
         {
             var clocks = group.Where(node => !node.IsPaused).Select(node => node.Clock.Stopped).OfType<StoppedClock>().ToList();
@@ -140,129 +143,117 @@ public sealed class SearchMessages
             left -= ticks;
         }
 
-        _together = null;
+        _runningGroup = null;
     }
 
     /// <summary>Returns the previous message of the same call; null if the search has seen none.</summary>
     internal SearchMessage? Before(SearchMessage latest) =>
         _all.FindLast(message => message != latest && message.Transit.Request == latest.Transit.Request);
 
-    internal void Repair()
-    {
-        foreach (var message in _held.FindAll(message => !_releases.ContainsKey(message)))
-            Drop(message);
-    }
+    /// <summary>Loses the messages that wait only because the clocks stood still.</summary>
+    internal void Repair() => _held.LoseAllWaiting();
 
     internal void LoseNow(SearchMessage message)
     {
         _world.Network.Lose(message.Transit);
-        _faults.Begin(Harm.Lose, message.Caller, SearchFaults.Forever, () => { })();
+        DoInstantFault(Harm.Lose, message, () => { });
     }
 
-    private bool Passes(SearchMessage message)
+    private static bool IsWithin(IReadOnlyList<SimulatedNode> group, SearchMessage message) =>
+        group.Contains(message.From) && group.Contains(message.To);
+
+    // The fault begins and ends at once, so that the fault model and the timeline learn of it.
+    private void DoInstantFault(Harm harm, SearchMessage message, Action effect)
+    {
+        var end = _faults.Begin(harm, message.Caller, SearchFaults.Forever, effect);
+        end();
+    }
+
+    // Notes a message that has reached its receiver, and returns whether it goes on to its point. If not, it is lost or waits.
+    private bool Receive(SearchMessage message)
     {
         _all.Add(message);
-        if (!_time.AreClocksStopped || _isExchanged?.Invoke(message) == true)
+        if (!_time.AreClocksStopped || _joinsExchange?.Invoke(message) == true)
             return true;
-        if (_together is { } group && !(group.Contains(message.From) && group.Contains(message.To)))
+        if (_runningGroup is { } group && !IsWithin(group, message))
             _world.Network.Lose(message.Transit);
         else
-            Keep(message);
+            _held.AddWaiting(message);
         return false;
     }
 
-    private void Keep(SearchMessage message)
+    // A message that a step has taken doesn't arrive when its point is over.
+    private void Take(SearchMessage message)
     {
-        message.IsHeld = true;
-        _held.Add(message);
-        if (_held.Count > WaitingMax && _held.Find(old => !_releases.ContainsKey(old)) is { } oldest)
-            Drop(oldest);
-    }
-
-    private void Drop(SearchMessage message)
-    {
-        Unhold(message);
-        if (message.IsAwaited)
-            _world.Network.Lose(message.Transit);
-    }
-
-    private void Release(SearchMessage message)
-    {
-        Unhold(message);
-        LastDelivered = message.IsAwaited || !message.IsReply ? message : LastDelivered;
-        _world.Network.Deliver(message.Transit);
-    }
-
-    private void Unhold(SearchMessage message)
-    {
-        message.IsHeld = false;
-        _held.Remove(message);
+        message.IsTaken = true;
+        WasCutShort = true;
     }
 
     private void DoLose()
     {
         if (_run.Point?.Message is not { IsTaken: false } message || !_faults.Allows(Harm.Lose, message.Caller))
             return;
-        message.IsTaken = WasCutShort = true;
+        Take(message);
         LoseNow(message);
     }
 
+    // A duplicated request is held without being taken, so it arrives now and again later.
     private void DoHold(Harm harm, TimeSpan duration)
     {
-        if (_run.Point?.Message is not { IsTaken: false, IsHeld: false } message || (harm == Harm.Duplicate && message.IsReply)
-            || !CanBeLate(message) || !_faults.Allows(harm, message.Caller, duration))
-        {
+        if (_run.Point?.Message is not { IsTaken: false, IsHeld: false } message || !MayArriveLate(message, harm, duration))
             return;
-        }
-
-        WasCutShort |= message.IsTaken = harm == Harm.Hold;
-        _interceptor.Stir(message.Caller);
-        _releases[message] = _faults.Begin(harm, message.Caller, duration, () =>
-        {
-            _releases.Remove(message);
-            Release(message);
-        });
-        Keep(message);
+        if (harm == Harm.Hold)
+            Take(message);
+        _interceptor.ResetRepeats(message.Caller);
+        var endFault = _faults.Begin(harm, message.Caller, duration, () => _held.Release(message));
+        _held.AddDelayed(message, endFault);
     }
 
-    private void Narrow(Func<SearchMessage, bool> goesOn)
+    // Only requests can be duplicated.
+    private bool MayArriveLate(SearchMessage message, Harm harm, TimeSpan duration) =>
+        !(harm == Harm.Duplicate && message.IsReply) && CanBeLate(message) && _faults.Allows(harm, message.Caller, duration);
+
+    // Lets only some messages go on in the current exchange. This includes the message of the current point.
+    private void RestrictExchange(Func<SearchMessage, bool> goesOn)
     {
-        if (_isExchanged is not { } before || !_time.AreClocksStopped)
+        if (_joinsExchange is not { } before || !_time.AreClocksStopped)
             return;
-        (_isExchanged, WasCutShort) = (message => goesOn(message) && before(message), true);
+        _joinsExchange = message => goesOn(message) && before(message);
+        WasCutShort = true;
         if (_run.Point?.Message is { IsTaken: false, IsHeld: false } current && !goesOn(current))
         {
-            current.IsTaken = true;
-            Keep(current);
+            Take(current);
+            _held.AddWaiting(current);
         }
     }
 
     private void DeliverAll(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
-        Exchange(group, () => _held.FindAll(message => (message.IsAwaited || !message.IsReply) && isChosen(message)).ForEach(Send));
+        Exchange(group, () => _held.FindAll(message => HeldMessages.IsUsable(message) && isChosen(message)).ForEach(DeliverOrDuplicate));
 
     private void DoDeliver(SearchMessage? message)
     {
         if (message is null)
             _world.Tell("there is no such message");
         else
-            Exchange([], () => Send(message));
+            Exchange([], () => DeliverOrDuplicate(message));
     }
 
-    private void Send(SearchMessage message)
+    private void DeliverOrDuplicate(SearchMessage message)
     {
-        if (_releases.TryGetValue(message, out var release))
-        {
-            release();
-        }
-        else if (message.IsHeld)
-        {
-            Release(message);
-        }
-        else if (!message.IsReply && CanBeLate(message) && _faults.Allows(Harm.Duplicate, message.Caller))
-        {
-            _faults.Begin(Harm.Duplicate, message.Caller, SearchFaults.Forever, () => _world.Network.Deliver(message.Transit))();
-        }
+        if (message.IsHeld)
+            _held.Deliver(message);
+        else if (MayArriveLate(message, Harm.Duplicate, TimeSpan.Zero))
+            DoInstantFault(Harm.Duplicate, message, () => _world.Network.Deliver(message.Transit));
     }
+
+    // A plan names a message by its point and its step.
+    private StepWord<(PointName Name, int Step)> MessageWord() => new(
+        "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'")
+    {
+        Examples = from node in _world.Nodes.Take(1)
+                   from type in _world.Network.HandledRequests.Order(StringComparer.Ordinal).Take(1)
+                   select $"{new PointName(type, node, node, IsReply: false, Ordinal: 1)}{PlanStep.Reference}1",
+    };
 
     private (bool, (PointName, int)) ReadMessage(string text) => text.Split(PlanStep.Reference) is [var name, var digits]
         && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int step)

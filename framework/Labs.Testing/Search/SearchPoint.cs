@@ -8,8 +8,8 @@ public sealed class SearchPoint
 {
     internal SearchPoint(PointName name, bool isIdle, SearchMessage? message) => (Name, IsIdle, Message) = (name, isIdle, message);
 
-    /// <summary>The type of the request, or the effect: <c>request</c>, <c>reply</c>, <c>save</c>, <c>callback</c>, <c>read</c>,
-    /// <c>write</c>, <c>rename</c>, or a word of the lab.</summary>
+    /// <summary>The type of the request, or the effect: <c>request</c>, <c>reply</c>, <c>save</c>, <c>callback</c>, <c>start</c>,
+    /// <c>read</c>, <c>write</c>, <c>rename</c>, or a word of the lab.</summary>
     public string What => Name.What;
 
     /// <summary>The receiver of the message, or the node that had the effect.</summary>

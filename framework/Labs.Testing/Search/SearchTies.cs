@@ -21,7 +21,7 @@ internal sealed class SearchTies
         int first = search.Run.Forms.Count;
         _agree = search.Steps.Passive.Define(EqualClocks.Step, static () => { });
         _tie = search.Steps.Passive.Define("operations that follow each other begin at the same instant", () => _doOperationsTie = true);
-        search.Run.Unrepeated.UnionWith(search.Run.Forms.Skip(first));
+        search.Run.ExcludeFromRepeats(first);
     }
 
     /// <summary>Draws the first steps of the plan, if it has any of these.</summary>

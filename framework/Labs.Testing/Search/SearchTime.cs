@@ -4,15 +4,22 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The steps of a search that let time pass, for all nodes or for one.</summary>
-/// <remarks>At a point, no time passes: there, these methods run only what is ready at that instant, and after an effect not even
-/// that.</remarks>
+/// <remarks>
+/// <para><see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> run the simulation, and work in any search. The other methods
+/// are for stopped clocks. <see cref="TimeOut"/> fires a node's timers one by one, <see cref="Age"/> stops just before the next one,
+/// <see cref="Sleep"/> jumps over minutes, and <see cref="Stall"/> keeps <see cref="Settle"/> from moving a node's clock.</para>
+/// <para>At a point, no time passes: there, these methods run only what is ready at that instant, and after an effect not even that.</para>
+/// </remarks>
 public sealed class SearchTime
 {
     private const int TimersMax = 2000;
     private const int RoundsMax = 60;
     private const int SleepMinutesMax = 120;
 
-    // The rest of a timeout can be short, too.
+    // A node that polls always has a short wait, so Settle ends such waits only this often in a row without any activity.
+    private const int QuietRoundsMax = 2;
+
+    // A long timeout that is nearly over looks like a short wait. So this many don't show that the solution waits during its work.
     private const int ShortWaitsByChance = 2;
 
     // No message of the reliable network takes longer.
@@ -22,11 +29,11 @@ public sealed class SearchTime
     private readonly PlanRun _run;
     private readonly SearchInterceptor _interceptor;
     private readonly StepKinds _steps;
-    private readonly Dictionary<SimulatedNode, int> _stalledUntil = [];
+    private readonly Dictionary<SimulatedNode, int> _lastStalledStep = [];
     private readonly Action<TimeSpan> _wait;
     private Action<SimulatedNode>? _stall;
     private Action<SimulatedNode, int>? _sleep;
-    private int _shortWaits;
+    private int _shortWaitsEnded;
 
     internal SearchTime(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps)
     {
@@ -38,10 +45,13 @@ public sealed class SearchTime
     public bool AreClocksStopped { get; private set; }
 
     /// <summary>Whether the solution seems to wait in the middle of its work, for up to 30 ms, while the clocks stand still.</summary>
-    public bool HasShortWaits => _shortWaits > ShortWaitsByChance;
+    public bool HasShortWaits => _shortWaitsEnded > ShortWaitsByChance;
 
     /// <summary>Whether each wait of the plan ends as soon as any time has passed, because the trial has done too much work.</summary>
     internal bool IsHurried { get; set; }
+
+    // At such a point, the node's code is still running, so no other event may run.
+    private bool IsAfterEffect => _run.Point is { Message: null };
 
     /// <summary>Lets time pass. This is the step <c>wait TIME</c>.</summary>
     public void Wait(TimeSpan time) => _wait(time);
@@ -53,13 +63,20 @@ public sealed class SearchTime
     /// <remarks>If the clocks stand still, it also ends the nodes' waits of up to 30 ms, which are a part of their work.</remarks>
     public void Settle()
     {
-        for (int round = 0, idle = 0; round < RoundsMax && _run.Point is null; round++)
+        int quietRounds = 0;
+        for (int round = 0; round < RoundsMax && _run.Point is null; round++)
         {
             int activity = _interceptor.Activity;
             Pass(Hop, null);
-            idle = _interceptor.Activity == activity ? idle + 1 : 0;
-            // A node that polls always has a short wait, so these must stop if they lead to nothing.
-            if (idle > 2 || (idle > 0 && !EndShortWaits()))
+            quietRounds = _interceptor.Activity == activity ? quietRounds + 1 : 0;
+            if (quietRounds == 0)
+                continue;
+            if (quietRounds > QuietRoundsMax)
+                break;
+
+            // Nothing has happened, but a node may go on after a short wait.
+            bool hasEndedWait = EndShortWaits();
+            if (!hasEndedWait)
                 break;
         }
 
@@ -77,7 +94,7 @@ public sealed class SearchTime
             if (node.Clock.Stopped is not { Next: not null } clock || node.IsPaused)
                 return;
             left -= clock.Advance(left);
-            if (_run.Point is { Message: null })
+            if (IsAfterEffect)
                 return;
             Pass(TimeSpan.Zero, null);
         }
@@ -105,8 +122,9 @@ public sealed class SearchTime
 
     internal void StopClocks()
     {
-        AreClocksStopped = _interceptor.IsEveryMessageNew = true;
-        _stall = _steps.Passive.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _stalledUntil[node] = _run.Steps + 1);
+        AreClocksStopped = true;
+        _interceptor.IsEveryMessageNew = true;
+        _stall = _steps.Passive.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _lastStalledStep[node] = _run.MainStepCount + 1);
         _sleep = _steps.Define("{} sleeps for {} minutes", StepWord.OneOf(_world.Nodes), StepWord.Number(1, SleepMinutesMax), DoSleep);
         foreach (var node in _world.Nodes)
             node.Clock.Stop();
@@ -131,38 +149,42 @@ public sealed class SearchTime
 
     private void DoSleep(SimulatedNode node, int minutes) => Skip([node], TimeSpan.FromMinutes(minutes));
 
+    private bool IsStalled(SimulatedNode node) => _lastStalledStep.TryGetValue(node, out int last) && _run.MainStepCount <= last;
+
+    // Moves the stopped clocks to the end of their short waits, and returns whether any has moved.
     private bool EndShortWaits()
     {
         bool any = false;
         for (int i = 0; AreClocksStopped && i < _world.Nodes.Count; i++)
         {
             var node = _world.Nodes[i];
-            if (node.Clock.Stopped is { ShortWaitsLeft: > 0 } clock && _stalledUntil.GetValueOrDefault(node, -1) < _run.Steps)
+            if (node.Clock.Stopped is { ShortWaitsLeft: > 0 } clock && !IsStalled(node))
                 any |= clock.Advance(clock.ShortWaitsLeft) > 0;
         }
 
-        _shortWaits += any ? 1 : 0;
+        _shortWaitsEnded += any ? 1 : 0;
         return any;
     }
 
+    // Runs the simulation until the time is over or the condition holds. It ends earlier if the plan has no time left, or is hurried.
     private void Pass(TimeSpan time, Func<bool>? isDone)
     {
         if (!_run.IsInStep)
             throw new InvalidOperationException("Time may pass only inside a step; otherwise the plan would not repeat the run.");
-        var kernel = _world.Kernel;
-        if (_run.Point is { Message: null })
+        if (IsAfterEffect)
             return;
+        var kernel = _world.Kernel;
         long start = kernel.Now;
-        long wanted = _run.Point is null ? Math.Clamp(time.Ticks, 0, WorkCap.LongerThanAnyStep) : 0;
-        // The second half of the scenario's time is for the end of the run. So a plan at full size brings twice the time that it uses.
-        long lent = kernel.Options.IsFullSize ? 2 * wanted : 0;
-        kernel.ExtraTime += lent;
-        long left = Math.Max(0, (kernel.TimeLimit / 2) - start);
+        long wanted = _run.Point is null ? Math.Clamp(time.Ticks, 0, PlanTime.LongerThanAnyStep) : 0;
+
+        // A plan at full size gets the time of each wait in advance, and gives back what it hasn't used.
+        long lent = kernel.Options.IsFullSize ? wanted : 0;
+        PlanTime.Extend(kernel, lent);
         bool hasHappened = false;
-        kernel.EventLoop.RunUntil(start + Math.Min(wanted, left), MayEnd);
-        long missed = wanted - (kernel.Now - start);
-        kernel.ExtraTime -= Math.Min(lent, 2 * missed);
-        if (missed > 0 && !hasHappened)
+        kernel.EventLoop.RunUntil(start + Math.Min(wanted, PlanTime.TicksLeft(kernel)), MayEnd);
+        long unused = wanted - (kernel.Now - start);
+        PlanTime.Extend(kernel, -Math.Min(lent, unused));
+        if (unused > 0 && !hasHappened)
             NoteCutShort();
 
         bool MayEnd()

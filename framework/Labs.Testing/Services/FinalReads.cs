@@ -1,7 +1,8 @@
 namespace Labs.Testing;
 
 /// <summary>Reads what a declared service has stored, with the operations that need no new input.</summary>
-/// <param name="service">The service.</param>
+/// <remarks>A store is read with <c>get(key)</c> for each key. A queue shows its content only to <c>pop()</c>, so that update is repeated
+/// until the queue is empty. The results are judged later, with the rest of the history.</remarks>
 /// <param name="earlier">The calls so far, from which the inputs are taken.</param>
 /// <param name="dice">Draws a sample if there are too many inputs.</param>
 /// <param name="call">Calls an operation; returns null if no answer will come.</param>
@@ -11,50 +12,60 @@ internal sealed class FinalReads(
     // An operation that keeps returning the same has nothing more to show, like an attempt to take a lock that is held.
     private const int EqualResultsMax = 4;
 
-    // Changes cost more than reads, so fewer are used if a read shows the state, too.
+    // The numbers of inputs for one operation. Updates cost more than reads, so fewer are used if a read shows the state, too.
     private const int InputsMax = 1000;
-    private const int ChangesBesideReadsMax = 30;
-
-    /// <summary>Returns an input that any operation accepts: the first example of each word.</summary>
-    public static object?[] ExampleOf(IEnumerable<IStepWord> words) => [.. words.Select(word =>
-        word.Source is { } source ? source.First : word.Examples.Select(text => ValueOf(word, text)).FirstOrDefault())];
+    private const int UpdatesBesideReadsMax = 30;
 
     /// <summary>Calls each read for all that was written. Then empties what only a change can show, such as a queue.</summary>
     public async Task RunAsync()
     {
-        var observers = service.Operations.Where(operation => operation.IsObserver || IsOnlyUseOfId(operation)).ToList();
-        if (!observers.Exists(operation => operation.IsObserver))
-            observers = [.. service.Operations.Where(operation => operation.Role == OperationRole.Update)];
-        foreach (var operation in observers.OrderBy(operation => operation.Role))
+        foreach (var operation in RevealingOperations().OrderBy(operation => operation.Role))
         {
             foreach (object?[] input in InputsOf(operation))
             {
-                if (!await RepeatAsync(operation, input))
+                bool wasAnswered = await DrainAsync(operation, input);
+                if (!wasAnswered)
                     return;
             }
         }
     }
 
-    private static object? ValueOf(IStepWord word, string text) => word.TryRead(text, out object? value) ? value : null;
+    // The operations whose results show the state. A service without an observer shows it only in the results of its updates.
+    private List<ServiceOperation> RevealingOperations() => service.Operations.Any(operation => operation.IsObserver)
+        ? [.. service.Operations.Where(operation => operation.IsObserver || IsOnlyUseOfId(operation))]
+        : [.. service.Operations.Where(operation => operation.Role == OperationRole.Update)];
 
-    private async Task<bool> RepeatAsync(ServiceOperation operation, object?[] input)
+    // Calls an operation until it answers as an empty service would, keeps giving the same result, or has had a call for each item that
+    // may be stored, and one more. Returns false if an answer doesn't come.
+    private async Task<bool> DrainAsync(ServiceOperation operation, object?[] input)
     {
-        var ofEmpty = operation.Outcomes(service.Initial, input).Select(outcome => outcome.Answer.Text).ToList();
-        string? key = operation.KeyOf(input), last = null;
-        int left = operation is { Role: OperationRole.Update, IsObserver: true } && !IsEndless(operation, input)
-            ? earlier.Count(other => other.Operation.Role != OperationRole.Read && other.Operation != operation
-                && (key is null || (other.Operation.KeyOf(other.Input) ?? key) == key))
-            : 0;
-        for (int equal = 0; left >= 0 && equal < EqualResultsMax; left--)
+        var resultsWhenEmpty = operation.Outcomes(service.Initial, input).Select(outcome => outcome.Answer.Text).ToList();
+        int callsMax = MayRemoveItems(operation, input) ? ItemsMax(operation, input) + 1 : 1;
+        string? previous = null;
+        int equalResults = 0;
+        for (int calls = 0; calls < callsMax && equalResults < EqualResultsMax; calls++)
         {
             if (await call(operation, input) is not { } result)
                 return false;
-            if (ofEmpty.Contains(result))
+            if (resultsWhenEmpty.Contains(result))
                 break;
-            (equal, last) = (result == last ? equal + 1 : 1, result);
+            equalResults = result == previous ? equalResults + 1 : 1;
+            previous = result;
         }
 
         return true;
+    }
+
+    // An update like a counter's never empties anything. It is called only once if a read shows the same state.
+    private bool MayRemoveItems(ServiceOperation operation, object?[] input) =>
+        operation is { Role: OperationRole.Update, IsObserver: true } && !(AlwaysHasNewResult(operation, input) && HasRead(operation));
+
+    // Each earlier change by another operation may have stored an item, unless the two calls have different keys.
+    private int ItemsMax(ServiceOperation update, object?[] input)
+    {
+        string? key = update.KeyOf(input);
+        var changes = earlier.Where(other => other.Operation.Role != OperationRole.Read && other.Operation != update);
+        return changes.Count(other => key is null || (other.Operation.KeyOf(other.Input) ?? key) == key);
     }
 
     // An update such as claim(id) may be the only way to see what is stored under an id.
@@ -62,8 +73,8 @@ internal sealed class FinalReads(
         operation is { Role: OperationRole.Update, Words: [{ Source: { } source }] }
         && !service.Operations.Any(other => other.IsObserver && other.Words.Any(word => word.Source?.Operation == source.Operation));
 
-    // An update that has new results even in an empty service, like a counter, never empties anything.
-    private bool IsEndless(ServiceOperation update, object?[] input)
+    // Whether the first few calls in an empty service all have different results in the model.
+    private bool AlwaysHasNewResult(ServiceOperation update, object?[] input)
     {
         HashSet<string> results = [];
         object? state = service.Initial;
@@ -73,16 +84,17 @@ internal sealed class FinalReads(
             state = outcome.Next;
         }
 
-        return results.Count == EqualResultsMax && HasRead(update);
+        return results.Count == EqualResultsMax;
     }
 
+    // Whether a read takes the same input as the update, apart from the caller.
     private bool HasRead(ServiceOperation update) => service.Operations.Any(other =>
         other.Role == OperationRole.Read && other.Words.SequenceEqual(update.Words.Where(word => !word.IsCaller)));
 
     private List<object?[]> InputsOf(ServiceOperation operation)
     {
         var inputs = new ReadInputs(earlier).Of(operation);
-        int most = operation.Role == OperationRole.Update && HasRead(operation) ? ChangesBesideReadsMax : InputsMax;
+        int most = operation.Role == OperationRole.Update && HasRead(operation) ? UpdatesBesideReadsMax : InputsMax;
         return inputs.Count <= most ? inputs : [.. dice.Shuffled(inputs)[..most]];
     }
 }

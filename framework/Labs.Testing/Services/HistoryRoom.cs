@@ -3,77 +3,104 @@ using Labs.Checking.Models;
 namespace Labs.Testing;
 
 /// <summary>Says when the history of a declared service must stop growing, so that its check can still decide.</summary>
-/// <remarks>Concurrent changes whose order no result has shown yet, as in a queue, multiply the orders that the check must try. Each order
-/// costs more the larger the state is.</remarks>
-/// <param name="orders">The model's orders.</param>
-/// <param name="calls">The history.</param>
-internal sealed class HistoryRoom(CustomSearchModel orders, IReadOnlyList<ServiceCall> calls)
+/// <remarks>
+/// <para>Concurrent changes whose order no result has shown yet, as in a queue, multiply the <i>orders</i> that the check must try. Each
+/// order costs more the larger the state is; that cost is measured in the <i>letters</i> of states that the check would read.</para>
+/// <para>Counting either is costly. So each call multiplies the last count by the most that it can add, and two estimates decide when to
+/// count again: one for short histories, and one for the long ones that repetitions make.</para>
+/// </remarks>
+internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
 {
-    /// <summary>The number of states after which no operation is drawn. What follows stays far below the check's limit.</summary>
+    /// <summary>The number of orders after which no operation is drawn. What follows stays far below the check's limit.</summary>
     public const long OrdersMax = 3000;
 
     // Only repetitions make a history longer than this. Its orders are then too costly to count before each operation.
-    private const int LongHistory = 200;
-    private const long OrdersOfLongHistoryMax = 10_000;
-    private const int PercentBetweenCounts = 25;
+    private const int ShortHistoryMax = 200;
 
-    // Repetitions stop at the first number of letters to read, and all operations at the second. The check can read 50 million.
-    private const long LettersOfRepetitionsMax = 5_000_000;
-    private const long LettersMax = 20_000_000;
+    // Repetitions stop at this number of letters, and so do the operations of a short history. The check can read 50 million.
+    private const long LettersMax = 5_000_000;
 
-    private long _ordersBound = 1;
-    private long _lettersBound;
-    private long _overlaps = 1;
-    private long _letters;
-    private int _nextCount;
-    private bool _isFull;
+    private readonly ShortEstimate _short = new(model, calls);
+    private readonly LongEstimate _long = new(model, calls);
 
     /// <summary>Notes that a call begins.</summary>
-    /// <param name="role">The role of its operation.</param>
     /// <param name="openChanges">The number of changes that have not returned.</param>
     public void Note(OperationRole role, int openChanges)
     {
-        // A new operation can come before or after each open one, and may have several outcomes.
-        _ordersBound = Math.Min(_ordersBound * (1 + openChanges) * (role == OperationRole.Update ? 2 : 1), int.MaxValue);
-        int places = role == OperationRole.Read ? 1 : 1 + openChanges;
-        _overlaps = Math.Min(_overlaps * places, int.MaxValue);
-        _lettersBound = Math.Min(_lettersBound * places, int.MaxValue);
+        // A new operation can come before or after each open change, and an update may have several outcomes. A read adds no state.
+        int places = 1 + openChanges;
+        int outcomes = role == OperationRole.Update ? 2 : 1;
+        int lettersFactor = role == OperationRole.Read ? 1 : places;
+        _short.Orders = Multiply(_short.Orders, places * outcomes);
+        _short.Letters = Multiply(_short.Letters, lettersFactor);
+        _long.Growth = Multiply(_long.Growth, lettersFactor);
     }
 
-    /// <summary>Whether another operation may be drawn.</summary>
+    /// <summary>Whether another operation may be drawn. It may count the orders anew.</summary>
     public bool ForOperation()
     {
-        if (calls.Count > LongHistory)
-            return _letters * _overlaps <= LettersMax;
-        if (!_isFull && (_ordersBound > OrdersMax || _lettersBound > LettersOfRepetitionsMax))
-            Recount();
-        return !_isFull;
+        if (calls.Count > ShortHistoryMax)
+            return _long.AllowsOperation;
+        _short.RecountIfOverLimit();
+        return !_short.IsFull;
     }
 
-    /// <summary>Whether a large trial may repeat its last steps once more.</summary>
+    /// <summary>Whether a large trial may repeat its last steps once more. Both estimates go on from the letters that it finds.</summary>
     /// <remarks>A saved plan asks this, too, so the answer must not depend on what <see cref="ForOperation"/> has found.</remarks>
     public bool ForRepetition()
     {
-        if (calls.Count >= _nextCount && _letters <= LettersOfRepetitionsMax)
-        {
-            _letters = Math.Min(Count(OrdersOfLongHistoryMax)?.LettersAhead ?? int.MaxValue, int.MaxValue);
-            _nextCount = calls.Count + 1 + (calls.Count * PercentBetweenCounts / 100);
-        }
-
-        // The count includes the overlaps so far.
-        _overlaps = 1;
-        _lettersBound = _letters;
-        return _letters <= LettersOfRepetitionsMax;
+        _long.RecountIfDue();
+        _long.Growth = 1;
+        _short.Letters = _long.CountedLetters;
+        return _long.CountedLetters <= LettersMax;
     }
 
-    // Even a short history can have so large a state that the check can afford only a few of its orders.
-    private void Recount()
+    private static long Multiply(long estimate, int factor) => Math.Min(estimate * factor, int.MaxValue);
+
+    // Counts as soon as its estimate passes a limit. If the count does so too, the history stays full.
+    private sealed class ShortEstimate(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
     {
-        var count = Count(OrdersMax);
-        _isFull = count is not { LettersAhead: <= LettersOfRepetitionsMax };
-        (_ordersBound, _lettersBound) = count.GetValueOrDefault();
+        public long Orders { get; set; } = 1;
+
+        public long Letters { get; set; }
+
+        public bool IsFull { get; private set; }
+
+        // Even a short history can have so large a state that the check can afford only a few of its orders.
+        public void RecountIfOverLimit()
+        {
+            if (IsFull || (Orders <= OrdersMax && Letters <= LettersMax))
+                return;
+            var count = SearchCost.Estimate(model, [.. calls.Select(call => call.Entry)], OrdersMax);
+            IsFull = count is not { LettersAhead: <= LettersMax };
+            (Orders, Letters) = count.GetValueOrDefault();
+        }
     }
 
-    private (long Configurations, long LettersAhead)? Count(long most) =>
-        SearchCost.Estimate(orders, [.. calls.Select(call => call.Entry)], most);
+    // Counts only during repetitions, whenever the history has grown by a share.
+    private sealed class LongEstimate(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
+    {
+        private const long CountedOrdersMax = 10_000;
+        private const int PercentBetweenCounts = 25;
+        private const long LettersOfOperationsMax = 20_000_000;
+
+        private int _callsAtNextCount;
+
+        /// <summary>The letters at the last count; <see cref="int.MaxValue"/> if there were too many orders to count.</summary>
+        public long CountedLetters { get; private set; }
+
+        /// <summary>The factor by which the calls since the last repetition began may have multiplied the letters.</summary>
+        public long Growth { get; set; } = 1;
+
+        public bool AllowsOperation => CountedLetters * Growth <= LettersOfOperationsMax;
+
+        public void RecountIfDue()
+        {
+            if (calls.Count < _callsAtNextCount || CountedLetters > LettersMax)
+                return;
+            var count = SearchCost.Estimate(model, [.. calls.Select(call => call.Entry)], CountedOrdersMax);
+            CountedLetters = Math.Min(count?.LettersAhead ?? int.MaxValue, int.MaxValue);
+            _callsAtNextCount = calls.Count + 1 + (calls.Count * PercentBetweenCounts / 100);
+        }
+    }
 }

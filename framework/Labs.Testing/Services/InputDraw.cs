@@ -7,52 +7,68 @@ internal sealed class InputDraw
     private readonly TextDraw _texts;
     private readonly WordDice _words;
     private readonly List<string> _values = [];
-    private bool _isWrite;
+
+    // Set before each use of _words, for its calls of DrawText.
+    private bool _isDrawingWrite;
 
     public InputDraw(Dice dice, TimeSpan timeout)
     {
         (_dice, _texts) = (dice, new TextDraw(dice));
-        _words = new WordDice(dice, timeout, Text);
+        _words = new WordDice(dice, timeout, DrawText);
     }
 
     /// <summary>Draws which keys and texts the trial has.</summary>
     public void DrawStyle() => _texts.DrawStyle(mayRepeat: true);
 
     /// <summary>Draws the values of an operation's step.</summary>
-    /// <param name="operation">The operation.</param>
-    /// <param name="like">An earlier call whose key it should use, if any.</param>
+    /// <param name="keySource">An earlier call whose key it should use, if any.</param>
     /// <exception cref="DeclarationException">A word has no value.</exception>
-    public object?[] Draw(ServiceOperation operation, (ServiceOperation Operation, object?[] Input)? like = null)
+    public object?[] Draw(ServiceOperation operation, PastCall? keySource = null)
     {
-        _isWrite = !operation.IsObserver;
-        object?[] values = _words.Draw(operation.PlanWords)
+        object?[] values = DrawWords(operation.PlanWords, isWrite: !operation.IsObserver)
             ?? throw new DeclarationException($"an input of '{operation.Name}' has no values to choose from; give its StepWord some Examples");
-        int place = Array.FindIndex(operation.PlanWords, word => word.IsKey);
-        if (place < 0 || like is not var (other, input))
-            return values;
-        var word = operation.Words[place];
-        var keys = input.Where(
-            (key, i) => other.Words[i].IsKey && other.Words[i].Type == word.Type && word.TryRead(word.Write(key), out _));
-        if (keys.ToList() is [_, ..] fitting && !fitting.Intersect(values).Any())
-            values[place] = _dice.Pick(fitting);
+        if (keySource is not null)
+            ShareKey(operation, values, keySource);
         return values;
     }
 
     /// <summary>Draws the values of a step; returns null if one of its words has none.</summary>
-    public object?[]? Draw(StepForm step)
+    public object?[]? Draw(StepForm step) => DrawWords(step.Words, isWrite: true);
+
+    private object?[]? DrawWords(IStepWord[] words, bool isWrite)
     {
-        _isWrite = true;
-        return _words.Draw(step.Words);
+        _isDrawingWrite = isWrite;
+        return _words.Draw(words);
     }
 
-    private string Text(int? keysBefore)
+    // Replaces the first key with one of the source's keys, unless the values have one of those already. After put("a", "x"), for
+    // example, get("b") becomes get("a").
+    private void ShareKey(ServiceOperation operation, object?[] values, PastCall source)
     {
-        if (keysBefore == 0)
-            return _texts.NextKey(_isWrite);
-        if (keysBefore > 0)
-            return _dice.Chance(DeclaredOdds.SameKeyTwice) ? _texts.Key : _texts.OtherKey();
+        int place = Array.FindIndex(operation.PlanWords, word => word.IsKey);
+        if (place < 0)
+            return;
+        var word = operation.Words[place];
+        var sourceWords = source.Operation.Words;
+        var keys = source.Input
+            .Where((key, i) => sourceWords[i].IsKey && sourceWords[i].Type == word.Type && word.TryRead(word.Write(key), out _))
+            .ToList();
+        if (keys.Count > 0 && !keys.Intersect(values).Any())
+            values[place] = _dice.Pick(keys);
+    }
+
+    // WordDice calls this for each text. For a key, it passes the number of the step's earlier keys, and for a value null.
+    private string DrawText(int? keysBefore) => keysBefore switch
+    {
+        null => DrawValue(),
+        0 => _texts.NextKey(_isDrawingWrite),
+        _ => _dice.Chance(DeclaredOdds.SameKeyTwice) ? _texts.Key : _texts.OtherKey(),
+    };
+
+    private string DrawValue()
+    {
         // A read asks for what was written.
-        if (!_isWrite && _values.Count > 0)
+        if (!_isDrawingWrite && _values.Count > 0)
             return _dice.Pick(_values);
         _values.Add(_texts.NextValue(_values));
         return _values[^1];

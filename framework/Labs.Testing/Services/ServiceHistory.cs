@@ -64,17 +64,16 @@ internal sealed class ServiceHistory
     private void Check() =>
         Expect.Linearizable(_world, _service.Model, _calls.Select(call => call.Entry), _service.Rules.Linearizable.Describe, found: Note);
 
-    /// <summary>Whether the service may be in a state in which the model lets none of the waiting calls return.</summary>
+    /// <summary>Decides whether the service may be in a state in which the model lets none of the waiting calls return.</summary>
     /// <param name="more">A further call that is about to begin, if any.</param>
-    /// <returns>The answer; null if the check is undecided.</returns>
-    public bool? MayAllBeBlocked(Operation? more = null)
+    public BlockVerdict JudgeBlocking(Operation? more = null)
     {
         var waiting = Waiting.ToList();
         if (waiting.Exists(call => call.Operation.Role != OperationRole.Update))
-            return false;
+            return BlockVerdict.OneMustReturn;
         var calls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.Meaning!).ToList();
         if (calls is not [var first, ..])
-            return true;
+            return BlockVerdict.AllMayWait;
         long now = Math.Max(_world.Now.Ticks, _calls.Select(call => call.Entry.Return ?? call.Entry.Call).DefaultIfEmpty().Max()) + 1;
         // The question becomes one more read, which is legal only in such a state.
         var blocked = first with
@@ -89,7 +88,12 @@ internal sealed class ServiceHistory
             .First(group => group.Any(entry => ReferenceEquals(entry, question)));
         var limit = new CheckLimit { StatesMax = 100 * HistoryRoom.OrdersMax };
         var verdict = new LinearizabilityChecker(_service.Model).Check(new History(related), limit).Verdict;
-        return verdict == CheckVerdict.Unknown ? null : verdict == CheckVerdict.Ok;
+        return verdict switch
+        {
+            CheckVerdict.Ok => BlockVerdict.AllMayWait,
+            CheckVerdict.Unknown => BlockVerdict.Undecided,
+            _ => BlockVerdict.OneMustReturn,
+        };
     }
 
     private async Task PerformAsync(ServiceCall call)
@@ -151,6 +155,14 @@ internal sealed class ServiceHistory
             Operation = new OperationDetail { Told = told, Place = place },
         });
     }
+}
+
+/// <summary>What the model says about the calls that wait for an answer.</summary>
+internal enum BlockVerdict
+{
+    OneMustReturn,
+    AllMayWait,
+    Undecided,
 }
 
 /// <summary>One call of an operation by a client.</summary>

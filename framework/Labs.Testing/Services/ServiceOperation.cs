@@ -5,7 +5,6 @@ using Labs.Checking.Models;
 namespace Labs.Testing;
 
 /// <summary>An operation of a declared service, without the types of its input and result.</summary>
-/// <param name="name">The name.</param>
 /// <param name="role">What it does.</param>
 /// <param name="words">The kinds of its inputs.</param>
 /// <param name="resultType">The type of its result.</param>

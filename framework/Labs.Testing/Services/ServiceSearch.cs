@@ -30,7 +30,8 @@ internal sealed class ServiceSearch : PlanSearch
             MayBlock = mayBlock && rung.Faults == Harm.None,
         };
         var own = DefineOwnSteps().ConvertAll<Action>(step => () => DrawOwn(step));
-        _moves = new DeclaredMoves(new MoveContext(Parts, Dice, service, rung, _calls, Scale) { OwnMoves = own, Rest = Rest });
+        _moves = new DeclaredMoves(
+            new MoveContext(Parts, Dice, service, rung, _calls, Scale) { OwnMoves = own, RecoveryTime = RecoveryTime });
         _hasOwnSteps = own.Count > 0;
         DefineStart("a change, and then each read", _calls.Example);
         foreach (var operation in service.Operations)
@@ -60,7 +61,7 @@ internal sealed class ServiceSearch : PlanSearch
         // The lab's own steps may have made faults that the search doesn't know.
         if (_hasOwnSteps)
             _service.Cluster.EndFaults();
-        await _end.ServeAsync(_rung.Faults == Harm.None ? _service.Rules.Answer : _service.Rules.AfterFaults);
+        await _end.DemandServiceAsync(_rung.Faults == Harm.None ? _service.Rules.Answer : _service.Rules.AfterFaults);
         if (_rung.Faults == Harm.None)
             await CheckHealthAsync();
     }
@@ -91,14 +92,14 @@ internal sealed class ServiceSearch : PlanSearch
             Parts.Run.Call(new StepCall(step, values));
     }
 
-    private TimeSpan Rest() =>
+    private TimeSpan RecoveryTime() =>
         (_service.Recovery ?? _service.CatchUp) is { } time ? time + (_service.Cluster.Grace / GraceShare) : TimeSpan.Zero;
 
     private void LimitCrashes()
     {
         if (_service.Recovery is null)
             return;
-        var limit = new CrashLimit(Faults, _service.Servers.Nodes, Rest);
+        var limit = new CrashLimit(Faults, _service.Servers.Nodes, RecoveryTime);
         Faults.CrashLimit = limit;
         // A declaration with Recovery may wrap these delegates, so they must not be null.
         Faults.Permits = (harm, node, _) => limit.Allows(harm, node);
@@ -108,17 +109,17 @@ internal sealed class ServiceSearch : PlanSearch
     private void DefineEndings()
     {
         var (rules, servers, away) = (_service.Rules, _service.Servers, _service.MayBeAway(_service.Size));
-        Endings.Rest = Rest;
+        Endings.RecoveryTime = RecoveryTime;
         // The links of one server carry the calls of all nodes.
         Endings.PermitsBadLinks = (harm, delay) => World.Nodes.All(caller => Faults.Permits?.Invoke(harm, caller, delay) != false);
         if (away > 0 && (servers.Faults & _rung.Faults & DeclaredSystem.Absences) != Harm.None)
             Endings.WithoutMinority(
-                DeclaredOdds.WithoutServers, servers.Nodes, some => some.Count <= away, _ => _end.ServeAsync(rules.ServersAway));
+                DeclaredOdds.WithoutServers, servers.Nodes, some => some.Count <= away, _ => _end.DemandServiceAsync(rules.ServersAway));
         if (!_rung.IsSearch || _rung.Faults == Harm.None)
             return;
         Endings.Quiet(DeclaredOdds.Quiet, QuietAsync);
         if (rules.HasBadLinks)
-            Endings.OverBadLinks(DeclaredOdds.BadLinks, servers.Nodes, rules.SlowMessage, _ => _end.ChangeAsync(rules.BadLinks));
+            Endings.OverBadLinks(DeclaredOdds.BadLinks, servers.Nodes, rules.SlowMessage, _ => _end.DemandChangeAsync(rules.BadLinks));
         if (_service.HealthChecks.Count > 0)
             Endings.HealthyAgain(DeclaredOdds.HealthyAgain, HealthyAgainAsync);
     }
@@ -126,7 +127,7 @@ internal sealed class ServiceSearch : PlanSearch
     // A service that has been idle for a while must still work, so the usual end follows.
     private async Task QuietAsync()
     {
-        await _end.AnswerAsync(_service.Rules.AfterFaults);
+        await _end.DemandAnswersAsync(_service.Rules.AfterFaults);
         await _service.Cluster.PassAsync(_service.ProgressLimit);
     }
 
@@ -134,7 +135,7 @@ internal sealed class ServiceSearch : PlanSearch
     private async Task HealthyAgainAsync()
     {
         await _service.Cluster.PassAsync(_service.ProgressLimit);
-        await _end.ChangeAsync(_service.Rules.Answer);
+        await _end.DemandChangeAsync(_service.Rules.Answer);
         await CheckHealthAsync();
     }
 

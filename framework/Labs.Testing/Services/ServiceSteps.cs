@@ -12,8 +12,11 @@ internal sealed class ServiceSteps : ICallDraw
     private readonly ServiceHistory _history;
     private readonly Func<NodeHandle, bool> _isReady;
     private readonly Dictionary<ServiceOperation, Action<object?[]>> _steps = [];
+
+    // The operations that are drawn to see the state, and to change it. An observer, such as pop(), may change the state, too.
     private readonly List<ServiceOperation> _observers;
     private readonly List<ServiceOperation> _changers;
+
     private readonly List<(ServiceOperation Operation, object?[] Values)> _drawn = [];
     private readonly Dictionary<SimulatedNode, SimulatedNode> _lastRepliers = [];
     private IReadOnlyList<ServiceOperation> _changersOfRound;
@@ -47,12 +50,12 @@ internal sealed class ServiceSteps : ICallDraw
 
         Await = search.Steps.Passive.Define("wait for the answer to {}, at most {}", word, StepWord.Time, (client, time) =>
             search.Time.WaitUntil(time, () => isReady(client)));
-        _observers = Some(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
-        _changersOfRound = _changers = Some(
+        _observers = Preferring(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
+        _changersOfRound = _changers = Preferring(
             operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
             operation => operation.Role != OperationRole.Read);
 
-        List<ServiceOperation> Some(Func<ServiceOperation, bool> best, Func<ServiceOperation, bool> otherwise) =>
+        List<ServiceOperation> Preferring(Func<ServiceOperation, bool> best, Func<ServiceOperation, bool> otherwise) =>
             [.. service.Operations.Where(service.Operations.Any(best) ? best : otherwise)];
     }
 
@@ -103,27 +106,20 @@ internal sealed class ServiceSteps : ICallDraw
 
     public NodeHandle? AnyReady() => Clients.Except(Reserved).Where(_isReady).ToList() is [_, ..] ready ? _dice.Pick(ready) : null;
 
+    /// <summary>Draws a call of a client: a write, an observer, or any if <paramref name="isWrite"/> is null.</summary>
+    /// <remarks>If the call could block the last ready client, it is drawn again, from all kinds of operation.</remarks>
     public void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
     {
         for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
         {
-            var changers = attempt == 0 ? _changersOfRound : _changers;
-            var operation = _dice.Pick(isWrite is null && _dice.Chance(DeclaredOdds.AnyOperation) ? _service.Operations
-                : (isWrite ?? !_dice.Chance(_observerPercent)) ? changers : _observers);
-            var last = _followsKey ? _history.Calls.LastOrDefault(call => !call.Entry.IsRead) : null;
-            object?[] values = Inputs.Draw(operation, last is null ? null : (last.Operation, last.Input));
-            bool isAgain = _drawn.FindAll(one => one.Operation == operation) is [_, ..] && _dice.Chance(_againPercent);
-            if (isAgain)
-                values = _dice.Pick(_drawn.FindAll(one => one.Operation == operation).TakeLast(2).ToList()).Values;
-            if (MayBlock && Clients.Count(_isReady) == 1
-                && _history.MayAllBeBlocked(operation.Begin(0, _history.Known.Resolve(client!.Id, operation, values), 0)) != false)
-            {
-                isWrite = null;
+            var operation = attempt == 0 ? DrawOperation(isWrite, _changersOfRound) : DrawOperation(isWrite: null, _changers);
+            object?[] newValues = Inputs.Draw(operation, _followsKey ? LastChange() : null);
+            object?[]? earlierValues = DrawEarlierValues(operation);
+            object?[] values = earlierValues ?? newValues;
+            if (CouldBlockLastClient(client!, operation, values))
                 continue;
-            }
-
-            if (!isAgain)
-                Learn(client!, operation, values, within);
+            if (earlierValues is null)
+                DrawPrerequisites(client!, operation, values, within);
             Call(client!, operation, values, within);
             return;
         }
@@ -134,7 +130,7 @@ internal sealed class ServiceSteps : ICallDraw
     {
         foreach (var (i, operation) in _observers.Prepend(_changers[0]).Index())
         {
-            _steps[operation]([Clients[i % Clients.Count], .. FinalReads.ExampleOf(operation.PlanWords)]);
+            _steps[operation]([Clients[i % Clients.Count], .. ExampleInput.For(operation.PlanWords)]);
             Await(Clients[i % Clients.Count], _service.ProgressLimit);
         }
     }
@@ -142,17 +138,48 @@ internal sealed class ServiceSteps : ICallDraw
     private bool CanCall(NodeHandle? client) =>
         client is not null && _isReady(client) && _drawn.Count < DeclaredOdds.OperationsMax && _history.Room.ForOperation();
 
-    // A call that needs an earlier result, such as a version, succeeds only if that result is fresh.
-    private void Learn(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
+    private ServiceOperation DrawOperation(bool? isWrite, IReadOnlyList<ServiceOperation> changers)
+    {
+        if (isWrite is null && _dice.Chance(DeclaredOdds.AnyOperation))
+            return _dice.Pick(_service.Operations);
+        bool changes = isWrite ?? !_dice.Chance(_observerPercent);
+        return _dice.Pick(changes ? changers : _observers);
+    }
+
+    private PastCall? LastChange() =>
+        _history.Calls.LastOrDefault(call => !call.Entry.IsRead) is { } last ? new PastCall(last.Operation, last.Input) : null;
+
+    // Sometimes a call has the same values as one of the operation's last two. Returns null if this one doesn't.
+    private object?[]? DrawEarlierValues(ServiceOperation operation)
+    {
+        var earlier = _drawn.FindAll(call => call.Operation == operation);
+        return earlier.Count > 0 && _dice.Chance(_againPercent) ? _dice.Pick(earlier.TakeLast(2).ToList()).Values : null;
+    }
+
+    private bool CouldBlockLastClient(NodeHandle client, ServiceOperation operation, object?[] values)
+    {
+        if (!MayBlock || Clients.Count(_isReady) != 1)
+            return false;
+        var call = operation.Begin(0, _history.Known.Resolve(client.Id, operation, values), 0);
+        return _history.JudgeBlocking(call) != BlockVerdict.OneMustReturn;
+    }
+
+    // The last call that may concern a key. An operation without keys concerns them all.
+    private ServiceCall? LastCallAbout(string? key) =>
+        _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
+
+    // A call that needs an earlier result, such as a version, succeeds only if that result is fresh. So the operation that returns it may
+    // be called first, unless nothing has happened to the key yet, or the key's last call has just returned that result.
+    private void DrawPrerequisites(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
     {
         string? key = operation.KeyOf(values);
         foreach (string name in operation.Words.Select(word => word.Source?.Operation).OfType<string>())
         {
-            var last = _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
+            var last = LastCallAbout(key);
             if (last is null || (last.Operation.Name == name && last.Answer is not null) || !_dice.Chance(DeclaredOdds.LearnFirst))
                 continue;
-            var source = _service.Operations.First(one => one.Name == name);
-            Call(client, source, Inputs.Draw(source, (operation, values)), within);
+            var source = _service.Operations.First(other => other.Name == name);
+            Call(client, source, Inputs.Draw(source, new PastCall(operation, values)), within);
         }
     }
 

@@ -97,7 +97,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     {
         var story = World.Announce("all faults end; the pending operations must return, and what is stored is read", line: 0);
         EndFaults();
-        return new ServiceEnd(_declared, mayBlock: true, _ => true) { Story = story }.ServeAsync(AfterFaults);
+        return new ServiceEnd(_declared, mayBlock: true, _ => true) { Story = story }.DemandServiceAsync(AfterFaults);
     }
 
     /// <inheritdoc/>

@@ -18,5 +18,5 @@ internal sealed record MoveContext(SearchParts Search, Dice Dice, DeclaredSystem
     public IReadOnlyList<Action> OwnMoves { get; init; } = [];
 
     /// <summary>Returns the time without faults that must pass before a server may crash.</summary>
-    public Func<TimeSpan> Rest { get; init; } = () => TimeSpan.Zero;
+    public Func<TimeSpan> RecoveryTime { get; init; } = () => TimeSpan.Zero;
 }

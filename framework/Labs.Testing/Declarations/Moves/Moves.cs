@@ -119,7 +119,7 @@ internal abstract class Moves(MoveContext context)
         if (Declared.Recovery is null || !Can(Harm.Crash))
             return;
         Calm();
-        Time.Wait(context.Rest() + 1.Milliseconds());
+        Time.Wait(context.RecoveryTime() + 1.Milliseconds());
     }
 
     /// <summary>Cuts a server off, crashes it or pauses it, as far as the fault model allows.</summary>

@@ -11,7 +11,7 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
     {
         if (Calls.AnyReady() is not { } client)
             return;
-        ClientMoves.Unanswered = client;
+        ClientMoves.NextToBeCutOff = client;
         Calls.Draw(client, isWrite: true);
         Faults.Pause(client.Node, Forever);
         Observe(Reaction);

@@ -152,7 +152,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         var total = Stress.LongTimeouts * Timeout;
         while (total >= 2 * passed)
         {
-            Scale.Steps.Linger(WholeSeconds(total - passed), []);
+            Scale.Steps.LetTimePass(WholeSeconds(total - passed), []);
             passed = total;
             long affordable = budget / Math.Max(1, Events - start);
             total = TimeSpan.FromTicks(Math.Min(passed.Ticks * Math.Min(affordable, GrowthMax), LongTimeMax.Ticks));

@@ -20,19 +20,23 @@ public sealed class SearchEndings
 
     private readonly SearchParts _search;
     private readonly Dice _dice;
+
+    // The endings that come before the usual end. A plan draws at most one of them.
     private readonly List<(int Percent, Action Draw)> _choices = [];
-    private (int Percent, Action? Draw) _healthy;
-    private Func<Task>? _first;
-    private Func<Task>? _last;
+    private (int Percent, Action? Draw) _healthyAgain;
+
+    // An ending's step only sets one of these, and RunAsync runs them after the plan. They are null if the plan has no such step.
+    private Func<Task>? _checkBeforeUsualEnd;
+    private Func<Task>? _checkAfterUsualEnd;
 
     internal SearchEndings(SearchParts search) => (_search, _dice) = (search, new Dice(search.World.RandomFor("ending")));
 
     /// <summary>Whether the limits without faults are checked after the usual end. That end should then restart no server, because a
     /// restart would clear what the faults have left behind.</summary>
-    public bool ChecksHealth => _last is not null;
+    public bool ChecksHealth => _checkAfterUsualEnd is not null;
 
     /// <summary>Returns the time for which the repaired nodes run before some of them stay away.</summary>
-    internal Func<TimeSpan> Rest { get; set; } = () => TimeSpan.Zero;
+    internal Func<TimeSpan> RecoveryTime { get; set; } = () => TimeSpan.Zero;
 
     /// <summary>Returns whether links may now keep losing messages, or delaying them by a time. If not, that ending is left out.</summary>
     internal Func<Harm, TimeSpan, bool> PermitsBadLinks { get; set; } = (_, _) => true;
@@ -42,7 +46,7 @@ public sealed class SearchEndings
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be
     /// forgotten is freed. It must not begin an operation.</param>
     public void Quiet(int percent, Func<Task> check) =>
-        _choices.Add((percent, _search.Steps.Passive.Define("at the end, no new operation begins", () => _first = check)));
+        _choices.Add((percent, _search.Steps.Passive.Define("at the end, no new operation begins", () => _checkBeforeUsualEnd = check)));
 
     /// <summary>Defines the ending in which some nodes stay cut off, down or paused, as far as the fault model allows.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
@@ -59,7 +63,8 @@ public sealed class SearchEndings
             "at the end, these nodes stay {}: {}",
             StepWord.Choice("HOW", Absences, absence => absence.Text),
             StepWord.ListOf(StepWord.OneOf(nodes)),
-            (absence, away) => _first = () => canSpare(away) ? WithoutAsync(away, absence.Harm, check) : Task.CompletedTask);
+            (absence, away) =>
+                _checkBeforeUsualEnd = () => canSpare(away) ? WithoutAsync(away, absence.Harm, check) : Task.CompletedTask);
         _choices.Add((percent, Draw));
 
         void Draw()
@@ -81,12 +86,12 @@ public sealed class SearchEndings
     {
         var slow = _search.Steps.Passive.Define(
             "at the end, messages from and to {} keep taking {}", StepWord.OneOf(nodes), StepWord.Time, (node, time) =>
-                _first = () => SlowAsync(node, time < delayMax ? time : delayMax, check));
+                _checkBeforeUsualEnd = () => SlowAsync(node, time < delayMax ? time : delayMax, check));
         var lossy = _search.Steps.Passive.Define(
             "at the end, the links of {} keep losing {} % of their messages",
             StepWord.OneOf(nodes),
             StepWord.Number(1, LossPercentMax),
-            (node, share) => _first = () => LossyAsync(node, share, check));
+            (node, share) => _checkBeforeUsualEnd = () => LossyAsync(node, share, check));
         _choices.Add((percent, Draw));
 
         void Draw()
@@ -102,17 +107,16 @@ public sealed class SearchEndings
     /// <param name="percent">The share of the trials that end in this way. It can follow any other ending.</param>
     /// <param name="check">Checks the handout's limits for time, messages and bytes.</param>
     public void HealthyAgain(int percent, Func<Task> check) =>
-        _healthy = (percent, _search.Steps.Passive.Define(
-            "at the very end, the limits without faults must hold again", () => _last = check));
+        _healthyAgain = (percent, _search.Steps.Passive.Define(
+            "at the very end, the limits without faults must hold again", () => _checkAfterUsualEnd = check));
 
     internal void Draw()
     {
         if (_dice.Chance(ClocksGoBackPercent))
             SetClocksBack();
-        int drawn = _dice.Between(1, 100);
-        _choices.Find(choice => (drawn -= choice.Percent) <= 0).Draw?.Invoke();
-        if (_dice.Chance(_healthy.Percent))
-            _healthy.Draw!();
+        DrawChoice();
+        if (_dice.Chance(_healthyAgain.Percent))
+            _healthyAgain.Draw!();
     }
 
     /// <summary>Ends the trial.</summary>
@@ -121,7 +125,23 @@ public sealed class SearchEndings
     internal Task RunAsync(Action repair, Func<Task> finish)
     {
         // Another await would add an event, and so change the runs of plans that have no such ending.
-        return _first is null && _last is null ? finish() : AllAsync(repair, finish);
+        return _checkBeforeUsualEnd is null && _checkAfterUsualEnd is null ? finish() : RunWithChecksAsync(repair, finish);
+    }
+
+    // The shares follow each other: with 10 % and 20 %, the numbers 11 to 30 choose the second ending, and those above choose none.
+    private void DrawChoice()
+    {
+        int drawn = _dice.Between(1, 100);
+        foreach (var (percent, draw) in _choices)
+        {
+            if (drawn <= percent)
+            {
+                draw();
+                return;
+            }
+
+            drawn -= percent;
+        }
     }
 
     // A node that waits by the time of day then misses its retry. The search can't see which node waits, so it hits them all.
@@ -131,17 +151,17 @@ public sealed class SearchEndings
             _search.Faults.Jump(node, -SecondsBack);
     }
 
-    // After a rule of advice, the trial goes on to its usual end, which has the final reads.
-    private async Task AllAsync(Action repair, Func<Task> finish)
+    // A broken rule that doesn't count is only noted as advice. The trial then goes on to its usual end, which has the final reads.
+    private async Task RunWithChecksAsync(Action repair, Func<Task> finish)
     {
         var kernel = _search.World.Kernel;
-        if (_first is not null)
+        if (_checkBeforeUsualEnd is not null)
         {
             repair();
             _search.Cluster.EndingRepair = RepairAll;
             try
             {
-                await _first();
+                await _checkBeforeUsualEnd();
             }
             catch (FailureException failure) when (!kernel.Judge.Counts(failure))
             {
@@ -155,7 +175,7 @@ public sealed class SearchEndings
         await finish();
         try
         {
-            await (_last?.Invoke() ?? Task.CompletedTask);
+            await (_checkAfterUsualEnd?.Invoke() ?? Task.CompletedTask);
         }
         catch (FailureException failure) when (!kernel.Judge.Counts(failure))
         {
@@ -175,7 +195,7 @@ public sealed class SearchEndings
         var faults = _search.Faults;
         var fault = harm switch { Harm.Cut => faults.CutOff, Harm.Crash => faults.Crash, _ => faults.Pause };
         // The constructors of the nodes that the repair has started must run first.
-        await _search.Cluster.PassAsync(Rest());
+        await _search.Cluster.PassAsync(RecoveryTime());
         _search.World.Tell($"{string.Join(", ", away.Select(node => node.Address))} must stay away, and the others must work");
         _search.Run.Unrecorded(() => away.ToList().ForEach(node => fault(node, SearchFaults.Forever)));
         await check(away);
@@ -192,9 +212,9 @@ public sealed class SearchEndings
             network.SetLatency(other, node, time, time);
         }
 
-        _search.Run.HasBadLinks = true;
+        _search.HasBadLinks = true;
         await check(node);
-        _search.Run.HasBadLinks = false;
+        _search.HasBadLinks = false;
         network.Heal();
         // What is still under way would eat into the limits of the usual end.
         await _search.Cluster.PassAsync(2 * time);
@@ -205,9 +225,9 @@ public sealed class SearchEndings
         if (!PermitsBadLinks(Harm.Lose, TimeSpan.Zero))
             return;
         _search.World.Kernel.Interceptor = new LossyLinks(_search.World, node, percent);
-        _search.Run.HasBadLinks = true;
+        _search.HasBadLinks = true;
         await check(node);
-        _search.Run.HasBadLinks = false;
+        _search.HasBadLinks = false;
         _search.World.Kernel.Interceptor = null;
     }
 }

@@ -4,13 +4,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Does the steps of a plan, and records them. The plan is either drawn while it runs, or given by the schedule.</summary>
-/// <remarks>Drawing only looks at the world, and every change is a step. So the recorded steps alone give the same run again.</remarks>
-/// <param name="world">The world.</param>
+/// <summary>Does the steps of a plan, and records them. The plan is either drawn while it runs, or replayed from the schedule.</summary>
+/// <remarks>
+/// <para>A step is one of three kinds. A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous one. A <i>step at a point</i>,
+/// such as <c>lose it</c>, interrupts a main step (<see cref="Reach"/>). A <i>part</i> is a step that another one calls, and is not
+/// recorded.</para>
+/// <para>Drawing only looks at the world, and every change is a step. So the recorded steps alone give the same run again.</para>
+/// </remarks>
 /// <param name="drawAt">May do steps at a point of a drawn plan.</param>
 /// <param name="listAt">Names the steps that an exhaustive search tries at a point.</param>
-/// <param name="look">Sees each point before any step happens at it, and null after each step.</param>
-internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<SearchPoint> listAt, Action<SearchPoint?>? look)
+/// <param name="checkCoverage">Sees each point before any step happens at it, and null after each main step.</param>
+internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<SearchPoint> listAt, Action<SearchPoint?>? checkCoverage)
 {
     private const int RecentMax = 3;
 
@@ -21,23 +25,34 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _context = new((Incarnation)world.Tester);
     private readonly HashSet<string> _pointKinds = new(SearchInterceptor.Effects, StringComparer.Ordinal);
-    private readonly Dictionary<PointName, int> _counts = [];
+    private readonly Dictionary<PointName, int> _pointCountsOfStep = [];
     private readonly HashSet<StepForm> _occurred = new(ReferenceEqualityComparer.Instance);
-    private List<Given> _planned = [];
+
+    // The kinds of step that are about other steps, and so are neither repeated nor changed.
+    private readonly HashSet<StepForm> _unrepeated = new(ReferenceEqualityComparer.Instance);
+
+    // In a replay, the steps at points that belong to the current main step, and have not happened yet.
+    private List<ParsedStep> _dueAtPoints = [];
+
+    // The steps with which an exhaustive search could go on; null in other runs. While they are listed, a call only adds its text.
     private List<string>? _choices;
+    private bool _isListing;
+
+    // The hooks of large trials; see AroundSteps and ChangeNext.
     private Action<StepCall, Action>? _around;
     private Func<StepCall, StepCall>? _changeNext;
-    private int _recorded;
-    private int _depth;
-    private bool _isListing;
-    private bool _isWatched = true;
     private bool _hasChangedTexts;
 
-    /// <summary>The number of the step that runs, or ran last. Steps at points don't count.</summary>
-    public int Step { get; private set; }
+    // The number of steps that are running inside each other. At a point, it begins at 0 again.
+    private int _depth;
+    private int _recordedCount;
+    private bool _drawsAtPoints = true;
 
-    /// <summary>The number of steps so far, without those at points.</summary>
-    public int Steps { get; private set; }
+    /// <summary>The number that the plan gives to the main step that runs, or ran last.</summary>
+    public int StepNumber { get; private set; }
+
+    /// <summary>How many main steps have begun.</summary>
+    public int MainStepCount { get; private set; }
 
     /// <summary>The point that was just reached; null between points.</summary>
     public SearchPoint? Point { get; private set; }
@@ -48,20 +63,14 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>Whether the last step is done, so that the trial's ending runs.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>Whether the ending keeps the links of a node slow or lossy at the moment.</summary>
-    public bool HasBadLinks { get; set; }
-
     /// <summary>Whether the story mentions the steps that the current step consists of.</summary>
     public bool TellsParts { get; set; }
 
     /// <summary>Whether the schedule gives the plan, so that nothing is drawn.</summary>
-    public bool IsGiven { get; private set; }
+    public bool IsReplayed { get; private set; }
 
     /// <summary>The kinds of step of the search.</summary>
     public List<StepForm> Forms { get; } = [];
-
-    /// <summary>The kinds of step that are about other steps, and so are neither repeated nor changed.</summary>
-    public HashSet<StepForm> Unrepeated { get; } = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The last three steps that can be repeated, oldest first.</summary>
     public Queue<StepCall> Recent { get; } = [];
@@ -69,7 +78,10 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>Describes each kind of step, and whether the plan has had one.</summary>
     public List<StepNote> Notes() => Forms.ConvertAll(form => new StepNote($"{form}", form.Example, _occurred.Contains(form)));
 
-    /// <summary>Gives each step that is drawn in a scope to a hook, which may draw other steps around it.</summary>
+    /// <summary>Keeps the kinds of step from this index of <see cref="Forms"/> on from being repeated or changed.</summary>
+    public void ExcludeFromRepeats(int firstForm) => _unrepeated.UnionWith(Forms.Skip(firstForm));
+
+    /// <summary>Gives each repeatable step that is drawn in a scope to a hook, which may draw other steps around it.</summary>
     /// <param name="around">Gets the step, and the action that does it.</param>
     public Scope AroundSteps(Action<StepCall, Action> around)
     {
@@ -78,15 +90,15 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         return new Scope(() => _around = before);
     }
 
-    /// <summary>Changes the next step that has texts, and only that one.</summary>
+    /// <summary>Changes the next repeatable step that has texts, and only that one.</summary>
     public void ChangeNext(Func<StepCall, StepCall> change) => _changeNext = change;
 
     /// <summary>Does a part of a step at whose points nothing is drawn, and no situation is looked for.</summary>
     public void WithoutDrawing(Action part)
     {
-        bool before = _isWatched;
-        _isWatched = false;
-        using var unwatched = new Scope(() => _isWatched = before);
+        bool before = _drawsAtPoints;
+        _drawsAtPoints = false;
+        using var restore = new Scope(() => _drawsAtPoints = before);
         part();
     }
 
@@ -97,51 +109,45 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _depth = 0;
     }
 
-    /// <summary>Does steps after the end of the plan. They are not recorded.</summary>
+    /// <summary>Does steps after the end of the plan, as the parts of a step that is neither recorded nor told.</summary>
     public void Unrecorded(Action steps)
     {
-        _depth += 2;
+        TellsParts = false;
+        _depth++;
         steps();
-        _depth -= 2;
+        _depth--;
     }
 
     /// <summary>Does a step that the search calls. It is recorded, unless it is a part of another step.</summary>
     public void Call(StepCall call)
     {
         if (_isListing)
-        {
             _choices!.Add(WithPoint(call));
-        }
-        else if (_depth == 0)
-        {
-            if (_around is { } around && Point is null && !Unrepeated.Contains(call.Form))
-                around(call, () => DoDrawn(call));
-            else
-                DoDrawn(call);
-        }
+        else if (IsInStep)
+            DoPart(call);
+        else if (_around is { } around && IsRepeatable(call))
+            around(call, () => DoDrawn(call));
         else
-        {
-            if (TellsParts && _depth == 1 && Point is null && _kernel.IsTraced)
-                world.Tell(call.ToString());
-            _depth++;
-            call.Perform();
-            _depth--;
-        }
+            DoDrawn(call);
     }
 
-    /// <summary>Gives a point its number within the current step.</summary>
-    public PointName Count(PointName name) => name with { Ordinal = ++CollectionsMarshal.GetValueRefOrAddDefault(_counts, name, out _) };
+    /// <summary>Gives a point its number within the current main step.</summary>
+    public PointName Count(PointName name) =>
+        name with { Ordinal = ++CollectionsMarshal.GetValueRefOrAddDefault(_pointCountsOfStep, name, out _) };
 
     /// <summary>Does the steps at a point, and returns whether there were any.</summary>
     public bool Reach(SearchPoint point)
     {
-        var (outer, depth, before) = (Point, _depth, _recorded);
+        var (outer, depth, before) = (Point, _depth, _recordedCount);
         (Point, _depth) = (point, 0);
         var code = _kernel.EventLoop.Enter(_tester, _context);
         try
         {
-            Look(point);
-            DoAt(point);
+            CheckCoverage(point);
+            if (IsReplayed)
+                ReplayAt(point);
+            else if (_drawsAtPoints)
+                drawAt(point);
         }
         catch (Exception error)
         {
@@ -151,82 +157,87 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
         _kernel.EventLoop.Leave(code);
         (Point, _depth) = (outer, depth);
-        return _recorded > before;
+        return _recordedCount > before;
     }
 
     /// <summary>Does the steps of the schedule.</summary>
-    /// <param name="schedule">The schedule.</param>
     /// <param name="listStarts">Calls each step with which an exhaustive search can begin.</param>
     /// <exception cref="InconclusiveException">A step is wrong.</exception>
-    public void Follow(Schedule schedule, Action listStarts)
+    public void Replay(Schedule schedule, Action listStarts)
     {
-        IsGiven = true;
-        var reader = new StepReader(Forms, world.Nodes);
-        var all = PlanStep.In(schedule.Keys!).Select(step => Read(reader, step)).ToList();
-        if (schedule.Keys!.Contains(PlanStep.OtherNames))
-            all = all.ConvertAll(WithKnownTypes);
-        var steps = new Queue<Given>(all);
+        IsReplayed = true;
+        var parser = new PlanParser(world, Forms);
+        var steps = parser.Parse(schedule);
         if (schedule.ListsChoices || schedule.Keys!.Contains(PlanStep.ListChoices))
-            world.Search = (world.Search ?? new()) with { Choices = _choices = [] };
-        if (_choices is not null && steps.Count == 0)
-            Listing(listStarts);
-        while (steps.TryDequeue(out var step))
+        {
+            _choices = [];
+            world.Search = (world.Search ?? new()) with { Choices = _choices };
+            if (steps.Count == 0)
+                ListChoices(listStarts);
+        }
+
+        // A plan lists each main step, and then the steps at its points.
+        var left = new Queue<ParsedStep>(steps);
+        while (left.TryDequeue(out var step))
         {
             if (step.Point is not null)
                 continue;
-            _planned = [.. steps.TakeWhile(next => next.Point is not null)];
-            Do(step);
+            _dueAtPoints = [.. left.TakeWhile(next => next.Point is not null)];
+            DoReplayed(step);
         }
 
-        all.ForEach(CheckNames);
+        steps.ForEach(step => parser.CheckNames(step, _pointKinds));
     }
 
     // No message can carry half of a surrogate pair, so no solution could handle it. It becomes U+FFFD.
     private static string AsUnicode(string text) =>
         text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
 
-    private void Look(SearchPoint? point)
+    private bool IsRepeatable(StepCall call) => Point is null && !_unrepeated.Contains(call.Form);
+
+    private void CheckCoverage(SearchPoint? point)
     {
-        if (_isWatched)
-            look?.Invoke(point);
+        if (_drawsAtPoints)
+            checkCoverage?.Invoke(point);
     }
 
-    private void DoAt(SearchPoint point)
+    private void ReplayAt(SearchPoint point)
     {
-        if (!IsGiven)
+        _pointKinds.Add(point.What);
+        if (_dueAtPoints.Count == 0 && _choices is not null && !point.IsIdle)
         {
-            if (_isWatched)
-                drawAt(point);
+            ListChoices(() => listAt(point));
             return;
         }
 
-        _pointKinds.Add(point.What);
-        if (_planned.Count == 0 && _choices is not null && !point.IsIdle)
+        // A step may reach further points, which change the list.
+        while (_dueAtPoints.Count > 0 && _dueAtPoints.FindIndex(step => point.IsNamed(step.Point!.Value)) is >= 0 and var index)
         {
-            Listing(() => listAt(point));
-        }
-        else
-        {
-            while (_planned.Count > 0 && _planned.FindIndex(step => point.IsNamed(step.Point!.Value)) is >= 0 and var index)
-            {
-                var step = _planned[index];
-                _planned.RemoveAt(index);
-                Do(step);
-            }
+            var step = _dueAtPoints[index];
+            _dueAtPoints.RemoveAt(index);
+            DoReplayed(step);
         }
     }
 
-    private void Listing(Action list)
+    private void ListChoices(Action list)
     {
         _isListing = true;
         list();
         _isListing = false;
     }
 
-    private void Do(Given step)
+    private void DoPart(StepCall call)
     {
-        _recorded++;
-        Do(step.Call, step.Step.Number, step.Step.Text);
+        bool isCalledByMainStep = _depth == 1 && Point is null;
+        if (TellsParts && isCalledByMainStep && _kernel.IsTraced)
+            world.Tell(call.ToString());
+        Perform(call);
+    }
+
+    private void DoReplayed(ParsedStep step)
+    {
+        _recordedCount++;
+        RecordAndDo(step.Call, step.Step.Number, step.Step.Text);
     }
 
     private void DoDrawn(StepCall call)
@@ -235,48 +246,63 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             call = call.WithTexts((text, _) => text.Length > DrawnLettersMax ? text[..DrawnLettersMax] : text);
         if (_kernel.Options.ChecksSteps && !call.IsReadable)
             world.Search = (world.Search ?? new()) with { HasUnreadableStep = true };
-        Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.IsTraced ? WithPoint(call) : null);
+        _recordedCount++;
+        bool needsText = _kernel.Deviations is not null || _kernel.IsTraced;
+        RecordAndDo(call, _recordedCount, needsText ? WithPoint(call) : null);
     }
 
-    private void Do(StepCall call, int number, string? text)
+    // The text is null if the run keeps neither its plan nor a trace.
+    private void RecordAndDo(StepCall call, int number, string? text)
     {
-        Record(number, text, call.Form.Role);
+        if (Point is null)
+            BeginMainStep(number);
+        if (text is not null)
+            Record(number, text, call.Form.Role);
         _occurred.Add(call.Form);
+
         if (call.HasTexts)
             call = call.WithTexts(static (text, _) => AsUnicode(text));
-        if (Point is null && !Unrepeated.Contains(call.Form))
+        if (IsRepeatable(call))
         {
-            if (_changeNext is { } change && call.HasTexts)
-            {
-                call = change(call);
-                _changeNext = null;
-                _hasChangedTexts = true;
-            }
-
+            call = ApplyPendingChange(call);
             Recent.Enqueue(call);
             if (Recent.Count > RecentMax)
                 Recent.Dequeue();
         }
 
+        Perform(call);
+        if (!IsInStep && Point is null)
+            CheckCoverage(null);
+    }
+
+    private void BeginMainStep(int number)
+    {
+        (StepNumber, TellsParts) = (number, false);
+        MainStepCount++;
+        _pointCountsOfStep.Clear();
+    }
+
+    private StepCall ApplyPendingChange(StepCall call)
+    {
+        if (_changeNext is not { } change || !call.HasTexts)
+            return call;
+        var changed = change(call);
+        _changeNext = null;
+        _hasChangedTexts = true;
+        return changed;
+    }
+
+    private void Perform(StepCall call)
+    {
         _depth++;
         call.Perform();
-        if (--_depth == 0 && Point is null)
-            Look(null);
+        _depth--;
     }
 
     private string WithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
 
-    private void Record(int number, string? text, StepRole role)
+    private void Record(int number, string text, StepRole role)
     {
-        if (Point is null)
-        {
-            (Step, TellsParts) = (number, false);
-            Steps++;
-            _counts.Clear();
-        }
-
-        if (text is null)
-            return;
         string told = _kernel.IsTraced ? $"step {number}: {text}" : "";
         if (_kernel.Deviations is not { } deviations)
         {
@@ -288,56 +314,4 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         if (Point is null)
             _kernel.Trace.Causes.BeginSegment(deviations.LatestEvent);
     }
-
-    private Given Read(StepReader reader, PlanStep step)
-    {
-        try
-        {
-            var (point, call) = reader.Read(step);
-            return new Given(step, point, call);
-        }
-        catch (FormatException error)
-        {
-            throw Wrong(step, error.Message);
-        }
-    }
-
-    // The run records the changed step, so that a shrunk plan needs no other names.
-    private Given WithKnownTypes(Given step)
-    {
-        var point = step.Point is { } name ? Known(name) : step.Point;
-        object?[] values = [.. step.Call.Values.Select(value => value is (PointName message, int at) ? (Known(message), at) : value)];
-        if (point == step.Point && values.SequenceEqual(step.Call.Values))
-            return step;
-        var call = step.Call with { Values = values };
-        return new Given(step.Step with { Text = point is { } known ? $"{known.AsTime}: {call}" : $"{call}" }, point, call);
-
-        PointName Known(PointName name) =>
-            name.From is null || world.Network.HandledRequests.Contains(name.What) ? name : name with { What = PointName.AnyType };
-    }
-
-    // A server can register a handler at any time, so the types of messages are known only at the end of the plan. A lab doesn't list the
-    // points that it adds, so an unknown effect is wrong only if it looks like a known one.
-    private void CheckNames(Given step)
-    {
-        var messages = step.Call.Values.OfType<(PointName Name, int Step)>().Select(message => message.Name);
-        foreach (var name in step.Point is { } point ? messages.Prepend(point) : messages)
-        {
-            string[] types = [.. world.Network.HandledRequests.Order(StringComparer.Ordinal)];
-            if (_pointKinds.Contains(name.What) || types.Contains(name.What))
-                continue;
-            if (name.From is not null)
-                throw Wrong(step.Step, $"no node handles a request named '{name.What}'; {StepReader.Suggestion(name.What, types)}write one of {string.Join(", ", types.Append(PointName.AnyType))}");
-            if (Spelling.Nearest(name.What, _pointKinds.Order(StringComparer.Ordinal)) is { } effect)
-                throw Wrong(step.Step, $"there is no effect named '{name.What}'; did you mean '{effect}'?");
-        }
-    }
-
-    private InconclusiveException Wrong(PlanStep step, string message)
-    {
-        world.Search = (world.Search ?? new()) with { WrongStep = step.Number };
-        return new InconclusiveException(message);
-    }
-
-    private sealed record Given(PlanStep Step, PointName? Point, StepCall Call);
 }

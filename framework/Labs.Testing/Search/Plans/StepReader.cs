@@ -3,7 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Reads the steps of a plan, whose texts are a stored format. For a wrong step, it suggests the nearest right one.</summary>
-/// <param name="forms">The kinds of step of the search.</param>
+/// <param name="forms">The kinds of step of the search. If a text fits several, the first one wins.</param>
 /// <param name="nodes">The nodes that steps can name.</param>
 internal sealed class StepReader(IReadOnlyList<StepForm> forms, IReadOnlyList<SimulatedNode> nodes)
 {
@@ -27,12 +27,12 @@ internal sealed class StepReader(IReadOnlyList<StepForm> forms, IReadOnlyList<Si
 
     private StepCall Read(string text)
     {
-        var problem = new Problem(-1, null);
+        var problem = Problem.None;
         foreach (var form in forms)
         {
             object?[] values = new object?[form.Words.Length];
             if (text.StartsWith(form.Parts[0], StringComparison.Ordinal)
-                && Matches(form, text[form.Parts[0].Length..], 0, values, ref problem))
+                && TryReadValues(form, text[form.Parts[0].Length..], 0, values, ref problem))
                 return new StepCall(form, values);
         }
 
@@ -54,33 +54,42 @@ internal sealed class StepReader(IReadOnlyList<StepForm> forms, IReadOnlyList<Si
         static string[] WordsOf(string sentence) => sentence.ToLowerInvariant().Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
     }
 
-    // A value may contain the words that follow it, so each place at which these occur is tried. Of all wrong values, the problem is the
-    // one that has the most right words around it.
-    private static bool Matches(StepForm form, string rest, int hole, object?[] values, ref Problem problem)
+    // Reads the values from a hole on; 'rest' is the text that begins at that hole. A value may contain the words that follow it, as "a to
+    // b" does in 'send {} to {}', so each place at which these occur is tried. The wrong value with the best fit becomes the problem.
+    private static bool TryReadValues(StepForm form, string rest, int hole, object?[] values, ref Problem problem)
     {
-        var (words, parts) = (form.Words, form.Parts);
-        if (hole == words.Length)
+        if (hole == form.Words.Length)
             return rest.Length == 0;
-        string next = parts[hole + 1];
+        var (word, next) = (form.Words[hole], form.Parts[hole + 1]);
+        bool isLast = hole == form.Words.Length - 1;
         for (int end = 0; end <= rest.Length; end++)
         {
-            bool isLast = hole == words.Length - 1;
-            if (isLast ? !rest.AsSpan(end).SequenceEqual(next) : !rest.AsSpan(end).StartsWith(next, StringComparison.Ordinal))
+            bool mayEndHere = isLast ? rest.AsSpan(end).SequenceEqual(next) : rest.AsSpan(end).StartsWith(next, StringComparison.Ordinal);
+            if (!mayEndHere)
                 continue;
-            if (words[hole].TryRead(rest[..end], out values[hole]))
+            string value = rest[..end];
+            if (word.TryRead(value, out values[hole]))
             {
-                if (Matches(form, rest[(end + next.Length)..], hole + 1, values, ref problem))
+                if (TryReadValues(form, rest[(end + next.Length)..], hole + 1, values, ref problem))
                     return true;
             }
-            else if (parts.Take(hole + 2).Sum(part => part.Trim().Length) is > 0 and var fit && fit + hole > problem.Fit
-                && parts.Skip(hole + 2).All(part => rest.Contains(part, StringComparison.Ordinal)))
+            else if (FitAround(form, hole, rest) is { } fit && fit > problem.Fit)
             {
-                string value = rest[..end];
-                problem = new(fit + hole, () => WrongValue(form, words[hole], value));
+                problem = new(fit, () => WrongValue(form, word, value));
             }
         }
 
         return false;
+    }
+
+    // How likely a text with a wrong value was meant as this form: the letters of the form's words up to the next hole, plus the right
+    // values before it. Null if there are no such letters, or if the text lacks later words of the form.
+    private static int? FitAround(StepForm form, int hole, string rest)
+    {
+        int matchedParts = hole + 2;
+        int letters = form.Parts.Take(matchedParts).Sum(part => part.Trim().Length);
+        bool hasLaterParts = form.Parts.Skip(matchedParts).All(part => rest.Contains(part, StringComparison.Ordinal));
+        return letters > 0 && hasLaterParts ? letters + hole : null;
     }
 
     private static string WrongValue(StepForm form, IStepWord word, string value)
@@ -91,8 +100,11 @@ internal sealed class StepReader(IReadOnlyList<StepForm> forms, IReadOnlyList<Si
         return $"'{value}' doesn't fit into '{form}'; {suggestion}write {word.Expected}";
     }
 
+    // A wrong value. Its message is written only if no form fits the text.
     private readonly record struct Problem(int Fit, Func<string>? Describe)
     {
+        public static Problem None => new(Fit: 0, Describe: null);
+
         public string? Text => Describe?.Invoke();
     }
 }

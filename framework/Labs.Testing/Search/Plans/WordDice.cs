@@ -3,7 +3,6 @@ using Labs.Framework;
 namespace Labs.Testing;
 
 /// <summary>Draws the values of a step from the types of its words.</summary>
-/// <param name="dice">The random choices.</param>
 /// <param name="timeout">The time after which a usual solution gives up on another node.</param>
 /// <param name="text">Draws a text. It gets the number of keys that the step has so far, or null if the text is not a key.</param>
 internal sealed class WordDice(Dice dice, TimeSpan timeout, Func<int?, string> text)

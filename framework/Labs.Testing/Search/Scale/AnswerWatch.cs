@@ -6,12 +6,13 @@ namespace Labs.Testing;
 /// <remarks>The waits of a large trial get minutes of virtual time. A loop that polls would reach the cap on work before that.</remarks>
 internal sealed class AnswerWatch(SearchParts search)
 {
+    // The limits between two answers: for the units of WorkMeter, and for the calls and loop iterations of the submission.
     private const long WorkMax = 2_000_000;
-    private const long StepsMax = 2_000_000_000;
+    private const long CodeStepsMax = 2_000_000_000;
 
     // Those limits are for links that work. Over bad links, a right solution with a short timeout may resend forever.
     private const long BadLinksWorkMax = WorkMax / 8;
-    private const long BadLinksStepsMax = StepsMax / 8;
+    private const long BadLinksCodeStepsMax = CodeStepsMax / 8;
 
     // Counting the pending operations costs more than an event.
     private const long WorkBetweenChecks = 100;
@@ -23,18 +24,20 @@ internal sealed class AnswerWatch(SearchParts search)
     private static readonly TimeSpan AssumedLimit = TimeSpan.FromSeconds(60);
 
     private readonly Kernel _kernel = search.World.Kernel;
-    private long _nextCheck;
-    private long _answers;
-    private long _stepsBeforeWait;
-    private long _eventsBeforeWait;
-    private TimeSpan _startOfWait;
+    private long _workAtNextCheck;
+
+    // The counts at the previous check. A change shows that an answer has come.
+    private long _completions;
     private int _pending;
+
+    // The last check at which no answer was due, or one had come. The limits count from there.
+    private Mark _beforeWait;
 
     // The first check that found the wait unanswered. The check before it may have been long before the wait.
     private TimeSpan? _unansweredSince;
 
     /// <summary>The trial's work up to the last answer. It stands still during a wait, so that the cap can't end an endless one.</summary>
-    public long WorkBeforeWait { get; private set; }
+    public long WorkBeforeWait => _beforeWait.Work;
 
     /// <summary>Whether a client waits for an answer.</summary>
     public bool HasPendingOperation => search.Pending() > 0;
@@ -43,34 +46,21 @@ internal sealed class AnswerWatch(SearchParts search)
 
     /// <summary>Ends the run if too much work was done since the last answer. If links are still bad, it repairs them instead.</summary>
     /// <param name="work">The trial's work so far.</param>
-    public void Check(long work)
+    public void EnforceLimits(long work)
     {
-        if (work < _nextCheck)
+        if (work < _workAtNextCheck)
             return;
-        _nextCheck = work + WorkBetweenChecks;
+        _workAtNextCheck = work + WorkBetweenChecks;
         NoteProgress(work);
         if (_unansweredSince is null)
             return;
 
-        long steps = _kernel.WorkLimits.SampledSteps - _stepsBeforeWait;
-        if (search.Run.HasBadLinks)
-        {
-            if (work - WorkBeforeWait > BadLinksWorkMax || steps > BadLinksStepsMax)
-            {
-                search.World.SuiteCode.Run(RepairLinksEarly);
-                RestartCount(work);
-            }
-
-            return;
-        }
-
-        bool doBytesCount = search.World.Now - _startOfWait > TimeBeforeBytesCount;
-        long unanswered = doBytesCount ? work - WorkBeforeWait : _kernel.Events - _eventsBeforeWait;
-        search.World.NoteMargin("work without an answer in a large trial", unanswered, WorkMax);
-        if (unanswered > WorkMax)
-            Fail($"the nodes did the work of {WorkMax:N0} events");
-        else if (steps > StepsMax)
-            Fail($"your code made {StepsMax:N0} calls and loop iterations");
+        // Unlike the exact count, the sampled one passes a limit at the same event in every run of the trial.
+        long codeSteps = _kernel.WorkLimits.SampledSteps - _beforeWait.CodeSteps;
+        if (search.HasBadLinks)
+            RepairLinksIfOverLimit(work, codeSteps);
+        else
+            FailIfOverLimit(work, codeSteps);
     }
 
     /// <summary>Fails a trial at the host's limit if its faults are over, and its wait would have failed at the usual size.</summary>
@@ -81,7 +71,7 @@ internal sealed class AnswerWatch(SearchParts search)
         var wait = search.Cluster.OpenWait;
         var limit = wait?.Limit ?? AssumedLimit;
         bool isOverdue = _unansweredSince is { } since && search.World.Now - since > limit;
-        if (!isOverdue || search.Run.HasBadLinks)
+        if (!isOverdue || search.HasBadLinks)
             return;
 
         // The wait's own timeout may prove nothing, for example because its rule is only advice.
@@ -100,9 +90,9 @@ internal sealed class AnswerWatch(SearchParts search)
     {
         int pending = search.Pending();
         bool isWaiting = pending > 0 || _kernel.Progress.WaitingFor is not null || search.Cluster.OpenWait is not null;
-        bool isAnswered = pending < _pending || _kernel.Progress.Completions != _answers;
+        bool isAnswered = pending < _pending || _kernel.Progress.Completions != _completions;
         _pending = pending;
-        _answers = _kernel.Progress.Completions;
+        _completions = _kernel.Progress.Completions;
         if (search.Run.HasEnded && isWaiting && !isAnswered)
         {
             _unansweredSince ??= search.World.Now;
@@ -115,10 +105,26 @@ internal sealed class AnswerWatch(SearchParts search)
     private void RestartCount(long work)
     {
         _unansweredSince = null;
-        WorkBeforeWait = work;
-        _eventsBeforeWait = _kernel.Events;
-        _startOfWait = search.World.Now;
-        _stepsBeforeWait = _kernel.WorkLimits.Steps;
+        _beforeWait = new Mark(work, _kernel.Events, search.World.Now, _kernel.WorkLimits.Steps);
+    }
+
+    private void RepairLinksIfOverLimit(long work, long codeSteps)
+    {
+        if (work - _beforeWait.Work <= BadLinksWorkMax && codeSteps <= BadLinksCodeStepsMax)
+            return;
+        search.World.SuiteCode.Run(RepairLinksEarly);
+        RestartCount(work);
+    }
+
+    private void FailIfOverLimit(long work, long codeSteps)
+    {
+        bool doBytesCount = search.World.Now - _beforeWait.Time > TimeBeforeBytesCount;
+        long unanswered = doBytesCount ? work - _beforeWait.Work : _kernel.Events - _beforeWait.Events;
+        search.World.NoteMargin("work without an answer in a large trial", unanswered, WorkMax);
+        if (unanswered > WorkMax)
+            Fail($"the nodes did the work of {WorkMax:N0} events");
+        else if (codeSteps > CodeStepsMax)
+            Fail($"your code made {CodeStepsMax:N0} calls and loop iterations");
     }
 
     private void RepairLinksEarly()
@@ -138,4 +144,6 @@ internal sealed class AnswerWatch(SearchParts search)
         _kernel.Waits?.NoteStuck();
         _kernel.Judge.Fail(FailureKind.Liveness, violation with { Text = $"no answer after the faults: {text}" });
     }
+
+    private readonly record struct Mark(long Work, long Events, TimeSpan Time, long CodeSteps);
 }

@@ -10,22 +10,29 @@ internal sealed class LargeSteps
     public const int LossesMax = 3000;
     public const int LettersMax = 100_000;
 
+    // StepCall.WithTexts puts the keys last. So in put(key, value), this is the value's place.
+    private const int FirstText = 0;
+
     // A caller sends again after the default timeout of a call at the latest.
-    private static readonly TimeSpan Silence = 12.Seconds();
+    private static readonly TimeSpan ResendWait = 12.Seconds();
 
     // If stopped clocks run for longer than this, no faults are drawn during that time.
-    private static readonly TimeSpan WatchedRun = 2.Seconds();
+    private static readonly TimeSpan RunWithFaultsMax = 2.Seconds();
 
     // The wait for a repeated operation. If the operation has no answer by then, the repetitions stop.
     // The wait can't depend on the drawn style, which a saved plan doesn't have.
-    private static readonly TimeSpan Patience = 3.Seconds();
+    private static readonly TimeSpan AnswerWait = 3.Seconds();
 
     private readonly SearchParts _search;
     private readonly SearchScale _scale;
     private readonly WorkCap _cap;
+
+    // The losses in a row: the message that began them, and how many more on its link are lost. The timeline has one entry for them all.
     private (SearchMessage? First, int Left) _losses;
-    private TimelineEntry? _firstLoss;
-    private int _rounds;
+    private TimelineEntry? _lossEntry;
+
+    // The repetitions of the whole trial, which number the new texts.
+    private int _repetitions;
 
     public LargeSteps(SearchParts search, SearchScale scale, WorkCap cap)
     {
@@ -36,19 +43,20 @@ internal sealed class LargeSteps
             StepWord.Choice("STEPS", [1, 2, 3], count => count == 1 ? "step" : $"{count} steps"),
             StepWord.Number(1, RepetitionsMax),
             StepWord.Choice("CHANGE", Enum.GetValues<Change>(), Describe),
-            (count, times, change) => Unwatched(Dimensions.Repetitions, () => DoRepeat(count, times, change)));
+            (count, times, change) => RunWithoutFaults(Dimensions.Repetitions, () => DoRepeat(count, times, change)));
         Lose = steps.As(StepRole.Loss).Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), DoLose);
-        AwaitLosses = steps.Passive.Define("wait until these messages are lost", () => Unwatched(Dimensions.Losses, DoAwaitLosses));
+        AwaitLosses = steps.Passive.Define(
+            "wait until these messages are lost", () => RunWithoutFaults(Dimensions.Losses, DoAwaitLosses));
         Lengthen = steps.Define(
             "in the next step, {} has {} letters",
             StepWord.Choice("TEXTS", [false, true], isEach => isEach ? "each text" : "the first text"),
             StepWord.Number(1, LettersMax),
             DoLengthen);
-        Linger = steps.Define(
+        LetTimePass = steps.Define(
             "let {} pass, in which these nodes sleep: {}",
             StepWord.Time,
             StepWord.ListOf(StepWord.OneOf(search.World.Nodes)),
-            (time, sleepers) => Unwatched(Dimensions.Durations, () => DoLinger(time, sleepers)));
+            (time, sleepers) => RunWithoutFaults(Dimensions.Durations, () => DoLetTimePass(time, sleepers)));
         if (search.Time.AreClocksStopped)
         {
             Run = steps.Define(
@@ -58,9 +66,11 @@ internal sealed class LargeSteps
                 DoRun);
         }
 
-        search.Run.Unrepeated.UnionWith(search.Run.Forms.Skip(first));
-        var passes = search.Interceptor.Passes;
-        search.Interceptor.Passes = message => !IsLost(message) && passes(message);
+        search.Run.ExcludeFromRepeats(first);
+
+        // The losses in a row come before the usual handling, so these messages have no points and are not listed.
+        var usualHandling = search.Interceptor.MayReachPoint;
+        search.Interceptor.MayReachPoint = message => !TryLose(message) && usualHandling(message);
     }
 
     /// <summary>The difference between the repetitions of a step.</summary>
@@ -72,15 +82,17 @@ internal sealed class LargeSteps
         Clients,
     }
 
+    /// <summary>The step that repeats the last steps. It takes their number, the number of repetitions, and the change.</summary>
     public Action<int, int, Change> Repeat { get; }
 
     public Action<int> Lose { get; }
 
     public Action AwaitLosses { get; }
 
+    /// <summary>The step that lengthens each text of the next step, or else only the first, to a number of letters.</summary>
     public Action<bool, int> Lengthen { get; }
 
-    public Action<TimeSpan, IReadOnlyList<SimulatedNode>> Linger { get; }
+    public Action<TimeSpan, IReadOnlyList<SimulatedNode>> LetTimePass { get; }
 
     /// <summary>The step that lets some stopped clocks run; null if the search's clocks run anyway.</summary>
     public Action<IReadOnlyList<SimulatedNode>, TimeSpan>? Run { get; }
@@ -97,18 +109,19 @@ internal sealed class LargeSteps
     private static string Filler(int letters) =>
         new([.. Enumerable.Range(1, Math.Max(0, letters)).Select(place => place % 50 == 0 ? (char)('0' + (place / 50 % 7)) : '.')]);
 
-    // Faults at thousands of points would make the plan too long to read.
-    private void Unwatched(Dimensions dimension, Action step)
+    // Draws nothing at the step's points, because faults at thousands of them would make the plan too long to read. No time can pass at
+    // a point, so there the step does nothing.
+    private void RunWithoutFaults(Dimensions dimension, Action step)
     {
         if (_search.Run.Point is null)
-            _search.Run.WithoutDrawing(() => _cap.Outside(dimension, step));
+            _search.Run.WithoutDrawing(() => _cap.RunLongStep(dimension, step));
     }
 
     private void DoRepeat(int count, int times, Change change)
     {
-        _cap.Begin(Dimensions.Repetitions);
+        _cap.MakeLarge(Dimensions.Repetitions);
         var calls = _search.Run.Recent.TakeLast(count).ToList();
-        _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : Patience, () => _search.Pending() == 0);
+        _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : AnswerWait, () => _search.Pending() == 0);
         // Operations that pile up would make the history too hard to check.
         int pending = _search.Pending(), done = 0;
         for (; done < times && _search.Pending() <= pending; done++)
@@ -119,25 +132,26 @@ internal sealed class LargeSteps
                 break;
             }
 
-            string suffix = $"#{++_rounds}";
+            _repetitions++;
+            string suffix = $"#{_repetitions}";
             foreach (var call in calls)
             {
                 if (change == Change.Clients)
                     Restart(call);
                 call.WithTexts((text, place) => IsNew(place) ? text + suffix : text).Perform();
                 if (_search.Pending() > pending && !_search.Time.AreClocksStopped)
-                    _search.Time.WaitUntil(Patience, () => _search.Pending() <= pending);
+                    _search.Time.WaitUntil(AnswerWait, () => _search.Pending() <= pending);
             }
         }
 
         _scale.Grow(done * calls.Count);
 
-        bool IsNew(int place) => change == Change.KeysAndValues || (place == 0 && change != Change.Nothing);
+        bool IsNew(int place) => change == Change.KeysAndValues || (place == FirstText && change != Change.Nothing);
     }
 
     // At full size, a history that is too long for the lab's checks leaves the trial unchecked.
     private bool MayRepeat(int done) =>
-        _cap.HasRoom && (_search.World.Kernel.Options.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
+        _cap.MayGrow && (_search.World.Kernel.Options.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
 
     private void Restart(StepCall call)
     {
@@ -150,13 +164,13 @@ internal sealed class LargeSteps
     {
         if (_search.Run.Point?.Message is not { IsTaken: false } message || !_search.Faults.Allows(Harm.Lose, message.Caller))
             return;
-        _cap.Begin(Dimensions.Losses);
+        _cap.MakeLarge(Dimensions.Losses);
         _search.Messages.Lose();
         _losses = (message, more);
-        _firstLoss = _search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
+        _lossEntry = _search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
     }
 
-    private bool IsLost(SearchMessage message)
+    private bool TryLose(SearchMessage message)
     {
         if (_losses is not { Left: > 0, First: { } first } || (message.From, message.To) != (first.From, first.To)
             || !_search.Faults.Allows(Harm.Lose, message.Caller))
@@ -165,8 +179,8 @@ internal sealed class LargeSteps
         }
 
         _losses.Left--;
-        _firstLoss?.Amount += 1;
-        _firstLoss?.End = _search.World.Now;
+        _lossEntry?.Amount += 1;
+        _lossEntry?.End = _search.World.Now;
         _search.World.SuiteCode.Run(() => _search.Messages.LoseNow(message));
         return true;
     }
@@ -174,15 +188,16 @@ internal sealed class LargeSteps
     private void DoAwaitLosses()
     {
         // While the clocks stand still, a timeout may send to another node first.
-        for (int idle = 0; _losses.Left > 0 && _cap.HasRoom && idle < (_search.Time.AreClocksStopped ? 3 : 1);)
+        int waitsMax = _search.Time.AreClocksStopped ? 3 : 1;
+        for (int waitsWithoutLoss = 0; _losses.Left > 0 && _cap.MayGrow && waitsWithoutLoss < waitsMax;)
         {
             int left = _losses.Left;
             if (_search.Time.AreClocksStopped)
                 _search.Messages.Exchange(
-                    [_losses.First!.From, _losses.First.To], () => _search.Time.TimeOut(_losses.First.Caller, Silence));
+                    [_losses.First!.From, _losses.First.To], () => _search.Time.TimeOut(_losses.First.Caller, ResendWait));
             else
-                _search.Time.WaitUntil(Silence, () => _losses.Left < left);
-            idle = _losses.Left < left ? 0 : idle + 1;
+                _search.Time.WaitUntil(ResendWait, () => _losses.Left < left);
+            waitsWithoutLoss = _losses.Left < left ? 0 : waitsWithoutLoss + 1;
         }
 
         _losses = default;
@@ -192,14 +207,17 @@ internal sealed class LargeSteps
     // front, so that two of them differ only at their ends.
     private void DoLengthen(bool isEach, int letters) => _search.Run.ChangeNext(call =>
     {
-        _cap.Begin(Dimensions.Lengths);
+        _cap.MakeLarge(Dimensions.Lengths);
         _scale.Grow(letters / 100);
-        return call.WithTexts((text, place) => place == 0 ? text + Filler(letters - text.Length)
-            : isEach ? Filler(letters - text.Length) + text
-            : text);
+        return call.WithTexts((text, place) => place switch
+        {
+            FirstText => text + Filler(letters - text.Length),
+            _ when isEach => Filler(letters - text.Length) + text,
+            _ => text,
+        });
     });
 
-    private void DoLinger(TimeSpan time, IReadOnlyList<SimulatedNode> sleepers)
+    private void DoLetTimePass(TimeSpan time, IReadOnlyList<SimulatedNode> sleepers)
     {
         if (_search.Time.AreClocksStopped)
         {
@@ -208,13 +226,13 @@ internal sealed class LargeSteps
         }
 
         // A sleeper that comes back from an earlier crash or pause goes to sleep, too.
-        for (var end = _search.World.Now + time; _search.World.Now < end && _cap.HasRoom;)
+        for (var end = _search.World.Now + time; _search.World.Now < end && _cap.MayGrow;)
         {
             var left = end - _search.World.Now;
             foreach (var node in sleepers)
                 _search.Faults.Pause(node, left);
             var resting = sleepers.Where(node => !IsAwake(node)).ToList();
-            _search.Time.WaitUntil(left, () => !_cap.HasRoom || resting.Exists(IsAwake));
+            _search.Time.WaitUntil(left, () => !_cap.MayGrow || resting.Exists(IsAwake));
         }
 
         static bool IsAwake(SimulatedNode node) => node is { IsUp: true, IsPaused: false };
@@ -222,11 +240,11 @@ internal sealed class LargeSteps
 
     private void DoRun(IReadOnlyList<SimulatedNode> group, TimeSpan time)
     {
-        if (time > WatchedRun)
-            Unwatched(Dimensions.Durations, Together);
+        if (time > RunWithFaultsMax)
+            RunWithoutFaults(Dimensions.Durations, Together);
         else if (_search.Run.Point is null)
-            _cap.Outside(Dimensions.Durations, Together);
+            _cap.RunLongStep(Dimensions.Durations, Together);
 
-        void Together() => _search.Messages.RunTogether(group, time, () => _cap.HasRoom);
+        void Together() => _search.Messages.RunTogether(group, time, () => _cap.MayGrow);
     }
 }

@@ -20,18 +20,31 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
     // The largest size finds all smaller limits, too. It is drawn more often where it costs little.
     private const int NearMaxPercent = 20;
 
+    // The weights of the places for a large step, relative to the usual one. Steps with texts are the clients' operations, and those
+    // with a key and a value write. These are worth enlarging most. A long time is best while an operation is under way.
+    private const int UsualWeight = 4;
+    private const int WeightWithoutText = 1;
+    private const int WeightOfWrite = 12;
+    private const int WeightOfTimeInOperation = 6;
+    private const int WeightOfOtherTime = 2;
+
+    private const int LengthenedStepsMax = 3;
+    private const int SecondsMin = 5;
+
     // Hours are cheap only if no node runs.
     private const int SecondsAsleepMax = 7200;
     private const int SecondsAwakeMax = 300;
 
-    private readonly int _percentAtStep = dice.OneOf(5, 15, 50);
-    private readonly int _letters = CheapSize(dice, 100, LettersMax);
+    // These are drawn in the order of their lines; another order would change every large trial.
+    private readonly int _usualPercent = dice.OneOf(5, 15, 50);
+    private readonly int _letters = DrawOftenNearMax(dice, 100, LettersMax);
     private readonly bool _isEachTextLong = dice.Chance(EachTextPercent);
-    private int _left = dimension == Dimensions.Lengths ? 3 : 1;
+
+    private int _largeStepsLeft = dimension == Dimensions.Lengths ? LengthenedStepsMax : 1;
     private bool _isLosing;
 
     /// <summary>Draws a number of up to <paramref name="most"/>, and of at least a hundredth of that.</summary>
-    public static int DrawSize(Dice dice, int most) => CheapSize(dice, Math.Max(1, most / 100), Math.Max(4, most));
+    public static int DrawSize(Dice dice, int most) => DrawOftenNearMax(dice, Math.Max(1, most / 100), Math.Max(4, most));
 
     public static TimeSpan DrawTime(Dice dice, TimeSpan most) =>
         DrawSize(dice, (int)(most.Ticks / TimeSpan.TicksPerMillisecond)).Milliseconds();
@@ -39,11 +52,10 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
     /// <summary>Does a step that the lab has drawn, and perhaps a large one before or after it.</summary>
     public void Around(StepCall call, Action perform)
     {
-        // Steps with texts are the clients' operations, and those with a key and a value write. These are worth enlarging most.
-        bool isChosen = IsChosen(call.Texts switch { 0 => 1, 1 => 4, _ => 12 });
+        bool isChosen = DrawIsChosen(call.Texts switch { 0 => WeightWithoutText, 1 => UsualWeight, _ => WeightOfWrite });
         if (isChosen && dimension == Dimensions.Lengths && call.HasTexts)
         {
-            _left--;
+            _largeStepsLeft--;
             steps.Lengthen(_isEachTextLong, _letters);
         }
 
@@ -51,28 +63,33 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
         if (_isLosing)
             steps.AwaitLosses();
         _isLosing = false;
-        if (dimension == Dimensions.Durations ? IsChosen(search.Pending() > 0 ? 6 : 2) : isChosen)
+
+        // Whether a long time follows depends on what the step has left under way, so it is drawn anew.
+        if (dimension == Dimensions.Durations)
+            isChosen = DrawIsChosen(search.Pending() > 0 ? WeightOfTimeInOperation : WeightOfOtherTime);
+        if (isChosen)
             Enlarge();
     }
 
     /// <summary>Draws whether the losses begin at a point.</summary>
     public void At(SearchPoint point)
     {
-        if (dimension != Dimensions.Losses || _left == 0 || point.Message is not { IsTaken: false } || !dice.Chance(LossPercentAtMessage))
+        bool mayBegin = dimension == Dimensions.Losses && _largeStepsLeft > 0 && point.Message is { IsTaken: false };
+        if (!mayBegin || !dice.Chance(LossPercentAtMessage))
             return;
-        (_left, _isLosing) = (0, true);
+        (_largeStepsLeft, _isLosing) = (0, true);
         steps.Lose(dice.Magnitude(4, LossesMax));
     }
 
     /// <summary>Draws the repetition or the long time now, unless the trial has had it.</summary>
     public void Enlarge()
     {
-        if (_left == 0 || dimension is not (Dimensions.Repetitions or Dimensions.Durations))
+        if (_largeStepsLeft == 0 || dimension is not (Dimensions.Repetitions or Dimensions.Durations))
             return;
-        _left--;
+        _largeStepsLeft--;
         if (dimension == Dimensions.Durations)
         {
-            Linger();
+            DrawLongTime();
             return;
         }
 
@@ -85,30 +102,39 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
     public void EnlargeAgain()
     {
         if (dimension is Dimensions.Repetitions or Dimensions.Durations)
-            _left = 1;
+            _largeStepsLeft = 1;
         Enlarge();
     }
 
-    private static int CheapSize(Dice dice, int min, int max) =>
+    private static int DrawOftenNearMax(Dice dice, int min, int max) =>
         dice.Chance(NearMaxPercent) ? dice.Between(3 * (max / 4), max) : dice.Magnitude(min, max);
 
-    private bool IsChosen(int quarters) => _left > 0 && dice.Chance(quarters * _percentAtStep / 4);
+    private bool DrawIsChosen(int weight) => _largeStepsLeft > 0 && dice.Chance(weight * _usualPercent / UsualWeight);
 
-    private void Linger()
+    private void DrawLongTime()
     {
         var (nodes, areStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
         if (areStopped && dice.Chance(StoppedClocksRunPercent))
         {
-            steps.Run!(dice.SomeOf(nodes), dice.Magnitude(5, SecondsAwakeMax).Seconds());
+            steps.Run!(dice.SomeOf(nodes), dice.Magnitude(SecondsMin, SecondsAwakeMax).Seconds());
             return;
         }
 
-        IReadOnlyList<SimulatedNode> sleepers = !areStopped && search.Pending() > 0 && dice.Chance(NobodySleepsWhileWaitingPercent) ? []
-            : dice.Chance(AllSleepPercent) ? nodes
-            : areStopped || dice.Chance(OneSleepsPercent) ? [dice.Pick(nodes)]
-            : [];
+        var sleepers = DrawSleepers();
         bool isCheap = areStopped
             || nodes.All(node => !node.IsUp || node.IsPaused || (sleepers.Contains(node) && search.Faults.Allows(Harm.Pause, node)));
-        steps.Linger((isCheap ? CheapSize(dice, 5, SecondsAsleepMax) : dice.Magnitude(5, SecondsAwakeMax)).Seconds(), [.. sleepers]);
+        int seconds = isCheap ? DrawOftenNearMax(dice, SecondsMin, SecondsAsleepMax) : dice.Magnitude(SecondsMin, SecondsAwakeMax);
+        steps.LetTimePass(seconds.Seconds(), [.. sleepers]);
+    }
+
+    // While the clocks stand still, time passes only for the sleepers, so there must be one.
+    private IReadOnlyList<SimulatedNode> DrawSleepers()
+    {
+        var (nodes, areStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
+        if (!areStopped && search.Pending() > 0 && dice.Chance(NobodySleepsWhileWaitingPercent))
+            return [];
+        if (dice.Chance(AllSleepPercent))
+            return nodes;
+        return areStopped || dice.Chance(OneSleepsPercent) ? [dice.Pick(nodes)] : [];
     }
 }

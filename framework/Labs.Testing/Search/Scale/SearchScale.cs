@@ -3,12 +3,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
+// This class is what labs call. LargeSteps defines and does the large steps, LargeTrial draws them between the lab's steps, and WorkCap
+// limits their work.
+
 /// <summary>Makes some trials of a search large in one dimension, to find bugs that show only past a size or a time.</summary>
 /// <remarks>
 /// <para>The size is drawn log-uniformly, and becomes a step of the plan, so the trial shrinks and replays like any other.</para>
 /// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It is not held to
 /// budgets. If the solution needs much work, the trial stops growing, and goes on to its ending. There, too much work without an answer
 /// fails it.</para>
+/// <para>A trial is <i>drawn</i> as large by <see cref="Allow"/>. It is <i>judged</i> as large once a step has made it so, as through
+/// <see cref="Grow"/>. The methods named <c>Draw</c> let a lab ask for such a step at a moment of its choice.</para>
 /// </remarks>
 public sealed class SearchScale
 {
@@ -32,7 +37,7 @@ public sealed class SearchScale
         _dice = new Dice(search.World.RandomFor("scale"));
         // Even a plain wait may be long now, so the limits of a large trial apply from the start.
         if (search.World.Kernel.Options.IsFullSize)
-            _cap.Begin();
+            _cap.MakeLarge();
     }
 
     /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>
@@ -49,16 +54,19 @@ public sealed class SearchScale
         "a search that draws a size or a time must call Scale.Allow in its constructor; with 0 percent, no other trial becomes large");
 
     /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
-    /// <remarks>It defines the steps that the methods which draw a size or a time need.</remarks>
+    /// <remarks>It defines the steps that the methods which draw a size or a time need. These steps know only the nodes that exist by then,
+    /// and depend on whether the clocks are stopped.</remarks>
     /// <param name="dimensions">The dimensions in which the lab's steps can be large.</param>
     /// <param name="percent">The share of the trials that are large.</param>
     public void Allow(Dimensions dimensions, int percent)
     {
         _steps = new LargeSteps(_search, this, _cap);
         _search.World.Kernel.WorkLimits.SlowSteps = WorkCap.GrowthStepsMax;
+
+        // Repetitions are twice as likely as each other dimension.
         Dimensions[] weighted =
             [Dimensions.Repetitions, Dimensions.Repetitions, Dimensions.Losses, Dimensions.Lengths, Dimensions.Durations];
-        if (_dice.Chance(percent) && Array.FindAll(weighted, one => dimensions.HasFlag(one)) is { Length: > 0 } allowed)
+        if (_dice.Chance(percent) && Array.FindAll(weighted, dimension => dimensions.HasFlag(dimension)) is { Length: > 0 } allowed)
             Drawn = _dice.Pick(allowed);
     }
 
@@ -67,7 +75,7 @@ public sealed class SearchScale
     /// <param name="units">The number of things that a solution has to deal with. Each gives all later waits 400 ms more.</param>
     public void Grow(int units)
     {
-        _cap.Begin();
+        _cap.MakeLarge();
         _search.Cluster.Grace += units * TimePerUnit;
         _search.World.Kernel.ExtraTime += WaitsAtEnd * units * TimePerUnit.Ticks;
     }
@@ -103,7 +111,7 @@ public sealed class SearchScale
     /// no other node runs.</summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="most">The longest time. The shortest is a hundredth of it.</param>
-    public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => Steps.Linger(LargeTrial.DrawTime(_dice, most), nodes);
+    public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => Steps.LetTimePass(LargeTrial.DrawTime(_dice, most), nodes);
 
     /// <summary>Draws a time for which the stopped clocks of some nodes run, and in which these nodes reach only each other. It finds
     /// timers that were left behind, and state that expires while all seems well. Any trial may have it.</summary>
@@ -118,11 +126,11 @@ public sealed class SearchScale
     internal void DrawCrowd(int most, int steps) =>
         Repeat(steps, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
 
-    /// <summary>Draws the lab's plan, with the large steps in between.</summary>
+    /// <summary>Draws the lab's plan, with the large steps in between. It stops the lab's code early if the plan is full.</summary>
     internal void Draw(Action draw)
     {
         _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
-        using var enlarging = _search.Run.AroundSteps(DoIfRoom);
+        using var enlarging = _search.Run.AroundSteps(DoUnlessPlanIsFull);
         try
         {
             draw();
@@ -130,7 +138,7 @@ public sealed class SearchScale
         }
         catch (PlanFullException)
         {
-            // Each beginning of a plan is a plan, too.
+            // The steps so far are a valid plan, so the trial goes on to its ending.
         }
 
         _trial = null;
@@ -150,7 +158,7 @@ public sealed class SearchScale
             Steps.Repeat(steps, times, change);
     }
 
-    private void DoIfRoom(StepCall call, Action perform)
+    private void DoUnlessPlanIsFull(StepCall call, Action perform)
     {
         if (_cap.IsPlanFull)
             throw new PlanFullException();
