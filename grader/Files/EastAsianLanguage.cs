@@ -1,7 +1,6 @@
 namespace Labs.Grader.Files;
 
 /// <summary>A language whose code page has two bytes for most characters.</summary>
-/// <param name="codePage">The code page.</param>
 /// <param name="rarityBits">The cost of choosing this language and code page at all.</param>
 /// <param name="frequent">The most frequent characters in names and in comments.</param>
 /// <param name="codeBits">The cost of any other character, by its two bytes. Each standard has a range for those in everyday use.</param>

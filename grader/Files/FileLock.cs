@@ -9,7 +9,6 @@ internal static class FileLock
     /// <param name="path">The lock's file.</param>
     /// <param name="patience">The longest wait.</param>
     /// <param name="waiting">Called once if the lock is not free.</param>
-    /// <param name="cancel">Cancels the wait.</param>
     /// <returns>The lock; null if it has not become free in time.</returns>
     public static IDisposable? TryTake(string path, TimeSpan patience, Action waiting, CancellationToken cancel)
     {

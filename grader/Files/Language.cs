@@ -7,7 +7,6 @@ namespace Labs.Grader.Files;
 /// The model gives each character a cost in bits: a likely character costs few. Of all readings of the same bytes, the cheapest is the
 /// best guess. The lists of frequent characters favor names, because a list of names may have only a few characters to go by.
 /// </remarks>
-/// <param name="codePage">The code page.</param>
 /// <param name="rarityBits">The cost of choosing this language and code page at all.</param>
 internal abstract class Language(int codePage, int rarityBits)
 {

@@ -13,8 +13,8 @@ internal static class SafeName
         return safe.Trim('.') == safe && !IsInvalid(safe) ? safe : $"_{safe.TrimEnd('.')}";
     }
 
-    /// <summary>Returns a path from an archive that is valid on every disk, and doesn't lead out of its folder. Other paths stay the same,
-    /// so that files stay apart and in order.</summary>
+    /// <summary>Returns a path from an archive whose characters are valid on every disk, and which doesn't lead out of its folder.
+    /// All else stays, even a name that Windows reserves, so that files stay apart and in order.</summary>
     public static string OfPath(string path) => string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries)
         .Select(name => name is "." or ".." ? "_" : string.Concat(name.Select(letter => IsPortable(letter) ? letter : '_'))));
 

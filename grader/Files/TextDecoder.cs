@@ -100,7 +100,6 @@ internal static class TextDecoder
 
 /// <summary>A text, and the encoding that it was read with.</summary>
 /// <param name="Text">The text, without a byte order mark.</param>
-/// <param name="Encoding">The encoding.</param>
 /// <param name="HasMark">Whether the bytes began with a byte order mark.</param>
 /// <param name="IsCertain">Whether the encoding was marked or named, or no other one gives a plausible text.</param>
 internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark, bool IsCertain)

@@ -44,7 +44,7 @@ internal sealed record ChildDeath(int Status, string Output)
 /// <summary>Exit statuses of a child process.</summary>
 internal static class ChildExit
 {
-    /// <summary>The grader closed the pipe.</summary>
+    /// <summary>A normal exit. While an answer is still due, it counts as the submission's doing.</summary>
     public const int Done = 0;
 
     /// <summary>The heap reached its limit.</summary>

@@ -107,9 +107,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     public void Send<T>(T message) => Try(() => _outgoing.Write(message));
 
     /// <summary>Waits for a report.</summary>
-    /// <param name="report">The report.</param>
     /// <param name="limit">The maximum wall-clock time to wait.</param>
-    /// <param name="cancel">Cancels the wait.</param>
     /// <returns>Whether there is a report.</returns>
     public bool TryTake([NotNullWhen(true)] out TReport? report, TimeSpan limit, CancellationToken cancel) =>
         _received.TryTake(out report, (int)limit.TotalMilliseconds, cancel);

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The console output of a process, kept up to a limit and never parsed.</summary>
+/// <summary>The console output of a process, kept up to a limit.</summary>
 /// <remarks>Reading all of it keeps the process from blocking.</remarks>
 internal sealed class ProcessOutput
 {

@@ -9,6 +9,9 @@ namespace Labs.Grader.Terminal;
 /// <param name="last">The number of lines at the end to write; null for all.</param>
 internal sealed class EventLines(string? servers, int? last)
 {
+    // The simulation records its own events and the scenario's under these names, in the place of a node's address such as 'view/0'.
+    private static readonly string[] PseudoNodes = ["world", "tester"];
+
     /// <summary>Whether the user has chosen servers or a number of lines.</summary>
     public bool HasFilter => servers is not null || last is not null;
 
@@ -19,14 +22,16 @@ internal sealed class EventLines(string? servers, int? last)
     public IEnumerable<string> Of(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis = null)
     {
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
-        var chosen = Choose([.. nodes]);
+        var chosen = ChosenNodes([.. nodes]);
         var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
             .Where(happened => chosen?.Contains(happened.Node) != false || happened.Is(EventRoles.Fault))
-            // Lost and late messages have separate events.
-            .Where(happened => happened.Event != EventKind.Deviates || happened.Type == "operation")
+            .Where(happened => happened.Event != EventKind.Deviates || IsOperation(happened))
             .Select(happened => happened.Event == EventKind.Deviates ? AsStep(happened) : happened);
         return Fold(shown, Foldable(trace, diagnosis)).TakeLast(last ?? int.MaxValue);
     }
+
+    // Other deviations, such as lost and late messages, have separate events.
+    private static bool IsOperation(TraceEvent deviation) => deviation.Type == "operation";
 
     // An operation counts as a deviation only so that a run can shrink without it. For a reader, it is an ordinary step.
     private static TraceEvent AsStep(TraceEvent operation) =>
@@ -40,36 +45,43 @@ internal sealed class EventLines(string? servers, int? last)
     }
 
     // The calls between the layers of one node, and the results that a client's operation repeats, are printed only for chosen servers.
+    // Enter is the call of a method of a node's code, Exit is a method's result, and an event's Type names the method.
     private static IEnumerable<TraceEvent> WithoutInnerCalls(IReadOnlyList<TraceEvent> trace)
     {
+        // Return is the end of a client's operation.
         var clients = trace.Where(happened => happened.Event == EventKind.Return).Select(happened => happened.Node).ToHashSet();
         var entries = trace.Where(happened => happened.Event == EventKind.Enter).ToLookup(entry => entry.Variant, entry => entry.Type);
-        var calledBySuite = entries[EventVariant.None].Except(entries[EventVariant.FromOtherLab]).ToHashSet();
+        var calledOnlyBySuite = entries[EventVariant.None].Except(entries[EventVariant.FromOtherLab]).ToHashSet();
         return trace.Where(happened => happened.Event switch
         {
+            // FromOtherLab: the caller is another lab's solution on the same node, as when kv-raft calls raft.
             EventKind.Enter => happened.Variant != EventVariant.FromOtherLab,
             EventKind.Exit when clients.Contains(happened.Node) => false,
-            EventKind.Exit => happened.Variant == EventVariant.FromSuite || calledBySuite.Contains(happened.Type),
+            // FromSuite: the method is the suite's, and the node's code has called it.
+            EventKind.Exit => happened.Variant == EventVariant.FromSuite || calledOnlyBySuite.Contains(happened.Type),
             _ => true,
         });
     }
 
-    private HashSet<string>? Choose(string[] nodes)
+    // Returns null to show all nodes.
+    private HashSet<string>? ChosenNodes(string[] nodes)
     {
         // If the trial was killed at a limit, there are no events.
         if (servers is null || nodes.Length == 0) return null;
-        HashSet<string> chosen = ["world", "tester"];
+        HashSet<string> chosen = [.. PseudoNodes];
         foreach (string server in servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            // A number means servers. Clients have numbers, too.
-            string[] found = [.. nodes.Where(node => node == server
-                || (node.EndsWith($"/{server}", StringComparison.Ordinal) && !node.StartsWith("client", StringComparison.Ordinal)))];
+            string[] found = [.. nodes.Where(node => node == server || IsServerWithNumber(node, server))];
             if (found.Length == 0) throw new InputException($"this run has no server '{server}'; its nodes are {string.Join(", ", nodes)}");
             chosen.UnionWith(found);
         }
 
         return chosen;
     }
+
+    // '0' means 'view/0', but not 'client/0'.
+    private static bool IsServerWithNumber(string node, string number) =>
+        node.EndsWith($"/{number}", StringComparison.Ordinal) && !node.StartsWith("client", StringComparison.Ordinal);
 
     private static IEnumerable<string> Fold(IEnumerable<TraceEvent> events, HashSet<int> repeated)
     {
