@@ -11,6 +11,9 @@ internal static class Folders
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The names of the folders that builds and tests write.</summary>
+    public static IReadOnlyList<string> BuildOutput { get; } = ["bin", "obj", "TestResults"];
+
     /// <summary>Creates a folder among the temporary files.</summary>
     /// <inheritdoc cref="InTemporary"/>
     public static DirectoryInfo CreateTemporary(string prefix) => InTemporary(() => Directory.CreateTempSubdirectory(prefix));

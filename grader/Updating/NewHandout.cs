@@ -4,7 +4,6 @@ using Labs.Reporting;
 namespace Labs.Grader.Updating;
 
 /// <summary>The handout that an update brings, read completely and checked against its manifest.</summary>
-/// <param name="Manifest">The manifest.</param>
 /// <param name="ManifestContent">The manifest's bytes, which may have members that this release doesn't know.</param>
 /// <param name="Contents">The bytes of each file that the manifest lists, by path.</param>
 internal sealed record NewHandout(Manifest Manifest, byte[] ManifestContent, IReadOnlyDictionary<string, byte[]> Contents)
@@ -15,7 +14,6 @@ internal sealed record NewHandout(Manifest Manifest, byte[] ManifestContent, IRe
     /// <summary>Reads a handout.</summary>
     /// <param name="source">The handout's name in messages.</param>
     /// <param name="find">Returns the file with a path; null if there is none.</param>
-    /// <param name="cancel">Cancels the reading.</param>
     /// <exception cref="InputException">This is not a handout, or it is incomplete, damaged or too large.</exception>
     public static NewHandout Read(string source, Func<string, SourceEntry?> find, CancellationToken cancel)
     {

@@ -21,7 +21,7 @@ internal sealed record RepositoryState(string Root, Manifest Current, IReadOnlyL
     private const string FirstManifest = "handout-1.1.0.json";
 
     /// <summary>Whether <see cref="Current"/> is the repository's own manifest. Otherwise, the course may have had other files.</summary>
-    public bool IsExact => Current.Number > 0;
+    public bool HasOwnManifest => Current.Number > 0;
 
     /// <summary>The names of the releases that updates have replaced in this clone.</summary>
     public IReadOnlyList<string> Earlier =>

@@ -9,7 +9,6 @@ internal static class UpdateChecks
     private const int ShownMax = 20;
 
     /// <summary>Checks a plan.</summary>
-    /// <param name="plan">The plan.</param>
     /// <param name="force">Whether to accept another course, an older release, and a handout that lacks a begun lab.</param>
     /// <exception cref="InputException">The update must not begin.</exception>
     public static void Check(UpdatePlan plan, bool force)

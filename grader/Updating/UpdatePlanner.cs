@@ -1,4 +1,3 @@
-using Labs.Grader.Submissions;
 using Labs.Testing;
 
 namespace Labs.Grader.Updating;
@@ -22,8 +21,10 @@ internal sealed class UpdatePlanner
     private readonly WorkTree _tree;
     private readonly Dictionary<string, ManifestEntry> _old;
     private readonly Dictionary<string, ManifestEntry> _new;
+    private readonly string[] _begunLabs;
+
+    // The entries for each path, from the current manifest and all pending ones.
     private readonly ILookup<string, ManifestEntry> _handedOut;
-    private readonly string[] _begun;
 
     private UpdatePlanner(RepositoryState from, Manifest to, bool force)
     {
@@ -32,21 +33,35 @@ internal sealed class UpdatePlanner
         _new = to.Files.ToDictionary(file => file.Path, HandoutPath.Comparer);
         _handedOut = from.Pending.Prepend(from.Current).SelectMany(manifest => manifest.Files)
             .ToLookup(file => file.Path, HandoutPath.Comparer);
-        _begun = [.. KnownLabs.Where(IsBegun)];
+        _begunLabs = [.. KnownLabs.Where(IsBegun)];
+    }
+
+    // What the disk has at the path of a file of the new handout.
+    private enum LocalState
+    {
+        Missing,
+
+        // The file as some handout has it, which may be the new one.
+        Unedited,
+
+        // A file that the student has edited or created.
+        Edited,
+
+        // A link, a folder, or a file in the place of a folder.
+        Obstacle,
     }
 
     private IEnumerable<string> KnownLabs => _from.Pending.Prepend(_from.Current).SelectMany(manifest => manifest.Labs).Distinct();
 
     /// <summary>Makes the plan.</summary>
-    /// <param name="from">The repository.</param>
-    /// <param name="to">The new handout.</param>
-    /// <param name="force">Whether a new file of the course replaces a student's file of the same name, of which a copy is kept.</param>
+    /// <param name="force">Whether the course's files replace the student's edits of them, and the student's files of the same names.
+    /// Copies of those are kept.</param>
     public static UpdatePlan Plan(RepositoryState from, NewHandout to, bool force) => new UpdatePlanner(from, to.Manifest, force).Plan(to);
 
     private UpdatePlan Plan(NewHandout handout)
     {
         List<FileChange> gone =
-            [.. _handedOut.Where(same => !_new.ContainsKey(same.Key)).Select(same => ForGone(same.Key)).OfType<FileChange>()];
+            [.. _handedOut.Where(file => !_new.ContainsKey(file.Key)).Select(file => ForGone(file.Key)).OfType<FileChange>()];
         var removed = gone.Where(change => change.Outcome == Outcome.Removed).Select(change => change.Path)
             .ToHashSet(StringComparer.Ordinal);
         List<FileChange> changes = [.. _to.Files.Select(file => ForNew(file, removed)).OfType<FileChange>()];
@@ -58,7 +73,7 @@ internal sealed class UpdatePlanner
             [.. changes.OrderBy(change => change.Path, StringComparer.Ordinal)],
             [.. _to.Labs.Where(lab => !IsPresent(lab))],
             [.. KnownLabs.Where(IsPresent).Except(_to.Labs, HandoutPath.Comparer)],
-            _begun,
+            _begunLabs,
             [.. Disclosures.In(handout.Contents.Keys, path => handout.Contents[path]).Except(Disclosures.In(_old.Keys, OldContent))]);
 
         // A page that the student has edited or deleted doesn't tell what was handed out.
@@ -70,58 +85,89 @@ internal sealed class UpdatePlanner
         }
     }
 
-    // A file that the new handout lacks.
+    // Decides on a file that the new handout lacks. This and the other For methods return null if there is nothing to do or to tell.
     private FileChange? ForGone(string path)
     {
-        if (_tree.Find(path) is not { Hash: not null } local) return null;
-        var change = new FileChange(Outcome.Removed, local.Path, OwnerOf(path), _old.GetValueOrDefault(path), null, local);
+        if (_tree.Find(path) is not { IsFile: true } local) return null;
+        var removal = new FileChange(Outcome.Removed, local.Path, OwnerOf(path), _old.GetValueOrDefault(path), New: null, local);
         bool isEdited = !IsAsHandedOut(local);
-        if (change.Owner == Owner.Course) return change with { KeepsCopy = isEdited };
-        // The student's files of a lab belong together, whether edited or not.
+        if (removal.Owner == Owner.Course) return removal with { KeepsCopy = isEdited };
+        // If a begun lab is dropped, the student's files stay together, whether edited or not.
         if (IsInBegunLab(path) && !_to.Labs.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer)) return null;
-        return isEdited ? change with { Outcome = Outcome.KeptEdited } : change with { KeepsCopy = IsInBegunLab(path) };
+        return isEdited ? removal with { Outcome = Outcome.KeptEdited } : removal with { KeepsCopy = IsInBegunLab(path) };
     }
 
+    // Decides on a file of the new handout. The first row that applies counts.
     private FileChange? ForNew(ManifestEntry file, HashSet<string> removed)
     {
-        var local = _tree.Find(file.Path);
-        if (local is { Hash: null, IsLink: false } && MakesWay(local, removed)) local = null;
-        var change = new FileChange(Outcome.Added, file.Path, OwnerOf(file.Path), _old.GetValueOrDefault(file.Path), file, local);
-        if (local is null) return file.Owner == Owner.Student ? ForMissingSkeleton(change, file) : change;
-        if (local.Hash == file.Hash || IsAsHandedOut(local)) return ForUnedited(change, file, local);
-        bool isUnchanged = change.Old?.Hash == file.Hash;
-        if (change.Owner == Owner.Student)
-            return isUnchanged ? null : change with { Outcome = change.Old is null ? Outcome.KeptOwn : Outcome.KeptEdited };
-        if (local.Hash is null) return isUnchanged && local.IsLink ? null : change with { Outcome = Outcome.Blocked };
-        if (_from.IsExact && !_force && isUnchanged) return change with { Outcome = Outcome.KeptEdited };
-        if (_from.IsExact && !_force && change.Old is null) return change with { Outcome = Outcome.Blocked };
-        return change with { Outcome = Outcome.Replaced, KeepsCopy = true };
+        var found = _tree.Find(file.Path);
+        var local = found is not null && IsClearedByRemovals(found, removed) ? null : found;
+        return StateOf(local, file) switch
+        {
+            LocalState.Missing when file.Owner == Owner.Student => ForMissingSkeleton(file),
+            LocalState.Missing => Change(Outcome.Added, file, local: null),
+            LocalState.Unedited => ForUnedited(file, local!),
+            _ when OwnerOf(file.Path) == Owner.Student => ForStudentsWork(file, local!),
+            LocalState.Obstacle when local!.IsLink && IsSameInBothReleases(file) => null,
+            LocalState.Obstacle => Change(Outcome.Blocked, file, local),
+            _ => ForEditedCourseFile(file, local!),
+        };
     }
 
-    private FileChange? ForUnedited(FileChange change, ManifestEntry file, LocalFile local)
+    private LocalState StateOf(LocalFile? local, ManifestEntry file)
+    {
+        if (local is null) return LocalState.Missing;
+        if (!local.IsFile) return LocalState.Obstacle;
+        return local.Hash == file.Hash || IsAsHandedOut(local) ? LocalState.Unedited : LocalState.Edited;
+    }
+
+    private FileChange? ForMissingSkeleton(ManifestEntry file)
+    {
+        if (_old.GetValueOrDefault(file.Path) is { } old)
+        {
+            if (!IsDeletedByStudent(old)) return Change(Outcome.Added, file, local: null);
+            return IsSameInBothReleases(file) ? null : Change(Outcome.KeptDeleted, file, local: null);
+        }
+
+        var former = _old.Values.FirstOrDefault(other => IsFormerName(other, file) && IsEditedOrDeleted(other));
+        if (former is null) return Change(Outcome.Added, file, local: null);
+        return Change(Outcome.KeptOldName, file, local: null) with { Old = former };
+    }
+
+    private FileChange? ForUnedited(ManifestEntry file, LocalFile local)
     {
         // The case of a name changes only if the student didn't choose it.
         string path = _handedOut[file.Path].Any(earlier => earlier.Path == local.Path) ? file.Path : local.Path;
-        bool isSame = local.Hash == file.Hash;
-        return isSame && path == local.Path
-            ? null
-            : change with
-            {
-                Outcome = Outcome.Replaced,
-                Path = path,
-                KeepsCopy = !isSame && change.Owner == Owner.Student && IsInBegunLab(path),
-            };
+        bool hasNewContent = local.Hash == file.Hash;
+        if (hasNewContent && path == local.Path) return null;
+        bool keepsCopy = !hasNewContent && OwnerOf(file.Path) == Owner.Student && IsInBegunLab(path);
+        return Change(Outcome.Replaced, file, local) with { Path = path, KeepsCopy = keepsCopy };
     }
 
-    private FileChange? ForMissingSkeleton(FileChange change, ManifestEntry file)
+    private FileChange? ForStudentsWork(ManifestEntry file, LocalFile local)
     {
-        if (change.Old is { } old)
-            return !IsDeletedByStudent(old) ? change : old.Hash == file.Hash ? null : change with { Outcome = Outcome.KeptDeleted };
-        var former = _old.Values.FirstOrDefault(other => IsFormerName(other, file)
-            && (_tree.Find(other.Path) is { } local ? !IsAsHandedOut(local) : IsDeletedByStudent(other)));
-        return former is null ? change : change with { Outcome = Outcome.KeptOldName, Old = former };
+        if (IsSameInBothReleases(file)) return null;
+        return Change(_old.ContainsKey(file.Path) ? Outcome.KeptEdited : Outcome.KeptOwn, file, local);
     }
 
+    private FileChange ForEditedCourseFile(ManifestEntry file, LocalFile local)
+    {
+        // Without the repository's own manifest, what looks like an edit may be the course's work.
+        bool protectsEdits = _from.HasOwnManifest && !_force;
+        if (protectsEdits && IsSameInBothReleases(file)) return Change(Outcome.KeptEdited, file, local);
+        if (protectsEdits && !_old.ContainsKey(file.Path)) return Change(Outcome.Blocked, file, local);
+        return Change(Outcome.Replaced, file, local) with { KeepsCopy = true };
+    }
+
+    private FileChange Change(Outcome outcome, ManifestEntry file, LocalFile? local) =>
+        new(outcome, file.Path, OwnerOf(file.Path), _old.GetValueOrDefault(file.Path), file, local);
+
+    private bool IsSameInBothReleases(ManifestEntry file) => _old.GetValueOrDefault(file.Path)?.Hash == file.Hash;
+
+    private bool IsEditedOrDeleted(ManifestEntry old) =>
+        _tree.Find(old.Path) is { } local ? !IsAsHandedOut(local) : IsDeletedByStudent(old);
+
+    // A skeleton's file counts as renamed if it stays below the same folder, such as 'labs/raft/src', and keeps its content or its name.
     private bool IsFormerName(ManifestEntry old, ManifestEntry file) =>
         old.Owner == Owner.Student
         && !_new.ContainsKey(old.Path)
@@ -135,10 +181,13 @@ internal sealed class UpdatePlanner
         && _from.Pending.Where(other => other.Id != _to.Id)
             .All(other => other.Files.Any(entry => HandoutPath.Comparer.Equals(entry.Path, file.Path)));
 
-    // A file has become a folder, or a folder a file.
-    private bool MakesWay(LocalFile obstacle, HashSet<string> removed) =>
-        removed.Contains(obstacle.Path)
-        || (Directory.Exists(Path.Combine(_from.Root, obstacle.Path)) && _tree.FilesIn(obstacle.Path, _ => false).All(removed.Contains));
+    // If a file has become a folder, or a folder a file, the update itself removes what is in the way.
+    private bool IsClearedByRemovals(LocalFile local, HashSet<string> removed)
+    {
+        if (local.IsFile || local.IsLink) return false;
+        if (removed.Contains(local.Path)) return true;
+        return Directory.Exists(Path.Combine(_from.Root, local.Path)) && _tree.FilesIn(local.Path, _ => false).All(removed.Contains);
+    }
 
     private bool IsAsHandedOut(LocalFile local) => _handedOut[local.Path].Any(file => file.Hash == local.Hash);
 
@@ -148,9 +197,10 @@ internal sealed class UpdatePlanner
     // An update adds this file after all others of the lab.
     private bool IsPresent(string lab) => _tree.Find($"labs/{lab}/{Lab.FileName}") is not null;
 
-    private bool IsInBegunLab(string path) => _begun.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer);
+    private bool IsInBegunLab(string path) => _begunLabs.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer);
 
-    private bool IsBegun(string lab) => _tree.FilesIn($"labs/{lab}", name => name.StartsWith('.') || SourceList.BuildOutput.Contains(name))
+    // A lab is begun if the student has added a file to it, or has edited its skeleton.
+    private bool IsBegun(string lab) => _tree.FilesIn($"labs/{lab}", name => name.StartsWith('.') || Folders.BuildOutput.Contains(name))
         .Any(path => !_handedOut.Contains(path)
             || (OwnerOf(path) == Owner.Student && _tree.Find(path) is { } local && !IsAsHandedOut(local)));
 }

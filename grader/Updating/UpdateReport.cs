@@ -36,7 +36,7 @@ internal sealed class UpdateReport
         var (from, to) = (_plan.From.Current, _plan.To.Manifest);
         string course = to.Notes.Course is { } name ? $" of {name}" : "";
         if (_plan.IsUpToDate) Line($"You already have release {to.Name}{course}.");
-        else Line($"Update {(_plan.From.IsExact ? $"from release {from.Name} " : "")}to release {to.Name}{course}.");
+        else Line($"Update {(_plan.From.HasOwnManifest ? $"from release {from.Name} " : "")}to release {to.Name}{course}.");
         if (_plan.From.Pending.Count > 0) Line("An earlier update was interrupted; this one does the rest.");
         if (_plan.AddedLabs.Count > 0) Line($"New labs: {string.Join(", ", _plan.AddedLabs)}");
         if (_plan.RemovedLabs.Count > 0) Line($"Labs that the course no longer has: {string.Join(", ", _plan.RemovedLabs)}");

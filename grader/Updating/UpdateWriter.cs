@@ -9,7 +9,6 @@ namespace Labs.Grader.Updating;
 /// <summary>Carries out a plan in steps, after any of which the process may be killed.</summary>
 /// <remarks>The first step notes the new handout, so the next update recognizes its files. Files are added before others refer to them,
 /// and removed afterwards, so <c>./lab</c> keeps working. The manifest is replaced last.</remarks>
-/// <param name="plan">The plan.</param>
 /// <param name="report">The text that tells the student about the update.</param>
 internal sealed class UpdateWriter(UpdatePlan plan, string report)
 {
@@ -18,6 +17,20 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
 
     // These files select the tool that runs. The new one takes over when all its files are there.
     private static readonly string[] Starters = ["course/version", "lab", "lab.cmd"];
+
+    // The changes are made in this order.
+    private enum Phase
+    {
+        // A file becomes a folder, or a folder a file.
+        RemoveWhatIsInTheWay,
+        AddFiles,
+
+        // A lab counts as present when it has its lab.json, so its other files must be there by then.
+        AddLabDefinitions,
+        ReplaceFiles,
+        ReplaceStarters,
+        RemoveOtherFiles,
+    }
 
     /// <summary>Keeps other updates out of a repository until the result is disposed.</summary>
     /// <exception cref="InputException">Another update is running, or the repository can't be written.</exception>
@@ -60,25 +73,29 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     /// <summary>Lists the steps, each with the path that it concerns.</summary>
     public IEnumerable<(string Path, Action Run)> Steps()
     {
-        yield return Write($"{RepositoryState.PendingFolder}/{plan.To.Manifest.Id}.json", plan.To.ManifestContent);
-        yield return Append($"{plan.Folder}/report.txt", report);
-        foreach (var change in plan.Changes.Where(change => change.KeepsCopy)) yield return (change.Path, () => Copy(change.Local!));
+        yield return OverwriteStep($"{RepositoryState.PendingFolder}/{plan.To.Manifest.Id}.json", plan.To.ManifestContent);
+        yield return AppendStep($"{plan.Folder}/report.txt", report);
+        foreach (var change in plan.Changes.Where(change => change.KeepsCopy))
+            yield return (change.Path, () => BackUp(change.Local!));
         foreach (var change in plan.Changes.Where(change => change.OffersSkeleton))
-            yield return (change.Path, () => Keep($"{plan.SkeletonsFolder}/{change.Path}", ContentOf(change)));
-        foreach (var step in plan.Changes.OrderBy(Rank).SelectMany(StepsOf)) yield return step;
+            yield return (change.Path, () => AddUnderFreeName($"{plan.SkeletonsFolder}/{change.Path}", ContentOf(change)));
+        foreach (var step in plan.Changes.OrderBy(PhaseOf).SelectMany(StepsOf)) yield return step;
         if (plan.From.Current.Name != plan.To.Manifest.Name)
-            yield return Append(RepositoryState.EarlierPath, plan.From.Current.Name + "\n");
-        yield return Write(CourseRelease.ManifestName, plan.To.ManifestContent);
+            yield return AppendStep(RepositoryState.EarlierPath, plan.From.Current.Name + "\n");
+        yield return OverwriteStep(CourseRelease.ManifestName, plan.To.ManifestContent);
         yield return (RepositoryState.PendingFolder, () => Folders.Delete(Full(RepositoryState.PendingFolder)));
     }
 
-    private int Rank(FileChange change) => change.Outcome switch
+    // A change that keeps its file has no steps, so its phase doesn't matter.
+    private Phase PhaseOf(FileChange change) => change.Outcome switch
     {
-        Outcome.Removed => plan.With(Outcome.Added)
-            .Any(added => IsInside(added.Path, change.Path) || IsInside(change.Path, added.Path)) ? 0 : 5,
-        Outcome.Added => Path.GetFileName(change.Path) == Lab.FileName ? 2 : 1,
-        _ => Starters.Contains(change.Path) ? 4 : 3,
+        Outcome.Removed => IsInTheWayOfAdded(change.Path) ? Phase.RemoveWhatIsInTheWay : Phase.RemoveOtherFiles,
+        Outcome.Added => Path.GetFileName(change.Path) == Lab.FileName ? Phase.AddLabDefinitions : Phase.AddFiles,
+        _ => Starters.Contains(change.Path) ? Phase.ReplaceStarters : Phase.ReplaceFiles,
     };
+
+    private bool IsInTheWayOfAdded(string path) =>
+        plan.With(Outcome.Added).Any(added => IsInside(added.Path, path) || IsInside(path, added.Path));
 
     private static bool IsInside(string path, string folder) => path.StartsWith(folder + "/", StringComparison.OrdinalIgnoreCase);
 
@@ -90,7 +107,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
                 yield return (change.Path, () => Add(change.Path, ContentOf(change)));
                 break;
             case { Outcome: Outcome.Replaced, Local: { } local }:
-                yield return (local.Path, () => Put(local.Path, ContentOf(change), () => Release(local)));
+                yield return (local.Path, () => Replace(local, ContentOf(change)));
                 if (local.Path != change.Path) yield return (local.Path, () => Rename(local.Path, change.Path));
                 break;
             case { Outcome: Outcome.Removed, Local: { } local }:
@@ -99,16 +116,20 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         }
     }
 
-    private (string Path, Action Run) Write(string path, byte[] content) => (path, () => Put(path, content, () => MakeWritable(path)));
+    private (string Path, Action Run) OverwriteStep(string path, byte[] content) => (path, () => Overwrite(path, content));
 
-    private (string Path, Action Run) Append(string path, string text) =>
-        Write(path, [.. File.Exists(Full(path)) ? File.ReadAllBytes(Full(path)) : [], .. Encoding.UTF8.GetBytes(text)]);
+    private (string Path, Action Run) AppendStep(string path, string text) =>
+        OverwriteStep(path, [.. File.Exists(Full(path)) ? File.ReadAllBytes(Full(path)) : [], .. Encoding.UTF8.GetBytes(text)]);
 
-    private void Copy(LocalFile file) =>
-        Keep($"{plan.CopiesFolder}/{file.Path}", new FileInfo(Full(file.Path)).Length == 0 ? [] : File.ReadAllBytes(Full(file.Path)));
+    // A pipe or a device has no size, and opening it might block forever.
+    private void BackUp(LocalFile file)
+    {
+        byte[] content = new FileInfo(Full(file.Path)).Length == 0 ? [] : File.ReadAllBytes(Full(file.Path));
+        AddUnderFreeName($"{plan.CopiesFolder}/{file.Path}", content);
+    }
 
-    // The file may exist from an earlier attempt, with other edits.
-    private void Keep(string path, byte[] content)
+    // The file may exist from an earlier attempt, with other edits. Then 'Raft.cs' becomes 'Raft.cs.2'.
+    private void AddUnderFreeName(string path, byte[] content)
     {
         string free = path;
         for (int number = 2; File.Exists(Full(free)); number++)
@@ -123,7 +144,23 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     private void Add(string path, byte[] content)
     {
         if (Directory.Exists(Full(path))) DeleteEmpty(new DirectoryInfo(Full(path)));
-        Put(path, content, beforeReplacing: null);
+        WritePart(path, content);
+        File.Move(Full(PartPath), Full(path), overwrite: false);
+    }
+
+    private void Overwrite(string path, byte[] content)
+    {
+        WritePart(path, content);
+        MakeWritable(path);
+        BusyFile.Move(Full(PartPath), Full(path));
+    }
+
+    private void Replace(LocalFile file, byte[] content)
+    {
+        WritePart(file.Path, content);
+        RequireUnchanged(file);
+        MakeWritable(file.Path);
+        BusyFile.Move(Full(PartPath), Full(file.Path));
     }
 
     private static void DeleteEmpty(DirectoryInfo folder)
@@ -132,8 +169,9 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         folder.Delete();
     }
 
-    // Readers see the old file or the new one, also after a power failure.
-    private void Put(string path, byte[] content, Action? beforeReplacing)
+    // Writes the content for a path to PartPath, from where the caller moves it. So readers see the old file or the new one, also after a
+    // power failure.
+    private void WritePart(string path, byte[] content)
     {
         CreateFolders(path);
         File.Delete(Full(PartPath));
@@ -146,9 +184,6 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
 
         if (!OperatingSystem.IsWindows() && content.AsSpan().StartsWith("#!"u8))
             File.SetUnixFileMode(Full(PartPath), File.GetUnixFileMode(Full(PartPath)) | Executable);
-        beforeReplacing?.Invoke();
-        if (beforeReplacing is null) File.Move(Full(PartPath), Full(path), overwrite: false);
-        else BusyFile.Move(Full(PartPath), Full(path));
     }
 
     private void Rename(string from, string to)
@@ -160,10 +195,11 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
 
     private void Remove(LocalFile file)
     {
-        Release(file);
+        RequireUnchanged(file);
+        MakeWritable(file.Path);
         if (Path.GetExtension(file.Path) == ".csproj")
         {
-            var outputs = SourceList.BuildOutput.Select(name => Path.Combine(Path.GetDirectoryName(Full(file.Path))!, name));
+            var outputs = Folders.BuildOutput.Select(name => Path.Combine(Path.GetDirectoryName(Full(file.Path))!, name));
             foreach (string output in outputs) Folders.Delete(output);
         }
 
@@ -172,10 +208,9 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     }
 
     // An editor may have saved the file since the plan was made.
-    private void Release(LocalFile file)
+    private void RequireUnchanged(LocalFile file)
     {
         if (WorkTree.HashOf(Full(file.Path)) != file.Hash) throw new IOException("another program has just changed the file");
-        MakeWritable(file.Path);
     }
 
     private void MakeWritable(string path)
