@@ -83,7 +83,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         }
         catch (InputException error)
         {
-            throw new InputException(SourcePaths.Of(choice, suite.Suite.Lab).FromHere(error.Message));
+            throw new InputException(SourcePaths.Of(choice, suite.Suite.Lab).InTerminal(error.Message));
         }
     }
 
@@ -137,7 +137,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
             ReplayLine.Of(suite.Suite.Lab, choice) with { Plans = suite.Plans })
         {
             Root = root,
-            FromHere = new SourcePaths(choice, root).FromHere,
+            FromHere = new SourcePaths(choice, root).InTerminal,
             Sources = new SourceLines([.. checkedOne.Sources.SelectMany(files => files)]),
             Warnings = checkedOne.Warnings,
             FormerHashes = checkedOne.FormerHashes,

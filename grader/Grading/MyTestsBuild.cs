@@ -49,7 +49,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
         catch (Exception error)
             when (error is InputException or LabException or SubjectException or IOException or UnauthorizedAccessException)
         {
-            throw new InputException(new SourcePaths(choice, null).FromHere(error.Message));
+            throw new InputException(new SourcePaths(choice, null).InTerminal(error.Message));
         }
     }
 

@@ -37,18 +37,15 @@ internal static class SubmissionCompiler
 
     /// <summary>Compiles the sources of one lab.</summary>
     /// <param name="name">The assembly's name.</param>
-    /// <param name="files">The sources.</param>
     /// <param name="references">The paths of assemblies that the sources may use.</param>
     /// <param name="libraries">The bytes of more such assemblies.</param>
-    /// <param name="what">What the sources are, for the error message.</param>
     /// <exception cref="InputException">The sources don't compile; the message contains the compiler's errors.</exception>
     public static CompiledSubmission Compile(
         string name,
         IReadOnlyList<SourceFile> files,
         IEnumerable<string> references,
-        IEnumerable<byte[]>? libraries = null,
-        string what = "the submission") =>
-        TryCompile(name, files, references, libraries, out var errors) ?? throw new InputException(errors!.Describe(what));
+        IEnumerable<byte[]>? libraries = null) =>
+        TryCompile(name, files, references, libraries, out var errors) ?? throw new InputException(errors!.Describe("the submission"));
 
     /// <summary>Compiles the sources of one lab; returns null and their errors if they don't compile.</summary>
     public static CompiledSubmission? TryCompile(
@@ -87,16 +84,15 @@ internal static class SubmissionCompiler
     }
 
     /// <summary>Compiles parsed sources; returns null and their errors if they don't compile.</summary>
-    /// <param name="compilation">The sources.</param>
-    /// <param name="explanation">What may be the cause of errors.</param>
+    /// <param name="encodingNote">A sentence on the encoding of the files, if that may cause errors.</param>
     /// <param name="errors">The errors; null if there are none.</param>
-    public static CompiledSubmission? TryEmit(CSharpCompilation compilation, string? explanation, out CompileErrors? errors)
+    public static CompiledSubmission? TryEmit(CSharpCompilation compilation, string? encodingNote, out CompileErrors? errors)
     {
         using var assembly = new MemoryStream();
         using var symbols = new MemoryStream();
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         var emitted = compilation.Emit(assembly, symbols, options: portable);
-        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { Explanation = explanation };
+        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = encodingNote };
         if (errors is not null) return null;
         return new CompiledSubmission(compilation, assembly.ToArray(), symbols.ToArray())
         {

@@ -5,9 +5,9 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Finds a lab's sources in a submission, which may be a repository, a part of one, single files, or an archive of
 /// these.</summary>
-/// <remarks>All commands read submissions through this class. <c>grader/SUBMISSIONS.md</c> describes the accepted forms.</remarks>
-/// <param name="catalog">The repository's labs.</param>
-/// <param name="lab">The lab whose sources to find.</param>
+/// <remarks>All commands read submissions through this class. <c>grader/SUBMISSIONS.md</c> describes the accepted forms.
+/// <see cref="SourceLayout"/> chooses among the files of one folder or archive; this class also searches the archives in it. Use one
+/// instance for one submission: it counts the places that it finds, and collects the reasons for <see cref="NotFound"/>.</remarks>
 /// <param name="labs">The names of the catalog's labs, if they are already known.</param>
 internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyList<string>? labs = null)
 {
@@ -15,17 +15,17 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
     private const int ShownMax = 5;
 
     private readonly IReadOnlyList<string> _labs = labs ?? catalog.Labs();
-    private int _places;
+    private int _placeCount;
 
     // Other findings, to explain in the error message why there are no sources.
-    private readonly List<string> _elsewhere = [];
-    private readonly List<string> _unread = [];
+    private readonly List<string> _foldersOfOtherFiles = [];
+    private readonly List<string> _unreadReasons = [];
 
     /// <summary>Whether the sources must be in the lab's own folder, because files outside it belong to the graded lab.</summary>
     public bool NeedsLabFolder { get; init; }
 
     /// <summary>Whether a search has met something that it couldn't look into, such as a damaged archive.</summary>
-    public bool HasUnread => _unread.Count > 0;
+    public bool HasUnread => _unreadReasons.Count > 0;
 
     /// <summary>Reads the reference solution of a lab.</summary>
     /// <exception cref="InputException">There is no reference solution, as in a student's repository.</exception>
@@ -52,10 +52,10 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         {
             using var files = HandedInFiles.Open(full, catalog.Cancel);
             var found = Find(files);
-            if (found.Count == 0) return Beside(full) is { } beside ? Read(beside) : throw new InputException(NotFound(full));
+            if (found.Count == 0) return Read(SiblingLabFolder(full) ?? throw new InputException(NotFound(full)));
             return Distinct(found) is [var only]
                 ? only
-                : throw new InputException($"{full} has different {Places(found)}; keep only the one that counts");
+                : throw new InputException($"{full} has different {DescribePlaces(found)}; keep only the one that counts");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
         {
@@ -65,64 +65,65 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
 
     /// <summary>Reads the sources that count: none, one set, or several if the choice is ambiguous.</summary>
     /// <exception cref="InputException">The sources are too large.</exception>
-    public IReadOnlyList<SubmissionSources> Find(HandedInFiles files) => Find(files, within: "", ArchiveLimits.NestingMax);
+    public IReadOnlyList<SubmissionSources> Find(HandedInFiles files) => Search(files, archivePath: "", ArchiveLimits.NestingMax);
 
     /// <summary>Leaves out exact copies among the sources that were found. If one set is left, it has a note about its copies.</summary>
     public IReadOnlyList<SubmissionSources> Distinct(IReadOnlyList<SubmissionSources> found)
     {
         if (found.Count < 2) return found;
         SubmissionSources[] distinct = [.. found.DistinctBy(sources => SourceHash.Of(sources.Files))];
-        return distinct is [var only] ? [only with { Note = $"The submission has the same {Places(found)}." }] : distinct;
+        return distinct is [var only] ? [only with { Note = $"The submission has the same {DescribePlaces(found)}." }] : distinct;
     }
 
     /// <summary>Says why <see cref="Find(HandedInFiles)"/> has found no sources in a submission.</summary>
     public string NotFound(string path)
     {
         string text = $"{path} has no C# files for the lab {lab.Name}";
-        string[] elsewhere = [.. _elsewhere.Distinct()];
-        if (elsewhere.Length > 0) text += $", only other files in {Shown(elsewhere.Select(folder => folder.Length == 0 ? "its top folder" : folder))}";
-        return _unread.Count > 0
-            ? $"{text}; {string.Join("; ", _unread.Distinct().Take(ShownMax))}"
+        string[] elsewhere = [.. _foldersOfOtherFiles.Distinct()];
+        if (elsewhere.Length > 0) text += $", only other files in {ShortList(elsewhere.Select(folder => folder.Length == 0 ? "its top folder" : folder))}";
+        return _unreadReasons.Count > 0
+            ? $"{text}; {string.Join("; ", _unreadReasons.Distinct().Take(ShownMax))}"
             : $"{text}; submit the repository, the folder {lab.Name}/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
     }
 
-    private string Places(IReadOnlyList<SubmissionSources> found) =>
-        $"sources of {lab.Name} in {found.Count} places: {Shown(found.Select(sources => sources.Place))}";
+    private string DescribePlaces(IReadOnlyList<SubmissionSources> found) =>
+        $"sources of {lab.Name} in {found.Count} places: {ShortList(found.Select(sources => sources.Place))}";
 
-    // For 'labs/kv-raft', the lower lab is in 'labs/raft'.
-    private string? Beside(string folder)
+    // If 'labs/kv-raft' was submitted, its lower lab is in 'labs/raft'.
+    private string? SiblingLabFolder(string folder)
     {
-        if (!NeedsLabFolder || Above(folder) is not { Length: > 0 } above || above[0] == lab.Name) return null;
-        string beside = Path.GetFullPath(Path.Combine([folder, .. above.Select(_ => ".."), lab.Name]));
-        return Directory.Exists(beside) ? beside : null;
+        if (!NeedsLabFolder || ImpliedPrefix(folder) is not [var submittedLab, ..] prefix || submittedLab == lab.Name) return null;
+        string sibling = PathFromPrefixStart(folder, prefix, [lab.Name]);
+        return Directory.Exists(sibling) ? sibling : null;
     }
 
-    private List<SubmissionSources> Find(HandedInFiles files, string within, int nestedMax)
+    // 'archivePath' leads from the submission to these files, such as "hw.zip/". It is empty for the submission's own files.
+    private List<SubmissionSources> Search(HandedInFiles files, string archivePath, int nestingLeft)
     {
-        string[] above = files.IsFolder ? Above(files.Place) : [];
-        var places = new SourceLayout(lab.Name, lab.Owns, _labs).Find(files.Sources, above, NeedsLabFolder);
-        if ((_places += places.Count) > PlacesMax)
+        string[] prefix = files.IsFolder ? ImpliedPrefix(files.Place) : [];
+        var places = new SourceLayout(lab.Name, lab.Owns, _labs).Find(files.Sources, prefix, NeedsLabFolder);
+        _placeCount += places.Count;
+        if (_placeCount > PlacesMax)
             throw new InputException($"the submission has C# files in more than {PlacesMax} separate places; {ArchiveLimits.Submission.Fix}");
         List<SubmissionSources> found =
         [
-            .. places.Select(place => new SubmissionSources(within + PathOf(place, above), place.Files)
+            .. places.Select(place => new SubmissionSources(archivePath + ShownPath(place, prefix), place.Files)
             {
-                Root = files.IsFolder ? Root(files.Place, place, above) : null,
+                Root = files.IsFolder ? RootOnDisk(files.Place, place, prefix) : null,
                 Links = files.Links,
             }),
         ];
-        if (found.Count == 0)
-            _elsewhere.AddRange(files.Sources.Select(file => within + Path.GetDirectoryName(file.Path)?.Replace('\\', '/')));
-        if (found.Count == 0) _unread.AddRange(files.All.Select(OtherForms.Describe).OfType<string>().Select(form => within + form));
-        _unread.AddRange(files.Links.Select(link => $"{within}{link} is a symbolic link, which is not followed; submit its target"));
-        // Single files could be anything, so archives beside them are searched, too.
+        if (found.Count == 0) NoteOtherFiles(files, archivePath);
+        NoteUnread(archivePath, files.Links.Select(link => $"{link} is a symbolic link, which is not followed; submit its target"));
+
+        // Loose files could be anything, so archives beside them are searched, too.
         if (places.Any(place => place.Form != SourceForm.Files)) return found;
-        if (nestedMax > 0) found.AddRange(files.Archives.SelectMany(archive => Find(files, archive, within, nestedMax - 1)));
-        else _unread.AddRange(files.Archives.Select(archive => $"{within}{archive.Path} is nested in too many archives; submit it directly"));
+        if (nestingLeft > 0) found.AddRange(files.Archives.SelectMany(inner => SearchArchive(files, inner, archivePath, nestingLeft - 1)));
+        else NoteUnread(archivePath, files.Archives.Select(inner => $"{inner.Path} is nested in too many archives; submit it directly"));
         return found;
     }
 
-    private List<SubmissionSources> Find(HandedInFiles outer, SourceEntry archive, string within, int nestedMax)
+    private List<SubmissionSources> SearchArchive(HandedInFiles outer, SourceEntry archive, string outerPath, int nestingLeft)
     {
         HandedInFiles files;
         try
@@ -131,15 +132,26 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         }
         catch (InputException error)
         {
-            _unread.Add(error.Message);
+            _unreadReasons.Add(error.Message);
             return [];
         }
 
-        return Find(files, $"{within}{archive.Path}/", nestedMax);
+        return Search(files, $"{outerPath}{archive.Path}/", nestingLeft);
     }
 
-    // The names of 'labs/raft' and 'labs/raft/src' show which lab they belong to.
-    private string[] Above(string folder)
+    private void NoteOtherFiles(HandedInFiles files, string archivePath)
+    {
+        _foldersOfOtherFiles.AddRange(files.Sources.Select(file => archivePath + Path.GetDirectoryName(file.Path)?.Replace('\\', '/')));
+        NoteUnread(archivePath, files.All.Select(OtherForms.Describe).OfType<string>());
+    }
+
+    // Each reason begins with a file's path.
+    private void NoteUnread(string archivePath, IEnumerable<string> reasons) =>
+        _unreadReasons.AddRange(reasons.Select(reason => archivePath + reason));
+
+    // The paths in a submitted folder lack that folder's own name, which may show the lab. So they are read as if they began with the
+    // prefix ["raft"] for the folder 'labs/raft', or ["raft", "src"] for 'labs/raft/src'. A place's Folder is part of such a longer path.
+    private string[] ImpliedPrefix(string folder)
     {
         string name = Path.GetFileName(folder);
         string parent = Path.GetFileName(Path.GetDirectoryName(folder)) ?? "";
@@ -147,7 +159,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         return SourceLayout.LabFolders.Contains(name) && _labs.Contains(parent) ? [parent, name] : [];
     }
 
-    private string PathOf(SourcePlace place, string[] above)
+    // The path of a place in the submitted folder or archive.
+    private string ShownPath(SourcePlace place, string[] prefix)
     {
         string[] form = place.Form switch
         {
@@ -155,17 +168,21 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
             SourceForm.SourceFolder => ["src"],
             _ => [],
         };
-        return string.Join('/', place.Folder.Concat(form).Skip(above.Length));
+        return string.Join('/', place.Folder.Concat(form).Skip(prefix.Length));
     }
 
     // Compiler errors contain paths in the lab's layout. If the folder has this layout, they become clickable paths.
-    private string? Root(string folder, SourcePlace place, string[] above)
+    private string? RootOnDisk(string folder, SourcePlace place, string[] prefix)
     {
-        string root = Path.GetFullPath(Path.Combine([folder, .. above.Select(_ => ".."), .. place.Folder]));
+        string root = PathFromPrefixStart(folder, prefix, place.Folder);
         return place.Form == SourceForm.LabFolder && Directory.Exists(Path.Combine(root, lab.Name)) ? root : null;
     }
 
-    private static string Shown(IEnumerable<string> places)
+    // For the folder 'labs/raft/src' and its prefix, the names are relative to 'labs'.
+    private static string PathFromPrefixStart(string folder, string[] prefix, IEnumerable<string> names) =>
+        Path.GetFullPath(Path.Combine([folder, .. prefix.Select(_ => ".."), .. names]));
+
+    private static string ShortList(IEnumerable<string> places)
     {
         string[] all = [.. places.Select(place => PlainText.Line(place))];
         string more = all.Length > ShownMax ? $" and {all.Length - ShownMax} more" : "";

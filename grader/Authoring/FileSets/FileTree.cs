@@ -1,5 +1,3 @@
-using Labs.Grader.Submissions;
-
 namespace Labs.Grader.Authoring;
 
 /// <summary>Reads files for a handout or a package. All paths are relative to one folder, with slashes.</summary>
@@ -41,7 +39,7 @@ internal sealed class FileTree(string root)
             {
                 yield return path;
             }
-            else if (!SourceList.BuildOutput.Contains(entry.Name))
+            else if (!Folders.BuildOutput.Contains(entry.Name))
             {
                 foreach (string below in Paths(path)) yield return below;
             }

@@ -25,7 +25,7 @@ internal static class TrustedSolution
                 return SubmissionCheck.Compile(one, SubmissionLocator.ReadSolution(catalog, one).Files, suite.Files.Contracts);
             var sources = new SubmissionLocator(catalog, one) { NeedsLabFolder = one != lab }.Read(folder);
             var compiled = SubmissionCheck.Compile(one, sources.Files, suite.Files.Contracts);
-            var broken = Verifier.Verify(compiled, CancellationToken.None);
+            var broken = Verifier.AllViolations(compiled, CancellationToken.None);
             return broken.Count == 0 ? compiled : throw BrokenRules.Refusal(broken);
         }
 

@@ -2,7 +2,6 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Counts what an archive and those inside it have used, and refuses them when they pass a limit.</summary>
 /// <remarks>It counts the real bytes, because the sizes that an archive states may be wrong.</remarks>
-/// <param name="limits">The limits.</param>
 internal sealed class ArchiveBudget(ArchiveLimits limits)
 {
     // The table of contents is in memory before its entries can be counted, so its size has a limit, too.

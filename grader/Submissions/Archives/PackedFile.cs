@@ -23,7 +23,6 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
 
     /// <summary>Reads the entries of an archive; returns null if it has none of these formats.</summary>
     /// <param name="start">The first bytes.</param>
-    /// <param name="archive">The archive.</param>
     /// <param name="meter">Gets the number of all bytes that are unpacked, including those of skipped files.</param>
     /// <exception cref="SharpCompress.Common.CryptographicException">The archive has a password.</exception>
     public static IEnumerable<PackedFile>? AllOf(byte[] start, Stream archive, Action<int> meter) => start switch

@@ -8,9 +8,9 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The archives of one submission, which a process in a sandbox unpacks. They share their limits.</summary>
 /// <remarks>A damaged archive can fill the memory, or mislead the library that reads it. The process can't open a file of any submission:
-/// it asks for the blocks of an archive through its pipe. Afterwards, it serves the next submission.</remarks>
-/// <param name="limits">The limits of the archives.</param>
-/// <param name="cancel">Cancels the unpacking.</param>
+/// it asks for the blocks of an archive through its pipe. So an order is a dialog: this class sends <c>Open</c> or <c>Read</c>; the process
+/// (<see cref="UnpackerSide"/>) replies <c>Needs</c> any number of times, and gets a <c>Block</c> each time; then it sends the answer.
+/// After <see cref="Dispose"/>, a healthy process waits for the next submission, which begins with a reset.</remarks>
 internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken cancel = default) : IDisposable
 {
     // A file is fetched in growing blocks, because some callers need only its first bytes.
@@ -18,17 +18,21 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
     private static readonly ChildKind Kind = new(UnpackerSide.Verb, UnpackerJson.Default);
-    private static readonly ConcurrentBag<ChildProcess<UnpackerReport>> Idle = [];
+    private static readonly ConcurrentBag<ChildProcess<UnpackerReport>> IdleProcesses = [];
 
     private readonly List<Stream> _archives = [];
-    private readonly Stopwatch _sinceCheck = Stopwatch.StartNew();
+    private readonly Stopwatch _sinceTimeCheck = Stopwatch.StartNew();
     private ChildProcess<UnpackerReport>? _process;
-    private TimeSpan _timeBefore;
+    private TimeSpan _processorTimeAtStart;
+    private bool _isDisposed;
+
+    // An error in the middle of an order loses the process and all its archives, so each later order repeats that error.
     private ExceptionDispatchInfo? _failure;
 
     /// <summary>The limits of the process for all archives together.</summary>
     public CompilerLimits ProcessLimits { get; init; } = CompilerLimits.Default;
 
+    // A process keeps the memory limit with which it has started.
     private bool IsReusable => ProcessLimits == CompilerLimits.Default;
 
     /// <summary>Lists the files of an archive, which can be read until this object is disposed.</summary>
@@ -57,32 +61,40 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     public void Dispose()
     {
         foreach (var archive in _archives) archive.Dispose();
-        if (_process is not null && _failure is null && IsReusable) Idle.Add(_process);
+        if (_process is not null && _failure is null && IsReusable) IdleProcesses.Add(_process);
         else _process?.Dispose();
         _process = null;
-        _failure = ExceptionDispatchInfo.Capture(new ObjectDisposedException(nameof(SandboxedArchives)));
+        _isDisposed = true;
     }
 
     private UnpackerReport Ask(string name, UnpackerOrder order)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         _failure?.Throw();
         UnpackerReport report;
         try
         {
-            var process = _process ?? Start();
-            process.Send(order);
-            while ((report = Await(process, name)).Needs is { } offset)
-                process.Send(order with { Open = null, Read = null, Block = BlockOf(_archives[order.Archive], offset) });
+            report = SendAndServeBlocks(_process ?? Start(), name, order);
         }
         catch (Exception error)
         {
-            // The process is in the middle of an order, and the other archives are lost with it.
             _failure = ExceptionDispatchInfo.Capture(error);
             throw;
         }
 
         if (report.Refused is { } refused) throw new InputException(refused);
         return report.Unreadable is { } reason ? throw Archive.Damaged(name, reason) : report;
+    }
+
+    private UnpackerReport SendAndServeBlocks(ChildProcess<UnpackerReport> process, string name, UnpackerOrder order)
+    {
+        process.Send(order);
+        while (true)
+        {
+            var report = Await(process, name);
+            if (report.Needs is not { } offset) return report;
+            process.Send(new UnpackerOrder(order.Archive) { Block = BlockOf(_archives[order.Archive], offset) });
+        }
     }
 
     private static byte[] BlockOf(Stream archive, long offset)
@@ -95,22 +107,33 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
 
     private ChildProcess<UnpackerReport> Start()
     {
-        while (IsReusable && Idle.TryTake(out _process) && _process.HasClosed) _process.Dispose();
-        _process ??= new ChildProcess<UnpackerReport>(Kind, ProcessLimits.Memory);
+        _process = (IsReusable ? TakeIdleProcess() : null) ?? new ChildProcess<UnpackerReport>(Kind, ProcessLimits.Memory);
         _process.AwaitStart(cancel);
-        _timeBefore = _process.ProcessorTime;
+        _processorTimeAtStart = _process.ProcessorTime;
         _process.Send(new UnpackerOrder(0) { IsReset = true });
         return _process;
     }
 
+    private static ChildProcess<UnpackerReport>? TakeIdleProcess()
+    {
+        while (IdleProcesses.TryTake(out var process))
+        {
+            if (!process.HasClosed) return process;
+            process.Dispose();
+        }
+
+        return null;
+    }
+
+    // The wall-clock limit is for one report, and the limit on processor time for the whole submission.
     private UnpackerReport Await(ChildProcess<UnpackerReport> process, string name)
     {
         for (var waited = Stopwatch.StartNew(); waited.Elapsed < ProcessLimits.Wall;)
         {
-            if (_sinceCheck.Elapsed >= PollPeriod)
+            if (_sinceTimeCheck.Elapsed >= PollPeriod)
             {
-                _sinceCheck.Restart();
-                if (process.ProcessorTime - _timeBefore > ProcessLimits.Processor)
+                _sinceTimeCheck.Restart();
+                if (process.ProcessorTime - _processorTimeAtStart > ProcessLimits.Processor)
                     throw Refusal(name, $"takes more than {ProcessLimits.Processor.TotalSeconds:0.###} s of processor time");
             }
 

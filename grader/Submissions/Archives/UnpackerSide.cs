@@ -5,8 +5,8 @@ using Labs.Grader.Processes;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The process of <see cref="SandboxedArchives"/> from the inside: it lists archives, and reads their files.</summary>
-/// <param name="inbox">The grader's orders.</param>
-/// <param name="outgoing">The pipe for reports.</param>
+/// <remarks>The process can't open an archive itself. While it works on an order, it asks the grader for <i>blocks</i> of the packed
+/// archive. What it returns of an unpacked file is a <i>part</i>.</remarks>
 internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream outgoing)
 {
     /// <summary>The hidden command that starts the process.</summary>
@@ -17,7 +17,7 @@ internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream 
 
     private readonly Dictionary<int, SourceEntry[]> _archives = [];
     private ArchiveBudget? _budget;
-    private (SourceEntry File, long Offset, Stream Stream)? _reading;
+    private OpenFile? _lastRead;
 
     /// <summary>Answers orders until the grader closes the pipe.</summary>
     /// <returns>Never returns: the process ends with the pipe.</returns>
@@ -53,13 +53,14 @@ internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream 
 
     private ListedFile[] List(int number, ArchiveToOpen open)
     {
-        var file = new SourceEntry(open.Name, open.Length, IsLink: false, () => new BlockStream(open.Length, Fetch));
+        var file = new SourceEntry(open.Name, open.Length, IsLink: false, () => new BlockStream(open.Length, FetchBlock));
         var names = open.CodePage is { } page ? Encodings.Of(page) : null;
         _archives[number] = [.. Archive.Open(file, _budget ??= new ArchiveBudget(open.Limits), names).Files];
         return Array.ConvertAll(_archives[number], entry => new ListedFile(entry.Path, entry.Length, entry.IsLink));
     }
 
-    private (long Start, byte[] Bytes) Fetch(long offset)
+    // This runs in the middle of an order, whenever the library reads from the archive. The next message is always the block.
+    private (long Start, byte[] Bytes) FetchBlock(long offset)
     {
         long start = offset - (offset % BlockBytes);
         outgoing.Write(new UnpackerReport { Needs = start });
@@ -67,19 +68,35 @@ internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream 
     }
 
     // A packed file can only be read from its start, so the last one stays open.
-    private byte[] Read(SourceEntry file, BlockToRead wanted)
+    private byte[] Read(SourceEntry file, PartToRead wanted)
     {
-        byte[] block = new byte[Math.Clamp(file.Length - wanted.Offset, 0, wanted.Count)];
-        var (offset, stream) = _reading is { } last && ReferenceEquals(last.File, file) && last.Offset == wanted.Offset
-            ? (last.Offset, last.Stream)
-            : (0, file.Open());
-        _reading = null;
-        for (int skipped = 1; offset < wanted.Offset && skipped > 0; offset += skipped)
-            skipped = stream.Read(block, 0, (int)Math.Min(block.Length, wanted.Offset - offset));
-        int count = stream.ReadAtLeast(block, block.Length, throwOnEndOfStream: false);
-        _reading = (file, offset + count, stream);
-        return block[..count];
+        byte[] part = new byte[Math.Clamp(file.Length - wanted.Offset, 0, wanted.Count)];
+        var open = _lastRead is { } last && ReferenceEquals(last.File, file) && last.Offset == wanted.Offset
+            ? last
+            : new OpenFile(file, file.Open(), Offset: 0);
+        // If reading fails, the stream's position is unknown.
+        _lastRead = null;
+        long offset = SkipTo(open, wanted.Offset, buffer: part);
+        int count = open.Stream.ReadAtLeast(part, part.Length, throwOnEndOfStream: false);
+        _lastRead = open with { Offset = offset + count };
+        return part[..count];
     }
+
+    // Returns the offset that it has reached, which is smaller if the file ends early.
+    private static long SkipTo(OpenFile open, long target, byte[] buffer)
+    {
+        long offset = open.Offset;
+        while (offset < target)
+        {
+            int skipped = open.Stream.Read(buffer, 0, (int)Math.Min(buffer.Length, target - offset));
+            if (skipped == 0) break;
+            offset += skipped;
+        }
+
+        return offset;
+    }
+
+    private readonly record struct OpenFile(SourceEntry File, Stream Stream, long Offset);
 }
 
 /// <summary>A message to the process that unpacks, in which exactly one of the other values is set.</summary>
@@ -89,13 +106,13 @@ internal sealed record UnpackerOrder(int Archive)
     /// <summary>Whether to forget all archives, because the next submission begins. This order has no answer.</summary>
     public bool IsReset { get; init; }
 
-    /// <summary>The archive to list.</summary>
+    /// <summary>The archive to list. The answer has <see cref="UnpackerReport.Files"/>.</summary>
     public ArchiveToOpen? Open { get; init; }
 
-    /// <summary>The part of a file to unpack.</summary>
-    public BlockToRead? Read { get; init; }
+    /// <summary>The part of a file to unpack. The answer has <see cref="UnpackerReport.Bytes"/>.</summary>
+    public PartToRead? Read { get; init; }
 
-    /// <summary>The block of the archive that the process has asked for.</summary>
+    /// <summary>The block of the archive that the process has asked for with <see cref="UnpackerReport.Needs"/>.</summary>
     public byte[]? Block { get; init; }
 }
 
@@ -103,7 +120,7 @@ internal sealed record UnpackerOrder(int Archive)
 internal sealed record ArchiveToOpen(string Name, long Length, ArchiveLimits Limits, int? CodePage);
 
 /// <summary>A part of a file, which is named by its place in the archive's list.</summary>
-internal sealed record BlockToRead(int File, long Offset, int Count);
+internal sealed record PartToRead(int File, long Offset, int Count);
 
 /// <summary>A <see cref="SourceEntry"/> without its content.</summary>
 internal sealed record ListedFile(string Path, long Length, bool IsLink);

@@ -8,7 +8,9 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The compiler's answers to earlier commands of this user, with one file for each job.</summary>
 /// <remarks>A file's name is a hash of the job and of the grader's program, so a file is never out of date. A missing, damaged or
-/// unwritable file only costs the time to compile.</remarks>
+/// unwritable file only costs the time to compile. But an answer is trusted: a student who could plant one would have forbidden code pass
+/// the check. So the folder must be private to the user, and callers must not use a cache that <see cref="CameWith"/> a
+/// submission.</remarks>
 /// <param name="folder">The folder, which must not have come with a submission.</param>
 /// <param name="bytesMax">The size above which the files that were used longest ago are deleted.</param>
 internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024)
@@ -17,7 +19,12 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     public const string Variable = "LABS_CACHE";
 
     private const string Extension = ".checked";
+
+    // Systems limit the path of a socket to a little more than this number of bytes.
     private const int SocketPathMax = 100;
+
+    // No compiler runs for a kept answer, so it must not lower the features of the sandbox that the command's workers have.
+    private const SandboxFeatures AllSandboxFeatures = ~SandboxFeatures.None;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>The grader whose answers these are.</summary>
@@ -41,9 +48,9 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     /// <param name="variable">Reads an environment variable.</param>
     public static CheckCache? OfUser(Func<string, string?> variable)
     {
-        // This ignores 'off', and other relative paths, which could lead into a submission.
-        string? above = variable(Variable) is { Length: > 0 } given ? given : Standard(variable);
-        return above is not null && Path.IsPathFullyQualified(above) ? new CheckCache(Path.Combine(above, "checked")) : null;
+        string? caches = variable(Variable) is { Length: > 0 } given ? given : StandardFolder(variable);
+        // This refuses 'off', and other relative paths, which could lead into a submission.
+        return caches is not null && Path.IsPathFullyQualified(caches) ? new CheckCache(Path.Combine(caches, "checked")) : null;
     }
 
     /// <summary>Whether the cache lies in a submission, or in a repository that contains the submission.</summary>
@@ -51,8 +58,7 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     /// <param name="submission">The submission's folder.</param>
     /// <param name="labs">The names of the course's labs.</param>
     public bool CameWith(string submission, IReadOnlyList<string> labs) =>
-        new[] { Path.GetFullPath(submission), RealPath.Of(submission) }.Distinct()
-            .SelectMany(path => RepositoriesAround(path, labs)).Prepend(submission).Any(place => RealPath.IsIn(folder, place));
+        EnclosingRepositories.Of(submission, labs).Prepend(submission).Any(uploaded => RealPath.IsIn(folder, uploaded));
 
     /// <summary>Returns the answer to a job; null if it has not been kept.</summary>
     public CompileReport? Find(CompileJob job)
@@ -62,13 +68,13 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
             byte[] key = KeyOf(job);
             string path = PathOf(key);
             if (!File.Exists(path) || !IsPrivate()) return null;
+            // A file has a checksum, and then the answer as JSON.
             byte[] file = File.ReadAllBytes(path);
             byte[] content = file[Math.Min(SHA256.HashSizeInBytes, file.Length)..];
             if (!file.AsSpan().StartsWith(HMACSHA256.HashData(key, content))) return null;
             File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
             var report = JsonSerializer.Deserialize(content, CompilerJson.Default.CompileReport);
-            // No compiler has run for this command, so only the sandbox of its workers counts.
-            return report?.Submission is { } kept ? new CompileReport(kept with { Sandbox = ~SandboxFeatures.None }) : report;
+            return report?.Submission is { } kept ? new CompileReport(kept with { Sandbox = AllSandboxFeatures }) : report;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -79,13 +85,15 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     /// <summary>Keeps the answer to a job, unless the machine or its limits have decided it.</summary>
     public void Keep(CompileJob job, CompileReport report)
     {
-        if (report is { Submission: null, Refused: null } || !TryCreate()) return;
+        bool dependsOnlyOnJob = report.Submission is not null || report.Refused is not null;
+        if (!dependsOnlyOnJob) return;
+        if (!TryPrepare()) return;
         try
         {
             byte[] key = KeyOf(job);
             byte[] content = JsonSerializer.SerializeToUtf8Bytes(report, CompilerJson.Default.CompileReport);
-            // With this extension, what a killed command leaves is deleted like any old file.
             byte[] signed = [.. HMACSHA256.HashData(key, content), .. content];
+            // With this extension, what a killed command leaves is deleted like any old file.
             OutputFile.Replace(PathOf(key), file => file.Write(signed), $".{Path.GetRandomFileName()}{Extension}");
             Trim();
         }
@@ -96,8 +104,8 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     }
 
     /// <summary>Creates the folder if it is missing, and returns whether it can be used.</summary>
-    /// <remarks>After a build of the grader, a new compiler's answers don't belong to the hash of the program that is running.</remarks>
-    public bool TryCreate()
+    /// <remarks>It can't if the grader was rebuilt while this command ran: a new compiler's answers don't belong to the old hash.</remarks>
+    public bool TryPrepare()
     {
         try
         {
@@ -111,27 +119,12 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         }
     }
 
-    private static string? Standard(Func<string, string?> variable)
+    private static string? StandardFolder(Func<string, string?> variable)
     {
         if (variable("XDG_CACHE_HOME") is { Length: > 0 } caches) return Path.Combine(caches, "labs");
         if (OperatingSystem.IsWindows()) return variable("LOCALAPPDATA") is { } local ? Path.Combine(local, "labs") : null;
         return variable("HOME") is { } home ? Path.Combine(home, OperatingSystem.IsMacOS() ? "Library/Caches" : ".cache", "labs") : null;
     }
-
-    // A student can add files that mark a root, so all roots count. An upload may have none, but it still has the folder 'labs'.
-    private static IEnumerable<string> RepositoriesAround(string path, IReadOnlyList<string> labs)
-    {
-        for (var at = new DirectoryInfo(Path.TrimEndingDirectorySeparator(path)); at.Parent is { } above; at = above)
-        {
-            string here = at.FullName;
-            if (Path.Exists(Path.Combine(here, ".git")) || File.Exists(Path.Combine(here, CourseLayout.Solution))) yield return here;
-            else if (at.Name == "labs" && labs.Any(lab => IsLab(Path.Combine(here, lab)))) yield return above.FullName;
-        }
-    }
-
-    // A user's own folder 'labs' may have a whole repository that is named after a lab.
-    private static bool IsLab(string folder) => Directory.Exists(Path.Combine(folder, "src"))
-        || (Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*.cs", new EnumerationOptions()).Any());
 
     private byte[] KeyOf(CompileJob job) =>
         HMACSHA256.HashData(Program.Hash, JsonSerializer.SerializeToUtf8Bytes(job, CompilerJson.Default.CompileJob));
@@ -149,7 +142,8 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         long bytes = 0;
         foreach (var file in new DirectoryInfo(folder).GetFiles($"*{Extension}").OrderByDescending(file => file.LastWriteTimeUtc))
         {
-            if ((bytes += file.Length) > bytesMax) file.Delete();
+            bytes += file.Length;
+            if (bytes > bytesMax) file.Delete();
         }
     }
 }

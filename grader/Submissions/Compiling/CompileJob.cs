@@ -3,7 +3,8 @@ namespace Labs.Grader.Submissions;
 /// <summary>All that the compiler needs, so that it opens no file of the course or of a submission.</summary>
 /// <remarks>The same job always gets the same answer from the same grader.</remarks>
 /// <param name="Kind">What the sources are.</param>
-/// <param name="Labs">The sources of the lab, then those of the labs that it builds on.</param>
+/// <param name="Labs">The sources of the lab, then those of the labs that it builds on. For a student's tests, see
+/// <see cref="MyTestsSources.ToJob"/>.</param>
 /// <param name="Libraries">The assemblies of the course that the sources may use, such as the contracts.</param>
 internal sealed record CompileJob(CompileKind Kind, IReadOnlyList<LabSources> Labs, IReadOnlyList<byte[]> Libraries);
 
@@ -26,13 +27,12 @@ internal enum CompileKind
 /// <summary>The sources of one assembly.</summary>
 /// <param name="Lab">The lab's name.</param>
 /// <param name="Assembly">The assembly's name.</param>
-/// <param name="Files">The files.</param>
 internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<SourceFile> Files)
 {
     /// <summary>Whether they are the reference solution, and not the student's.</summary>
     public bool IsReference { get; init; }
 
-    /// <summary>The files of the skeleton that the submission lacks. One is added if the code doesn't compile without it.</summary>
+    /// <summary>The files of the skeleton that the submission lacks. One is added if a compile error quotes its name.</summary>
     public IReadOnlyList<SourceFile> Spares { get; init; } = [];
 
     /// <inheritdoc cref="SubmissionSources.Note"/>

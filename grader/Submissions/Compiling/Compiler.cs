@@ -47,7 +47,7 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
 
     private CompileReport Compile(CompileJob job, CancellationToken cancel)
     {
-        var report = server is not null && cache?.TryCreate() == true ? CompilerServer.TryAsk(server, job, cancel) : null;
+        var report = server is not null && cache?.TryPrepare() == true ? CompilerServer.TryAsk(server, job, cancel) : null;
         cancel.ThrowIfCancellationRequested();
         report ??= _compiler.Ask(job, cancel);
         // A hunt compiles dozens of copies, and each only once.

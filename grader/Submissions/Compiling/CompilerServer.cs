@@ -47,8 +47,6 @@ internal static class CompilerServer
 
     /// <summary>Sends a job to the server, which it starts if needed.</summary>
     /// <param name="path">The socket's file.</param>
-    /// <param name="job">The job.</param>
-    /// <param name="cancel">Cancels the wait.</param>
     /// <returns>The answer; null if the server has given none or is broken, or if the wait was canceled.</returns>
     public static CompileReport? TryAsk(string path, CompileJob job, CancellationToken cancel)
     {

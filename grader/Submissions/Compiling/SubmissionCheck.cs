@@ -6,6 +6,8 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Compiles and verifies a submission, in the process that calls it.</summary>
+/// <remarks><see cref="Run"/> is the work of the compiler's process: it compiles each lab, checks the student's code against the rules, and
+/// weaves the assemblies for the simulation. The other public methods serve the grader's own process.</remarks>
 internal static class SubmissionCheck
 {
     private static string Api => typeof(INode).Assembly.Location;
@@ -14,7 +16,7 @@ internal static class SubmissionCheck
     /// <exception cref="InputException">They don't compile.</exception>
     public static CheckedSubmission Run(CompileJob job) => job.Kind switch
     {
-        CompileKind.MyTests => MyTestsSources.Check(job),
+        CompileKind.MyTests => MyTestsCheck.Run(job),
         CompileKind.ChangedCopy => CheckChanged(job),
         _ => CheckSubmission(job),
     };
@@ -38,8 +40,6 @@ internal static class SubmissionCheck
         : SourceHash.Of(labs.SelectMany(lab => SubmissionLocator.ReadSolution(catalog, catalog.LabOf(lab)).Files));
 
     /// <summary>Compiles one lab's files.</summary>
-    /// <param name="lab">The lab.</param>
-    /// <param name="files">The files.</param>
     /// <param name="contracts">The assemblies that suites share with submissions.</param>
     /// <exception cref="InputException">The files don't compile.</exception>
     public static CompiledSubmission Compile(Lab lab, IReadOnlyList<SourceFile> files, IEnumerable<string> contracts) =>
@@ -47,23 +47,23 @@ internal static class SubmissionCheck
 
     private static CheckedSubmission CheckSubmission(CompileJob job)
     {
-        List<string> notes = [];
-        CompiledSubmission[] submitted = [.. job.Labs.Where(lab => !lab.IsReference).Select(lab => CompileWithSpares(job, lab, notes))];
+        SubmittedLab[] submittedLabs = [.. job.Labs.Where(lab => !lab.IsReference).Select(lab => CompileSubmitted(job, lab))];
+        var submitted = Array.ConvertAll(submittedLabs, lab => lab.Compiled);
         var references = job.Labs.Where(lab => lab.IsReference).Select(lab => CompileReference(job, lab));
         IReadOnlyList<SubmissionAssembly> images =
-            [.. submitted.Select(one => one.Image), .. references.Select(one => one.Image with { IsReference = true })];
-        Findings[] findings = [.. submitted.Select(one => Verifier.Check(one, CancellationToken.None))];
+            [.. submitted.Select(lab => lab.Image), .. references.Select(lab => lab.Image with { IsReference = true })];
+        Findings[] findings = [.. submitted.Select(lab => Verifier.Check(lab, CancellationToken.None))];
         var files = SubmittedFiles(job.Labs);
         return new CheckedSubmission(
             files.Length,
             SourceHash.Of(files),
             job.Kind == CompileKind.Simulated ? Subject.AddUnoptimized(Weave(job, images), [Api], job.Libraries) : images,
-            [.. findings.SelectMany(one => one.Violations).OrderBy(found => found.Location)])
+            [.. findings.SelectMany(lab => lab.Violations).OrderBy(found => found.Location)])
         {
-            Warnings = [.. findings.SelectMany(one => one.Warnings), .. submitted.SelectMany(one => one.Warnings)],
+            Warnings = [.. findings.SelectMany(lab => lab.Warnings), .. submitted.SelectMany(lab => lab.Warnings)],
             Sources = [.. submitted.Select(SourcesOf)],
             FormerHashes = SourceHash.Former(files),
-            Notes = notes,
+            Notes = [.. submittedLabs.SelectMany(lab => lab.Notes)],
         };
     }
 
@@ -71,10 +71,10 @@ internal static class SubmissionCheck
     private static CheckedSubmission CheckChanged(CompileJob job)
     {
         var lab = job.Labs.Single();
-        var compiled = Compile(job, lab, lab.Files);
+        var compiled = SubmissionCompiler.Compile(lab.Assembly, lab.Files, [Api], job.Libraries);
         var violations = AssemblyRules.Check(compiled, BanList.Read(), AllowList.Read());
         return new CheckedSubmission(
-            lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(one => one.Problem)]);
+            lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(found => found.Problem)]);
     }
 
     private static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>
@@ -87,26 +87,32 @@ internal static class SubmissionCheck
     ];
 
     // A missing file of the skeleton is replaced by the original, so that only the parts that need it lose points.
-    private static CompiledSubmission CompileWithSpares(CompileJob job, LabSources lab, List<string> notes)
+    // For example, an error about 'LogEntry' adds the skeleton's LogEntry.cs, whose own errors may add more files.
+    private static SubmittedLab CompileSubmitted(CompileJob job, LabSources lab)
     {
-        if (lab.Note is { } note) notes.Add(note);
         List<SourceFile> files = [.. lab.Files];
-        CompileErrors? first = null;
+        CompileErrors? errorsAsSubmitted = null;
         while (true)
         {
             if (SubmissionCompiler.TryCompile(lab.Assembly, files, [Api], job.Libraries, out var errors) is { } compiled)
-            {
-                string added = string.Join(", ", files.Skip(lab.Files.Count).Select(file => file.Path));
-                if (added.Length > 0) notes.Add($"The submission lacks some files, which were taken from the original lab: {added}.");
-                if (new SourceEncoding(files) is { IsGuess: true, Explanation: { } guess }) notes.Add(guess);
-                return compiled;
-            }
+                return new SubmittedLab(compiled, [.. NotesOn(lab, files)]);
 
-            first ??= errors;
-            var needed = lab.Spares.Except(files).Where(file => errors!.Mention(Path.GetFileNameWithoutExtension(file.Path))).ToList();
-            if (needed.Count == 0) throw new InputException(first!.Describe("the submission", linkedFile: lab.LinkedFile) + LinksOf(lab));
+            // If the skeleton doesn't help, the student sees the errors of the files that were submitted.
+            errorsAsSubmitted ??= errors;
+            var unusedSkeleton = lab.Spares.Except(files);
+            var needed = unusedSkeleton.Where(file => errors!.QuoteName(Path.GetFileNameWithoutExtension(file.Path))).ToList();
+            if (needed.Count == 0)
+                throw new InputException(errorsAsSubmitted!.Describe("the submission", linkedFile: lab.LinkedFile) + LinksOf(lab));
             files.AddRange(needed);
         }
+    }
+
+    private static IEnumerable<string> NotesOn(LabSources lab, List<SourceFile> compiledFiles)
+    {
+        if (lab.Note is { } note) yield return note;
+        string added = string.Join(", ", compiledFiles.Skip(lab.Files.Count).Select(file => file.Path));
+        if (added.Length > 0) yield return $"The submission lacks some files, which were taken from the original lab: {added}.";
+        if (new SourceEncoding(compiledFiles) is { IsGuess: true, Explanation: { } guess }) yield return guess;
     }
 
     // The missing code may be in a linked file, which was not read.
@@ -118,9 +124,8 @@ internal static class SubmissionCheck
         SubmissionCompiler.TryCompile(lab.Assembly, lab.Files, [Api], job.Libraries, out var errors)
         ?? throw new GraderException($"the reference solution of {lab.Lab} can't be used: {errors!.Describe("it", showsCode: false)}");
 
-    private static CompiledSubmission Compile(CompileJob job, LabSources lab, IReadOnlyList<SourceFile> files) =>
-        SubmissionCompiler.Compile(lab.Assembly, files, [Api], job.Libraries);
-
     private static IReadOnlyList<SubmissionAssembly> Weave(CompileJob job, IReadOnlyList<SubmissionAssembly> images) =>
         Subject.Weave(images, [typeof(StepBudget).Assembly.Location, Api], job.Libraries);
+
+    private sealed record SubmittedLab(CompiledSubmission Compiled, IReadOnlyList<string> Notes);
 }

@@ -1,5 +1,4 @@
 using Labs.Analyzers;
-using Labs.Testing;
 using Microsoft.CodeAnalysis;
 using static Labs.Grader.Terminal.Quantity;
 
@@ -7,7 +6,6 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The errors of sources that don't compile. One mistake can cause dozens, so causes are shown without their
 /// consequences.</summary>
-/// <param name="compilation">The sources.</param>
 /// <param name="diagnostics">The compiler's errors and warnings.</param>
 internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnostic> diagnostics)
 {
@@ -23,35 +21,36 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     ];
 
     /// <summary>A sentence on the encoding of the files, if that may be the cause.</summary>
-    public string? Explanation { get; init; }
+    public string? EncodingNote { get; init; }
 
     /// <summary>Converts an error or a warning of the compiler, in its own words.</summary>
     public static SourceProblem ProblemOf(Diagnostic found) =>
         new(SourceLocation.Of(found), found.Id, found.GetMessage()) { Excerpt = SourceExcerpt.Of(found.Location) };
 
-    /// <summary>Whether one of the first errors is about a name.</summary>
-    public bool Mention(string name) =>
+    /// <summary>Whether the text of one of the first errors has a name in quotation marks, such as <c>'LogEntry'</c>.</summary>
+    public bool QuoteName(string name) =>
         _all.Take(SearchedMax).Any(error => error.GetMessage().Contains($"'{name}'", StringComparison.Ordinal));
 
     /// <summary>Returns the message for the user.</summary>
-    /// <param name="what">What the sources are.</param>
+    /// <param name="what">The words for the sources in the heading, such as "the submission".</param>
     /// <param name="showsCode">Whether the reader may see the sources.</param>
     /// <param name="linkedFile">The error for a file that was not compiled, which replaces those about unknown names.</param>
-    public string Describe(string what, bool showsCode = true, SourceProblem? linkedFile = null)
+    /// <param name="isScenario">Whether to give the hints for a student's scenarios, and not those for a solution.</param>
+    public string Describe(string what, bool showsCode = true, SourceProblem? linkedFile = null, bool isScenario = false)
     {
         string heading = $"{what} does not compile:";
         if (showsCode && MissingCode(linkedFile) is [_, ..] missing)
             return string.Join('\n', ProblemText.Lines(missing, ProblemText.Error).Prepend(heading));
 
-        var hints = new CompileHints(compilation, isScenario: what == MyTests.Folder);
+        var hints = new CompileHints(compilation, isScenario);
         var mistakes = Mistakes();
         var shown = mistakes.Take(ShownMax).ToList();
-        var problems = shown.Select(same => Causes.Merge([hints.Explain(same[0]), .. same.Skip(1).Select(PlaceOf)]))
+        var problems = shown.Select(errors => Causes.Merge([hints.Explain(errors[0]), .. errors.Skip(1).Select(PlaceOf)]))
             .Select(problem => showsCode ? problem : problem with { Excerpt = null, Help = "" });
         List<string> lines = [heading, .. ProblemText.Lines(problems, ProblemText.Error)];
-        int more = _all.Length - shown.Sum(same => same.Length);
+        int more = _all.Length - shown.Sum(errors => errors.Length);
         if (more > 0) lines.Add($"\n... and {Count(more, "more error")}{(mistakes.Count > ShownMax ? "" : ", which may have the same cause")}");
-        if (Explanation is not null) lines.Add(Explanation);
+        if (EncodingNote is not null) lines.Add(EncodingNote);
         return string.Join('\n', lines);
 
         static SourceProblem PlaceOf(Diagnostic error) => new(SourceLocation.Of(error), error.Id, "");
@@ -67,22 +66,39 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     // Each element has the errors of one mistake. A kind of mistake that confuses the compiler hides all later kinds.
     private List<Diagnostic[]> Mistakes()
     {
-        if (Group(_all.Where(error => error.Id == ConflictMarker), error => error.Location.SourceTree) is [_, ..] conflicts)
-            return conflicts;
-        var syntax = compilation.SyntaxTrees.SelectMany(tree => tree.GetDiagnostics())
-            .Select(error => (error.Id, error.Location)).ToHashSet();
-        var unreadable = _all.Where(error => syntax.Contains((error.Id, error.Location)));
-        if (unreadable.DistinctBy(error => error.Location.SourceTree).Select(error => new[] { error }).ToList() is [_, ..] firstOfEachFile)
-            return firstOfEachFile;
-        var twice = _all.Where(DoubleDefinition.Is).OrderBy(error => !DoubleDefinition.IsOfType(error));
-        if (twice.DistinctBy(error => error.Location.SourceTree).Select(error => new[] { error }).ToList() is [_, ..] copies)
-            return copies;
-        bool lacksNamespace = Array.Exists(_all, UnknownName.IsInUsing);
-        var others = _all.Where(error => !lacksNamespace || UnknownName.IsInUsing(error) || !UnknownName.Is(error))
-            .OrderBy(error => !CompileHints.IsOutsideClasses(error) && !UnknownName.IsInUsing(error));
-        return Group(others, error => UnknownName.Is(error) ? error.GetMessage() : error);
+        if (MergeConflicts() is [_, ..] conflicts) return conflicts;
+        if (FirstOfEachFile(SyntaxErrors()) is [_, ..] syntaxErrors) return syntaxErrors;
+        if (FirstOfEachFile(DoubleDefinitions()) is [_, ..] doubleDefinitions) return doubleDefinitions;
+        return OtherMistakes();
     }
 
+    private List<Diagnostic[]> MergeConflicts() =>
+        Group(_all.Where(error => error.Id == ConflictMarker), error => error.Location.SourceTree);
+
+    private IEnumerable<Diagnostic> SyntaxErrors()
+    {
+        var ofParser = compilation.SyntaxTrees.SelectMany(tree => tree.GetDiagnostics())
+            .Select(error => (error.Id, error.Location)).ToHashSet();
+        return _all.Where(error => ofParser.Contains((error.Id, error.Location)));
+    }
+
+    // Types come before members.
+    private IEnumerable<Diagnostic> DoubleDefinitions() => _all.Where(DoubleDefinition.Is).OrderByDescending(DoubleDefinition.IsOfType);
+
+    // A 'using' of an unknown namespace hides all other unknown names. Errors with the same text about an unknown name are one mistake.
+    private List<Diagnostic[]> OtherMistakes()
+    {
+        bool lacksNamespace = Array.Exists(_all, UnknownName.IsInUsing);
+        var causes = _all.Where(error => !IsConsequence(error)).OrderByDescending(IsShownFirst);
+        return Group(causes, error => UnknownName.Is(error) ? error.GetMessage() : error);
+
+        bool IsConsequence(Diagnostic error) => lacksNamespace && UnknownName.Is(error) && !UnknownName.IsInUsing(error);
+        static bool IsShownFirst(Diagnostic error) => CompileHints.IsOutsideClasses(error) || UnknownName.IsInUsing(error);
+    }
+
+    private static List<Diagnostic[]> FirstOfEachFile(IEnumerable<Diagnostic> errors) =>
+        [.. errors.DistinctBy(error => error.Location.SourceTree).Select(error => new[] { error })];
+
     private static List<Diagnostic[]> Group(IEnumerable<Diagnostic> errors, Func<Diagnostic, object?> key) =>
-        [.. errors.GroupBy(key).Select(same => same.ToArray())];
+        [.. errors.GroupBy(key).Select(group => group.ToArray())];
 }

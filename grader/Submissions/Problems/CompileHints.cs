@@ -4,7 +4,6 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Adds to a compile error what to do about it.</summary>
-/// <param name="compilation">The sources.</param>
 /// <param name="isScenario">Whether they are a student's own tests.</param>
 internal sealed class CompileHints(Compilation compilation, bool isScenario)
 {

@@ -44,8 +44,6 @@ internal sealed record SourceProblem(SourceLocation Location, string Rule, strin
 /// <summary>A position in a submission's file.</summary>
 /// <remarks>Lines and columns are counted from 1, as in editors.</remarks>
 /// <param name="Path">The file's path relative to the submission.</param>
-/// <param name="Line">The line.</param>
-/// <param name="Column">The column.</param>
 internal sealed record SourceLocation(string Path, int Line, int Column) : IComparable<SourceLocation>
 {
     /// <summary>Returns the real position of a diagnostic, because a #line directive could point anywhere.</summary>

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The build of a suite in a clone of Labs, where the framework can change, and any build of the solution writes it.</summary>
-/// <param name="catalog">The course.</param>
 /// <param name="lab">The lab's name.</param>
 /// <param name="clone">The clone that contains the course.</param>
 internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
@@ -25,7 +24,7 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
 
         string tests = Path.Combine(catalog.LabsFolder, lab, "tests");
         var built = lines.Skip(1).Select(line => line.Split(' ', 2)).ToLookup(line => Path.GetFullPath(line[^1], tests), line => line[0]);
-        string[] folders = [.. SuiteInputs.PlacesOf(catalog.LabsFolder, lab).Select(place => place + Path.DirectorySeparatorChar)];
+        string[] folders = [.. SuiteInputs.SearchRoots(catalog.LabsFolder, lab).Select(root => root + Path.DirectorySeparatorChar)];
         var sources = built.Select(file => file.Key)
             .Where(path => folders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
             .Union(SuiteInputs.FilesOf(catalog.LabsFolder, lab));

@@ -15,7 +15,6 @@ internal static partial class DroppedParts
         suite.DroppedParts.Count == 0 ? [] : [$"This course leaves out {Coverage.NameOf(suite.DroppedParts)} of {suite.Lab.Name}."];
 
     /// <summary>Says which parts of the course need a dropped part, and what to do, in one line for each lab.</summary>
-    /// <param name="catalog">The course.</param>
     /// <param name="suite">The suite whose parts may be dropped.</param>
     /// <param name="labs">The labs that may need them; null for all labs of the course.</param>
     public static IEnumerable<string> Gaps(LabCatalog catalog, Suite suite, IEnumerable<string>? labs = null) =>

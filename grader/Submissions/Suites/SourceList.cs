@@ -11,9 +11,6 @@ internal static class SourceList
 
     private const string FileName = "labs.sources";
 
-    /// <summary>The names of the folders that builds and tests write.</summary>
-    public static IReadOnlyList<string> BuildOutput { get; } = ["bin", "obj", "TestResults"];
-
     /// <summary>Returns the answer as an exit status.</summary>
     public static int Run() => IsCurrent(Path.Combine(AppContext.BaseDirectory, FileName)) ? ExitStatus.Passed : ExitStatus.PointsLost;
 
@@ -38,7 +35,7 @@ internal static class SourceList
     // Editors create temporary files beside an open file.
     private static bool IsNew(FileSystemInfo entry, DateTime end, HashSet<string> files, HashSet<string> folders) => entry is FileInfo file
         ? IsCode(file) && !files.Contains(file.FullName)
-        : entry.LastWriteTimeUtc > end && !folders.Contains(entry.FullName) && !BuildOutput.Contains(entry.Name);
+        : entry.LastWriteTimeUtc > end && !folders.Contains(entry.FullName) && !Folders.BuildOutput.Contains(entry.Name);
 
     private static bool IsCode(FileInfo file) => file.Extension == ".cs" && !file.Name.StartsWith('.');
 }

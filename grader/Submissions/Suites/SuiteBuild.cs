@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Security.Cryptography;
 using System.Xml.Linq;
 using Labs.Grader.Files;
 using Labs.Testing;
@@ -7,17 +6,21 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Finds the build of a lab's suite that belongs to its present sources, and builds the suite if there is none.</summary>
-/// <remarks>Commands use a copy of the build in <c>.labs/suites</c>, which stays as it is while the next build runs.</remarks>
-/// <param name="catalog">The course.</param>
-/// <param name="lab">The lab's name.</param>
+/// <remarks>
+/// <para>Where a suite comes from depends on the course, and each place has its own test of whether the build is current:</para>
+/// <list type="bullet">
+/// <item>In a clone of Labs, it is the project's output, if <see cref="CloneBuild"/> finds that nothing has changed.</item>
+/// <item>With the packages of Labs, it is the first of these that has the hash of the present sources: the build that came with the
+/// handout, the one that came with the installed tool, or a copy of an earlier build.</item>
+/// <item>A course with neither has only prebuilt suites. They are used unchecked, and never built.</item>
+/// </list>
+/// <para>Commands use a copy of what is built here (<see cref="SuiteCopies"/>), which stays as it is while the next build runs.</para>
+/// </remarks>
 /// <param name="withHidden">Whether to build the hidden scenarios, too.</param>
 internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden = true)
 {
-    private const int HashLength = 16;
     private const int ErrorsMax = 20;
 
-    // A command that is still running may use a build that was replaced.
-    private static readonly TimeSpan KeptFor = TimeSpan.FromDays(2);
     private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(20);
 
     /// <summary>The configuration in which the grader was built.</summary>
@@ -27,18 +30,23 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     /// <summary>Whether a loaded assembly can't be replaced, so that using a handout's suite in place would block an update.</summary>
     public bool LocksLoadedFiles { get; init; } = OperatingSystem.IsWindows();
 
-    private string Tests => Path.Combine(catalog.LabsFolder, lab, "tests");
+    private string TestsFolder => Path.Combine(catalog.LabsFolder, lab, "tests");
 
-    private string? Version => CourseLayout.VersionIn(catalog.Course);
+    // Null if the course names no version of the packages.
+    private string? PackageVersion => CourseLayout.VersionIn(catalog.Course);
 
-    // Whether the suites are built with the sources of the framework, and not with its packages.
-    private bool IsInClone => !Installation.IsPackage && Version is null;
+    private bool UsesPackages => Installation.IsPackage || PackageVersion is not null;
 
-    private string? Clone => IsInClone ? CloneBuild.CloneOf(catalog) : null;
+    // Null if the course uses packages, or has only prebuilt suites.
+    private string? CloneFolder => UsesPackages ? null : CloneBuild.CloneOf(catalog);
 
-    private string Builds => Path.Combine(Clone ?? catalog.Root, ".labs", "suites");
+    private string BuildsFolder => Path.Combine(CloneFolder ?? catalog.Root, ".labs", "suites");
 
-    private string Output => Path.Combine(Tests, "bin", withHidden ? "grading" : "handout", IsInClone ? Configuration : "Release");
+    private SuiteCopies Copies => new(Path.Combine(BuildsFolder, lab), PackageVersion ?? Release.Current, FilesIn);
+
+    private string SuiteConfiguration => UsesPackages ? "Release" : Configuration;
+
+    private string Output => Path.Combine(TestsFolder, "bin", withHidden ? "grading" : "handout", SuiteConfiguration);
 
     private string SourcesHash => SuiteInputs.HashOf(catalog.LabsFolder, lab, withHidden);
 
@@ -47,17 +55,17 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public static void BuildTogether(LabCatalog catalog, IEnumerable<string> labs)
     {
-        var outdated = labs.Select(lab => new SuiteBuild(catalog, lab)).Where(suite => suite.Existing() is null).ToList();
+        var outdated = labs.Select(lab => new SuiteBuild(catalog, lab)).Where(suite => suite.TryReuse() is null).ToList();
         if (outdated.Count < 2) return;
         var first = outdated[0];
         using var turn = first.TakeTurn();
-        outdated.RemoveAll(suite => suite.Existing() is not null);
+        outdated.RemoveAll(suite => suite.TryReuse() is not null);
         if (outdated.Count < 2) return;
 
         catalog.Progress.WriteLine($"Building the suites of {outdated.Count} labs.");
         var hashes = outdated.ToDictionary(suite => suite, suite => suite.SourcesHash);
         foreach (var suite in outdated) Folders.Delete(suite.Output);
-        string solution = Path.Combine(first.Builds, "suites.slnx");
+        string solution = Path.Combine(first.BuildsFolder, "suites.slnx");
         var projects = outdated.Select(suite => new XElement("Project", new XAttribute("Path", suite.Project())));
         OutputFile.Write(solution, new XElement("Solution", projects).Save);
         // The contracts are not in this solution, but need its configuration.
@@ -83,10 +91,11 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public SuiteFiles Find()
     {
-        if (Existing() is { } existing) return existing;
+        if (TryReuse() is { } existing) return existing;
 
         using var turn = TakeTurn();
-        var files = Existing();
+        // Another command may have built the suite while this one waited.
+        var files = TryReuse();
         while (files is null)
         {
             string hash = SourcesHash;
@@ -96,36 +105,44 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         return files;
     }
 
-    // Suites share the builds of their contracts.
+    // Only one command builds at a time, because suites share the builds of their contracts.
     private IDisposable TakeTurn()
     {
-        return FileLock.TryTake(Path.Combine(Builds, "build.lock"), BuildTimeMax, SayWaiting, catalog.Cancel)
+        return FileLock.TryTake(Path.Combine(BuildsFolder, "build.lock"), BuildTimeMax, SayWaiting, catalog.Cancel)
             ?? throw new GraderException($"another command has been building a suite for {BuildTimeMax.TotalMinutes} minutes; end it, and try again");
 
         void SayWaiting() => catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");
     }
 
-    // A source may have been saved during the build.
+    // Returns null if a source was saved during the build, which must then be repeated.
     private SuiteFiles? KeepIfCurrent(SuiteFiles files, string hashBefore)
     {
         if (SourcesHash != hashBefore) return null;
-        return IsInClone ? KeepCopy(files) : Keep(files, CopyOf(hashBefore));
+        return UsesPackages ? Copies.KeepBySources(files, hashBefore) : Copies.KeepByAssemblies(files);
     }
 
-    private SuiteFiles? Existing()
+    // Returns null if the suite must be built.
+    private SuiteFiles? TryReuse()
     {
-        if (Version?.Split('-')[0] is { } release && Release.IsLater(release))
+        if (PackageVersion?.Split('-')[0] is { } release && Release.IsLater(release))
             throw new InputException($"{catalog.Course} needs Labs {release}, but this is {Release.Current}; run its ./lab instead");
-        if (!IsInClone)
-        {
-            string hash = SourcesHash;
-            if (HandedOut(catalog.Course, hash) is { } handed) return LocksLoadedFiles && !catalog.IsBuiltIn ? KeepCopy(handed) : handed;
-            return (Installation.IsPackage ? HandedOut(Installation.Folder, hash) : null) ?? FilesIn(CopyOf(hash));
-        }
-
-        if (Clone is not { } clone) return FilesIn(Output) ?? throw new InputException($"{Project()} has written no suite to {Output}");
-        return new CloneBuild(catalog, lab, clone).IsCurrent(Output) && FilesIn(Output) is { } files ? KeepCopy(files) : null;
+        if (UsesPackages) return TryReuseWithPackages();
+        return CloneFolder is { } clone ? TryReuseInClone(clone) : Prebuilt();
     }
+
+    private SuiteFiles? TryReuseWithPackages()
+    {
+        string hash = SourcesHash;
+        if (HandedOut(catalog.Course, hash) is { } ofHandout)
+            return LocksLoadedFiles && !catalog.IsBuiltIn ? Copies.KeepByAssemblies(ofHandout) : ofHandout;
+        var ofTool = Installation.IsPackage ? HandedOut(Installation.Folder, hash) : null;
+        return ofTool ?? Copies.FindBySources(hash);
+    }
+
+    private SuiteFiles? TryReuseInClone(string clone) =>
+        new CloneBuild(catalog, lab, clone).IsCurrent(Output) && FilesIn(Output) is { } files ? Copies.KeepByAssemblies(files) : null;
+
+    private SuiteFiles Prebuilt() => FilesIn(Output) ?? throw new InputException($"{Project()} has written no suite to {Output}");
 
     private SuiteFiles? HandedOut(string course, string hash)
     {
@@ -141,29 +158,30 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
         Folders.Delete(Output);
         // A suite waits for its contract, so a second process of MSBuild would only cost its start.
-        if (Dotnet.Run(catalog.Course, [.. Arguments(Project()), "-m:1"], catalog.Cancel) is { } output)
-        {
-            // The SDK's host and a crashed MSBuild print no error of this form.
-            if (!output.Contains(": error ", StringComparison.Ordinal))
-                throw new GraderException($"dotnet can't build the suite of {lab} on this machine; check the installation of the .NET SDK:\n{output}");
-            bool isAuthor = Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab));
-            string correction = isAuthor ? "correct these errors" : "correct or undo the changes outside src";
-            string fix = withHidden ? correction : $"move the code that other files use out of {Lab.HiddenFolder}";
-            // This is NuGet's code for a feed that can't be reached.
-            throw output.Contains("error NU1301", StringComparison.Ordinal)
-                ? new GraderException($"the packages for the suite of {lab} can't be fetched; check the network, and try again:\n{Errors(output)}")
-                : new InputException($"{suite} can't be built; {fix}:\n{Errors(output)}");
-        }
-
+        if (Dotnet.Run(catalog.Course, [.. Arguments(Project()), "-m:1"], catalog.Cancel) is { } output) ThrowBuildError(suite, output);
         return FilesIn(Output)
             ?? throw new InputException($"the build of {Project()} has written no suite to {Output}; if it was interrupted, run the command again");
     }
 
+    private void ThrowBuildError(string suite, string output)
+    {
+        // The SDK's host and a crashed MSBuild print no error of this form.
+        if (!output.Contains(": error ", StringComparison.Ordinal))
+            throw new GraderException($"dotnet can't build the suite of {lab} on this machine; check the installation of the .NET SDK:\n{output}");
+        bool isAuthor = Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab));
+        string correction = isAuthor ? "correct these errors" : "correct or undo the changes outside src";
+        string fix = withHidden ? correction : $"move the code that other files use out of {Lab.HiddenFolder}";
+        // This is NuGet's code for a feed that can't be reached.
+        throw output.Contains("error NU1301", StringComparison.Ordinal)
+            ? new GraderException($"the packages for the suite of {lab} can't be fetched; check the network, and try again:\n{Errors(output)}")
+            : new InputException($"{suite} can't be built; {fix}:\n{Errors(output)}");
+    }
+
     private List<string> Arguments(string project)
     {
-        List<string> arguments = ["build", project, "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q"];
+        List<string> arguments = ["build", project, "-c", SuiteConfiguration, "-p:ForGrading=true", "-v", "q"];
         if (!withHidden) arguments.Add("-p:WithoutHidden=true");
-        if (Clone is { } clone) arguments.Add($"-p:IsFrameworkBuilt={RealPath.AreSame(clone, Installation.Folder)}");
+        if (CloneFolder is { } clone) arguments.Add($"-p:IsFrameworkBuilt={RealPath.AreSame(clone, Installation.Folder)}");
         return arguments;
     }
 
@@ -177,45 +195,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         return string.Join('\n', errors.Distinct().Take(ErrorsMax).DefaultIfEmpty(output));
     }
 
-    private string CopyOf(string hash) => Path.Combine(Builds, lab, $"{hash[..HashLength]}-{Version ?? Release.Current}");
-
-    // A build may depend on more than the sources, such as the framework of a clone, so this copy is named after the assemblies.
-    private SuiteFiles KeepCopy(SuiteFiles files)
-    {
-        byte[] hashes = [.. files.Contracts.Prepend(files.Assembly).SelectMany(path => SHA256.HashData(File.ReadAllBytes(path)))];
-        string folder = CopyOf(Convert.ToHexStringLower(SHA256.HashData(hashes)));
-        try
-        {
-            return FilesIn(folder) ?? Keep(files, folder);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // The repository may be read-only.
-            return files;
-        }
-    }
-
-    // The copy appears at once.
-    private SuiteFiles Keep(SuiteFiles files, string folder)
-    {
-        var builds = Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
-        var part = builds.CreateSubdirectory(Path.GetRandomFileName());
-        foreach (string path in files.Binaries()) File.Copy(path, Path.Combine(part.FullName, Path.GetFileName(path)));
-        try
-        {
-            Folders.Move(part.FullName, folder);
-            // The newest of the old builds may have been replaced only now.
-            var old = builds.GetDirectories().Where(build => DateTime.UtcNow - build.LastWriteTimeUtc > KeptFor);
-            foreach (var build in old.OrderByDescending(build => build.LastWriteTimeUtc).Skip(1)) Folders.Delete(build.FullName);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException && Directory.Exists(folder))
-        {
-            // Another command has copied the same build, or still uses an old one.
-        }
-
-        return FilesIn(folder) ?? throw new InputException($"{folder} is damaged; delete it");
-    }
-
+    // Returns null if the folder lacks the suite's assembly.
     private SuiteFiles? FilesIn(string built)
     {
         string assembly = Path.Combine(built, Path.GetFileNameWithoutExtension(Project()) + ".dll");
@@ -231,5 +211,5 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         return new SuiteFiles(Path.Combine(catalog.LabsFolder, lab, Lab.FileName), assembly, [.. contracts]);
     }
 
-    private string Project() => ProjectIn(Tests);
+    private string Project() => ProjectIn(TestsFolder);
 }

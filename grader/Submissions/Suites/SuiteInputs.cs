@@ -4,31 +4,36 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The files from which a lab's suite is built.</summary>
+/// <remarks>They are in its folders <c>api</c> and <c>tests</c>, and in those of the labs that it needs. A lab needs those that it builds
+/// on, and those that its project files include by a relative path, as in <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>. MSBuild is
+/// not asked: a regular expression finds these paths. In all methods, <c>labs</c> is the path of the folder <c>labs/</c>.</remarks>
 internal static partial class SuiteInputs
 {
-    private static readonly string[] SuiteFolders = ["api", "tests"];
+    private const string ContractFolder = "api";
+
+    private static readonly string[] SuiteFolders = [ContractFolder, "tests"];
 
     // labs/Suites.targets has the same list.
     private static readonly string[] Extensions = [".cs", ".csproj", ".json", ".plan", ".props", ".targets", ".txt"];
 
-    /// <summary>Lists the folders in <c>labs/</c> that a lab's projects need, directly or not, beginning with its own.</summary>
+    /// <summary>Lists the names of the folders in <c>labs/</c> that a lab's projects need, directly or not, beginning with its
+    /// own.</summary>
     public static IReadOnlyList<string> FoldersOf(string labs, string lab)
     {
         List<string> folders = [lab];
         for (int next = 0; next < folders.Count; next++)
-            folders.AddRange([.. UsedBy(labs, folders[next]).Except(folders).Order(StringComparer.Ordinal)]);
+            folders.AddRange([.. DirectlyNeededBy(labs, folders[next]).Except(folders).Order(StringComparer.Ordinal)]);
         return folders;
     }
 
     /// <summary>Lists the sources of a suite, and those that it may use from other labs. Points are not among them.</summary>
-    /// <param name="labs">The folder of the labs.</param>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="withHidden">Whether to list the lab's hidden scenarios. Those of other labs are never listed.</param>
     public static IEnumerable<string> FilesOf(string labs, string lab, bool withHidden = true) =>
-        from place in PlacesOf(labs, lab)
-        from path in File.Exists(place) ? [place] : Directory.Exists(place) ? Walk(place) : []
+        from root in SearchRoots(labs, lab)
+        from path in SourcesAt(root)
         let names = Path.GetRelativePath(labs, path).Split(Path.DirectorySeparatorChar, 2)
-        where (withHidden && names[0] == lab) || !IsHidden(names[^1])
+        let listsHidden = withHidden && names[0] == lab
+        where listsHidden || !IsHidden(names[^1])
         select path;
 
     /// <summary>Whether a file is in the folder of the hidden scenarios.</summary>
@@ -39,20 +44,20 @@ internal static partial class SuiteInputs
     /// <summary>Whether a file is of a kind from which suites are built.</summary>
     public static bool IsSource(string path) => Extensions.Contains(Path.GetExtension(path));
 
-    /// <summary>Lists the places that contain the files of <see cref="FilesOf"/>. They don't have to exist.</summary>
+    /// <summary>Lists the paths of the folders and single files that <see cref="FilesOf"/> searches. They may not exist.</summary>
     /// <remarks>Of a lab that a model replaces, only the contract counts, and the files that projects name. A handout may lack the
     /// rest.</remarks>
-    public static IEnumerable<string> PlacesOf(string labs, string lab)
+    public static IEnumerable<string> SearchRoots(string labs, string lab)
     {
-        var (folders, replaced) = (FoldersOf(labs, lab), ReplacedFor(labs, lab));
-        var named = folders.Except(replaced).SelectMany(folder => NamedBy(Path.Combine(labs, folder)))
-            .Select(path => path.Contains('*', StringComparison.Ordinal) ? Path.GetDirectoryName(path.Split('*')[0])! : path);
-        return folders.SelectMany(folder => !replaced.Contains(folder) ? PlacesIn(Path.Combine(labs, folder)) : Needed(folder));
+        var needed = FoldersOf(labs, lab);
+        var replaced = ReplacedFor(labs, lab);
+        var included = needed.Except(replaced).SelectMany(name => IncludedPaths(Path.Combine(labs, name))).Select(WithoutWildcard);
+        return needed.SelectMany(name => replaced.Contains(name) ? RootsOfReplaced(name) : SourceFolders(Path.Combine(labs, name)));
 
-        IEnumerable<string> Needed(string folder)
+        IEnumerable<string> RootsOfReplaced(string name)
         {
-            string contract = Path.Combine(labs, folder, SuiteFolders[0]);
-            return named.Where(path => FolderOf(labs, path) == folder && FolderOf(contract, path) == "..").Distinct().Prepend(contract);
+            string contract = Path.Combine(labs, name, ContractFolder);
+            return included.Where(path => FirstNameBelow(labs, path) == name && IsOutside(contract, path)).Distinct().Prepend(contract);
         }
     }
 
@@ -61,7 +66,7 @@ internal static partial class SuiteInputs
     {
         var files = FoldersOf(labs, lab).Select(folder => Path.Combine(labs, folder, Lab.FileName));
         Lab[] all = [.. files.Where(File.Exists).Select(Lab.Load)];
-        return [.. all.SelectMany(one => one.WithModel).Except(all.SelectMany(one => one.BuildsOn.Except(one.WithModel)))];
+        return [.. all.SelectMany(needed => needed.WithModel).Except(all.SelectMany(needed => needed.BuildsOn.Except(needed.WithModel)))];
     }
 
     /// <summary>Hashes the files of <see cref="FilesOf"/>.</summary>
@@ -69,31 +74,54 @@ internal static partial class SuiteInputs
         from path in FilesOf(labs, lab, withHidden)
         select new SourceFile(Path.GetRelativePath(labs, path).Replace(Path.DirectorySeparatorChar, '/'), File.ReadAllBytes(path)));
 
-    private static IEnumerable<string> UsedBy(string labs, string folder)
+    private static IEnumerable<string> DirectlyNeededBy(string labs, string name)
     {
-        string labFile = Path.Combine(labs, folder, Lab.FileName);
-        var referenced = NamedBy(Path.Combine(labs, folder)).Select(path => FolderOf(labs, path));
-        return referenced.Where(name => name != "..").Concat(File.Exists(labFile) ? Lab.Load(labFile).BuildsOn : []);
+        string labFile = Path.Combine(labs, name, Lab.FileName);
+        var included = IncludedPaths(Path.Combine(labs, name)).Where(path => !IsOutside(labs, path));
+        return included.Select(path => FirstNameBelow(labs, path)).Concat(File.Exists(labFile) ? Lab.Load(labFile).BuildsOn : []);
     }
 
-    private static IEnumerable<string> NamedBy(string folder) =>
-        from project in FilesIn(folder)
+    // The full paths that the projects of an entry of 'labs/' include. The entry may also be a single file.
+    private static IEnumerable<string> IncludedPaths(string entry) =>
+        from project in File.Exists(entry) ? [entry] : SourceFolders(entry).Where(Directory.Exists).SelectMany(SourcesBelow)
         where project.EndsWith(".csproj", StringComparison.Ordinal)
         from include in RelativeInclude().Matches(File.ReadAllText(project))
         select Path.GetFullPath(include.Groups["path"].Value.Replace('\\', '/'), Path.GetDirectoryName(project)!);
 
-    private static string FolderOf(string above, string path) => Path.GetRelativePath(above, path).Split(Path.DirectorySeparatorChar)[0];
+    // 'tests/Model/*.cs' becomes 'tests/Model'.
+    private static string WithoutWildcard(string path) =>
+        path.Contains('*', StringComparison.Ordinal) ? Path.GetDirectoryName(path.Split('*')[0])! : path;
+
+    private static string FirstNameBelow(string folder, string path) =>
+        Path.GetRelativePath(folder, path).Split(Path.DirectorySeparatorChar)[0];
+
+    private static bool IsOutside(string folder, string path) => FirstNameBelow(folder, path) == "..";
 
     // A folder that is not a lab contains code that labs share.
-    private static IEnumerable<string> PlacesIn(string folder) =>
+    private static IEnumerable<string> SourceFolders(string folder) =>
         File.Exists(Path.Combine(folder, Lab.FileName)) ? SuiteFolders.Select(name => Path.Combine(folder, name)) : [folder];
 
-    private static IEnumerable<string> FilesIn(string folder) =>
-        File.Exists(folder) ? [folder] : PlacesIn(folder).Where(Directory.Exists).SelectMany(Walk);
+    private static IEnumerable<string> SourcesAt(string path)
+    {
+        if (File.Exists(path)) return [path];
+        return Directory.Exists(path) ? SourcesBelow(path) : [];
+    }
 
-    private static IEnumerable<string> Walk(string folder) => new DirectoryInfo(folder).EnumerateFileSystemInfos()
-        .Where(entry => !entry.Name.StartsWith('.') && !SourceList.BuildOutput.Contains(entry.Name))
-        .SelectMany(entry => entry is DirectoryInfo ? Walk(entry.FullName) : Extensions.Contains(entry.Extension) ? [entry.FullName] : []);
+    private static IEnumerable<string> SourcesBelow(string folder)
+    {
+        foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos())
+        {
+            if (entry.Name.StartsWith('.') || Folders.BuildOutput.Contains(entry.Name)) continue;
+            if (entry is DirectoryInfo)
+            {
+                foreach (string path in SourcesBelow(entry.FullName)) yield return path;
+            }
+            else if (Extensions.Contains(entry.Extension))
+            {
+                yield return entry.FullName;
+            }
+        }
+    }
 
     [GeneratedRegex("""Include="(?<path>\.\.[^"]*)""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex RelativeInclude();

@@ -5,7 +5,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The list of allowed APIs in the base library.</summary>
 /// <remarks>Everything else is forbidden, including APIs that are still unknown. Each line names a type, which allows all its members. If
-/// only some are allowed, their names follow. <see cref="BanList"/> forbids single overloads, and suggests replacements.</remarks>
+/// only some are allowed, their names follow. The nested types of a listed type are always allowed in full.
+/// <see cref="BanList"/> forbids single overloads, and suggests replacements.</remarks>
 internal sealed class AllowList
 {
     private const string FileName = "AllowedTypes.txt";

@@ -87,7 +87,7 @@ internal static class AssemblyRules
 /// <param name="Message">The error, a colon, and what to do instead.</param>
 internal sealed record AssemblyProblem(SourceSpan From, string Rule, string Message)
 {
-    public SourceProblem Problem => SourceProblem.OfRule(From.Name, Rule, Message);
+    public SourceProblem Problem => SourceProblem.OfRule(From.Shown, Rule, Message);
 
     /// <summary>Creates the problem for a forbidden feature of the language or the base library.</summary>
     public static AssemblyProblem Forbidden(SourceSpan from, string message) => new(from, Rules.ForbiddenConstruct.Id, message);

@@ -170,7 +170,7 @@ public sealed class DebugTests
         using var folder = new ScratchFolder();
         var catalog = new LabCatalog(folder.Path, BuiltIn: LabsProcess.Root);
 
-        string text = new SourcePaths(new SubmissionChoice(catalog, null, []), root: null).FromHere("labs/keeper/README.md#saving");
+        string text = new SourcePaths(new SubmissionChoice(catalog, null, []), root: null).InTerminal("labs/keeper/README.md#saving");
 
         Assert.That(text, Does.EndWith("#saving"));
         Assert.That(Path.Combine(folder.Path, text[..^"#saving".Length]), Does.Exist);

@@ -44,7 +44,7 @@ public sealed class AttackTests
     {
         var attack = (Attack)testCase;
 
-        var found = Verifier.Verify(Compile(attack, attack.Outline()), CancellationToken.None);
+        var found = Verifier.AllViolations(Compile(attack, attack.Outline()), CancellationToken.None);
 
         var places = found.Select(violation => $"{violation.Location.Path}:{violation.Location.Line}").Distinct();
         Assert.That(places, Is.EqualTo(attack.Places()), Lines(found));
@@ -70,7 +70,7 @@ public sealed class AttackTests
         var attack = (Attack)testCase;
         var suite = attack.Suite();
         var compiled = Compile(attack, attack.Sources());
-        Assert.That(Verifier.Verify(compiled, CancellationToken.None).Select(found => $"{found}"), Is.Empty);
+        Assert.That(Verifier.AllViolations(compiled, CancellationToken.None).Select(found => $"{found}"), Is.Empty);
 
         var result = Result(attack, suite, compiled);
 

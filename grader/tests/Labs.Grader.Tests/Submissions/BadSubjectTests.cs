@@ -38,7 +38,7 @@ public sealed partial class BadSubjectTests
         var compiled = Checked.Compile(
             [("Toy.cs", File.ReadAllText(file)), ("ToyServer.cs", File.ReadAllText(Path.Combine(Folder, "toy", "src", "ToyServer.cs")))],
             Contract);
-        string refusal = string.Join(", ", Verifier.Verify(compiled, CancellationToken.None).Select(Name).Distinct());
+        string refusal = string.Join(", ", Verifier.AllViolations(compiled, CancellationToken.None).Select(Name).Distinct());
 
         Assert.That(refusal, Is.EqualTo(Refusal().Match(head[1]) is { Success: true } match ? match.Groups["names"].Value : ""));
         if (refusal.Length == 0) CheckFailure(compiled, Expectation().Match(head[0]).Groups);

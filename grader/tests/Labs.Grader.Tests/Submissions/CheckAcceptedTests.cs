@@ -72,7 +72,7 @@ public sealed class CheckAcceptedTests
 
         var compiled = Checked.Compile([("C.cs", "class C { static readonly Reply None = new(0, \"\"); }")], contract);
 
-        Assert.That(Verifier.Verify(compiled, CancellationToken.None), Is.Empty);
+        Assert.That(Verifier.AllViolations(compiled, CancellationToken.None), Is.Empty);
     }
 
     [TestCaseSource(nameof(Samples))]
@@ -90,7 +90,7 @@ public sealed class CheckAcceptedTests
         string file = Path.Combine(Root, "framework", "tests", "Labs.Testing.Tests", "Subjects", "Ordinary.cs.txt");
         var compiled = Checked.Compile([("Ordinary.cs", File.ReadAllText(file))], typeof(Toy.IToy).Assembly.Location);
 
-        var found = Verifier.Verify(compiled, CancellationToken.None).Select(violation => violation.Message);
+        var found = Verifier.AllViolations(compiled, CancellationToken.None).Select(violation => violation.Message);
 
         Assert.That(found.Distinct(), Is.EquivalentTo(
         [

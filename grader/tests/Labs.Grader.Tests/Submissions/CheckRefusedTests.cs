@@ -109,7 +109,7 @@ public sealed class CheckRefusedTests
         Checked.Compile(Snippets.Select((snippet, index) => ($"{index}.cs", snippet.InNamespace(index)))));
 
     private static readonly Lazy<ILookup<string, SourceProblem>> Merged =
-        new(() => ByFile(Verifier.Verify(Compiled.Value, CancellationToken.None)));
+        new(() => ByFile(Verifier.AllViolations(Compiled.Value, CancellationToken.None)));
 
     private static readonly Lazy<ILookup<string, SourceProblem>> InSources =
         new(() => ByFile(SourceRules.Check(Compiled.Value.Compilation, BanList.Read(), CancellationToken.None)));

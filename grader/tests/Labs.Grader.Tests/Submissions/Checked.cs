@@ -16,5 +16,5 @@ internal static class Checked
 
     /// <summary>Returns the rules that some sources break.</summary>
     public static IReadOnlyList<SourceProblem> Violations(params IEnumerable<(string Path, string Text)> files) =>
-        Verifier.Verify(Compile(files), CancellationToken.None);
+        Verifier.AllViolations(Compile(files), CancellationToken.None);
 }

@@ -1,0 +1,71 @@
+using System.Text;
+using Labs.Analyzers;
+using Labs.Checking;
+using Labs.Framework;
+using Labs.Simulation;
+using Labs.Testing;
+using Microsoft.CodeAnalysis.CSharp;
+using NUnit.Framework;
+using NUnit.Framework.Legacy;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>Compiles the scenarios in a student's <c>my-tests</c>, and looks for code that would leave the simulation.</summary>
+/// <remarks>It runs in the compiler's process. Plain unit tests in that folder are left out, because the grader doesn't run them.</remarks>
+internal static class MyTestsCheck
+{
+    // The build adds these to a suite.
+    private const string Usings =
+        "global using Labs.Checking; global using Labs.Framework; global using Labs.Simulation; global using Labs.Testing;"
+        + " global using Labs.Testing.Compatibility;";
+
+    private static readonly Type[] TypeOfEachReference =
+        [typeof(INode), typeof(World), typeof(Operation), typeof(Scenario), typeof(NUnitAttribute), typeof(ClassicAssert)];
+
+    /// <summary>Checks a job that <see cref="MyTestsSources.ToJob"/> has made.</summary>
+    /// <exception cref="InputException">The scenarios don't compile.</exception>
+    public static CheckedSubmission Run(CompileJob job)
+    {
+        var (tests, submittedLabs) = (job.Labs[0], job.Labs.Skip(1));
+        var suiteAndContracts = job.Libraries;
+        var contracts = suiteAndContracts.Skip(1);
+        string[] framework = [.. TypeOfEachReference.Select(type => type.Assembly.Location)];
+
+        SubmissionAssembly[] submission = [.. submittedLabs.Select(lab => CompileWithAccessFor(tests.Assembly, lab, contracts))];
+        SourceFile[] files = [new SourceFile("implicit usings of tests", Encoding.UTF8.GetBytes(Usings)), .. tests.Files];
+        byte[][] libraries = [.. suiteAndContracts, .. submission.Select(image => image.Assembly)];
+        var code = new MyTestsCode(SubmissionCompiler.Parse(tests.Assembly, files, framework, libraries), CancellationToken.None);
+        var compiled = CompileScenarios(code, new SourceEncoding(files).Explanation);
+
+        // As in a suite, only the banned APIs count. The other rules keep servers from sharing state.
+        var problems = SourceRules.Check(compiled.Compilation, BanList.Read(isForScenarios: true), CancellationToken.None);
+        var banned = Causes.Of([.. problems.Where(problem => problem.Rule == BanList.Rule).OrderBy(problem => problem.Location)]);
+
+        var woven = Subject.Weave([compiled.Image, .. submission], framework, suiteAndContracts);
+        // The unoptimized copies have exact stack traces.
+        var images = Subject.AddUnoptimized(woven, framework, suiteAndContracts);
+        return new CheckedSubmission(tests.Files.Count, "", images, banned)
+        {
+            Warnings = compiled.Warnings,
+            HasUnitTests = code.HasPlainTests,
+        };
+    }
+
+    private static CompiledSubmission CompileScenarios(MyTestsCode code, string? encodingNote)
+    {
+        var simulated = new MyTestsCode(PlainTests.RemoveFrom(code), CancellationToken.None);
+        // If both the student and the lab have a type of some name, this decides which one is meant.
+        var names = new MyTestsNames(simulated, CancellationToken.None);
+        var compiled = SubmissionCompiler.TryEmit((CSharpCompilation)names.Resolved(), encodingNote, out var errors);
+        if (compiled is not null) return compiled;
+        var conflicts = ProblemText.Lines(names.Conflicts().Select(SourceRules.ProblemOf), ProblemText.Error);
+        throw new InputException($"{errors!.Describe(MyTests.Folder, isScenario: true)}\n\n{string.Join('\n', conflicts)}".TrimEnd());
+    }
+
+    // This copy of the student's classes shows its internal members to the tests. No trial's server is made from it.
+    private static SubmissionAssembly CompileWithAccessFor(string tests, LabSources lab, IEnumerable<byte[]> contracts)
+    {
+        var friend = SourceFile.OfText("access of tests", $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{tests}\")]");
+        return SubmissionCompiler.Compile(lab.Assembly, [friend, .. lab.Files], [typeof(INode).Assembly.Location], contracts).Image;
+    }
+}
