@@ -50,7 +50,7 @@ internal class Effects<TContract> : DispatchProxy
 
         _owner.Node.World.SuiteCode.Run(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
         trace.Causes.Current = cause;
-        _owner.Kernel.Trail?.Entries.LeaveOut(targetMethod!.Name);
+        _owner.Kernel.Trail?.Entries.Announce(targetMethod!.Name);
         _owner.EndEffect(EffectKind.Callback);
         return null;
     }

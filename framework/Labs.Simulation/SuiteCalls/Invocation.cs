@@ -21,7 +21,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
             throw new SetupException($"{target.Node.Address} runs {target.Service?.GetType().Name ?? "nothing yet"}, which is not a {typeof(TService).Name}.");
         }
 
-        target.Kernel.Waits?.Call(Task, target);
+        target.Kernel.Waits?.Calls.Begin(Task, target);
         Await(service);
         _hasWaited = true;
     }
@@ -46,8 +46,8 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
 
     private void NoteReturn()
     {
-        target.Kernel.Trail?.Exits.NoteEnded(target.Kernel);
-        target.Kernel.Waits?.Return(Task, _hasWaited);
+        target.Kernel.Trail?.Exits.RecordEnded(target.Kernel);
+        target.Kernel.Waits?.Calls.End(Task, _hasWaited);
     }
 
     private async void Await(TService service)

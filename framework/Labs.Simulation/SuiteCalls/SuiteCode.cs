@@ -37,7 +37,6 @@ internal sealed class SuiteCode(SimulatedNode tester)
         Tester.Scheduler.Schedule(Kernel.Now, new CancelableEvent(static run => ((Action)run!)(), complete));
 
     /// <summary>Ends the run because the suite's code has thrown an exception.</summary>
-    /// <param name="error">The exception.</param>
     /// <param name="isScenario">Whether the scenario's own body threw it, and not an invariant. The scenario's checks may rely on its
     /// faults. So if Labs has left out a fault to simplify a failure, their failures make the run inconclusive.</param>
     public void EndRunBy(Exception error, bool isScenario = false)

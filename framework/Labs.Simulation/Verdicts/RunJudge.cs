@@ -189,9 +189,9 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         NoteAdvice(violation);
         // The trace gets the waits that are still open, or the call whose result is wrong, only now that they matter.
         if (kind == FailureKind.Liveness)
-            kernel.Waits?.Note();
+            kernel.Waits?.InsertAtStall();
         if (kind == FailureKind.Safety)
-            kernel.Waits?.NoteWrongResult();
+            kernel.Waits?.Calls.InsertCheckedCall();
         kernel.Trace.Record(kernel.Now, "world", EventKind.Failure, violation.ToString());
         QueuedCalls.Note(kernel);
         return Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(kernel.Now), ExceptionText.Shorten(details));

@@ -3,8 +3,25 @@ using Labs.Framework;
 namespace Labs.Simulation;
 
 /// <summary>Receives the lines at which a submission sends, saves, replies, returns and waits.</summary>
-/// <remarks>The weaver adds calls to this class. They record nothing unless the run is traced. A stack trace wouldn't do: it lacks
-/// inlined methods, and a handler has already returned when its reply is sent.</remarks>
+/// <remarks>
+/// <para>The weaver adds calls to this class. They record nothing unless the run is traced. A stack trace wouldn't do: it lacks inlined
+/// methods, and a handler has already returned when its reply is sent.</para>
+/// <para>Many marks only leave a hint in a field, which the next action or mark consumes. So their order matters, and most hints expire
+/// with their turn. For example, a student's method of a contract, which calls another contract, is woven like this:</para>
+/// <code>
+/// public Task PutAsync(string key)
+/// {
+///     if (BeginsStep(this, "PutAsync")) StepArgument(key);                    // for the record of fields
+///     if (BeginsEntry("Kv:PutAsync")) { Argument("key", key); EndsEntry(); }  // the event of the call
+///     Acts(...); BeginsCall(...); CallsContract("WriteAsync");                // hints for what the callee does
+///     var task = store.WriteAsync(key);
+///     EndsCall(); Asked(task, ...);                                           // the hints end
+///     Exits(task, ...);                                                       // the event of the result, once there is one
+///     return task;
+/// }
+/// </code>
+/// <para>An await is marked by <see cref="Awaits"/> or one of its variants before it, and by <see cref="Resumes"/> after it.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SourceMarks
 {
@@ -25,7 +42,7 @@ public static class SourceMarks
             ClassCall.Begin(new SourceLine(file, line), arguments is null ? null : new CallText(method, arguments));
     }
 
-    /// <summary>Marks that this method has returned its task.</summary>
+    /// <summary>Marks that the method of <see cref="BeginsCall"/> has returned its task.</summary>
     public static void EndsCall()
     {
         if (Kernel is not null)
@@ -38,13 +55,13 @@ public static class SourceMarks
 
     /// <summary>Marks that the submission itself is about to call a method of a lab's contract.</summary>
     /// <param name="method">The method's name. After the name of an assembly and a colon, only a call within that is left out.</param>
-    public static void CallsContract(string method) => Kernel?.Trail!.Entries.LeaveOut(method);
+    public static void CallsContract(string method) => Kernel?.Trail!.Entries.Announce(method);
 
     /// <summary>Marks the start of a contract's method for the record of fields, whoever has called it.</summary>
     /// <returns>Whether a step begins. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
     public static bool BeginsStep(object target, string method) => Kernel?.Fields?.BeginCall(target, method) == true;
 
-    /// <summary>Marks an argument of that method.</summary>
+    /// <summary>Marks an argument of the method of <see cref="BeginsStep"/>.</summary>
     public static void StepArgument(object? value) => Kernel?.Fields?.AddArgument(value);
 
     /// <summary>Marks the start of a method of a lab's contract.</summary>
@@ -58,17 +75,17 @@ public static class SourceMarks
         return trail.Entries.Begin(kernel, method);
     }
 
-    /// <summary>Marks an argument of that method.</summary>
+    /// <summary>Marks an argument of the method of <see cref="BeginsEntry"/>.</summary>
     public static void Argument(string name, object? value) => Kernel?.Trail!.Entries.Add(name, value);
 
-    /// <summary>Marks the end of the arguments.</summary>
+    /// <summary>Marks the end of the calls of <see cref="Argument"/>.</summary>
     public static void EndsEntry() => Kernel?.Trail!.Entries.End(Kernel);
 
     /// <summary>Marks a line at which a method of a lab's contract returns a value or a task. The line is 0 if it is unknown.</summary>
     public static void Exits(object? result, bool hasResult, string file, int line, string method) =>
         Kernel?.Trail!.Exits.Return(Kernel, method, result, hasResult, Kernel.Trail.OriginOf(file, line, ""));
 
-    /// <summary>Marks a line at which such a method returns bytes, whoever has called it.</summary>
+    /// <summary>Marks a line at which a method of a lab's contract returns bytes, whoever has called it.</summary>
     public static void ReturnsBytes(ReadOnlyMemory<byte> result, string file, int line, string method) =>
         Kernel?.Trail!.Results.Add(Kernel, result, method, Kernel.Trail.OriginOf(file, line, ""));
 
@@ -80,7 +97,7 @@ public static class SourceMarks
     public static void Completes(string file, int line, string method) =>
         Kernel?.Trail!.Exits.BeginCompletion(Kernel, Kernel.Trail.OriginOf(file, line, method));
 
-    /// <summary>Marks that this line has completed its task.</summary>
+    /// <summary>Marks that the line of <see cref="Completes"/> has completed its task.</summary>
     public static void Completed() => Kernel?.Trail!.Exits.EndCompletion(Kernel);
 
     /// <summary>Marks a line that is about to read from a channel.</summary>
@@ -105,10 +122,10 @@ public static class SourceMarks
     }
 
     /// <summary>Marks a line that is about to await an item from a channel.</summary>
-    public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Code.Await(null, new SourceLine(file, line));
+    public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Code.AwaitItem(new SourceLine(file, line));
 
     /// <summary>Marks a line that is about to await room in a channel.</summary>
-    public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Code.Await(null, new SourceLine(file, line), isWriter: true);
+    public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Code.AwaitRoom(new SourceLine(file, line));
 
     /// <summary>Marks a line that is about to await the next tick of a <see cref="PeriodicTimer"/>.</summary>
     public static void AwaitsTick(string file, int line) => Kernel?.Waits!.Code.AwaitTick(new SourceLine(file, line));
@@ -117,6 +134,7 @@ public static class SourceMarks
     public static void Delays(Task task) => Kernel?.Waits!.Code.Name(task, EventVariant.ForDelay, "a delay");
 
     /// <summary>Marks a line that continues after an await.</summary>
+    /// <remarks>Unlike the other marks, it acts in untraced runs, too: it counts towards a limit on endless loops.</remarks>
     public static void Resumes(string file, int line)
     {
         StepBudget.CountAwait();

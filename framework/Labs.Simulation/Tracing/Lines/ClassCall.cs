@@ -1,35 +1,42 @@
 namespace Labs.Simulation;
 
 /// <summary>A call that one class of the submission has made of another class, or of a contract, and whose code is running now.</summary>
+/// <remarks>It lets a report name the line that the student cares about. For example, a lock calls its clerk, and the clerk sends a
+/// request. The request's event has the clerk's line, and also the lock's, as <see cref="TraceEvent.Outer"/>. The running calls form a
+/// stack, which woven code pushes with <see cref="Begin"/> and pops with <see cref="End"/>.</remarks>
 /// <param name="Line">The line that has made the call.</param>
 /// <param name="Text">The call with its arguments, if it is a contract's and they are plain values; otherwise null.</param>
 /// <param name="Parent">The call inside which it was made; null if there is none.</param>
 internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Parent)
 {
     // The base library carries it across the awaits of the called method, so a resend still knows its caller.
-    private static readonly AsyncLocal<ClassCall?> Running = new();
+    private static readonly AsyncLocal<ClassCall?> Innermost = new();
 
-    private SourceLine Outermost { get; } = Parent?.Outermost ?? Line;
+    private SourceLine OutermostLine { get; } = Parent?.OutermostLine ?? Line;
 
-    public static void Begin(SourceLine line, CallText? text) => Running.Value = new ClassCall(line, text, Running.Value);
+    public static void Begin(SourceLine line, CallText? text) => Innermost.Value = new ClassCall(line, text, Innermost.Value);
 
-    public static void End() => Running.Value = Running.Value?.Parent;
+    public static void End() => Innermost.Value = Innermost.Value?.Parent;
 
     /// <summary>Forgets all running calls, because an exception may leave any of them without its <see cref="End"/>.</summary>
-    public static void Abandon() => Running.Value = null;
+    public static void Abandon() => Innermost.Value = null;
 
     /// <summary>Adds the running call to the origin of a request.</summary>
     /// <param name="acting">The last line of the submission that has acted; null if none has.</param>
     public static Origin? OriginOfRequest(Origin? acting)
     {
-        if (Running.Value is not { } call)
+        if (Innermost.Value is not { } call)
             return acting;
-        if (acting is not null && acting.Line != call.Line)
-            return acting with { Outer = call.Outermost };
+
+        // Woven code marks the line of a contract's call as acting, just before the call. So any other line has acted inside the call.
+        bool isSentByCalledCode = acting is not null && acting.Line != call.Line;
+        if (isSentByCalledCode)
+            return acting! with { Outer = call.OutermostLine };
+
+        // Otherwise the suite sends this request for the call. That can be shown only if the call has a text.
         if (call.Text is null)
             return acting;
-        // No line of the submission has acted since the call, so the suite sends this request.
-        return new Origin(call.Line, acting?.Caller) { Outer = call.Parent?.Outermost, SuiteCall = call.Text };
+        return new Origin(call.Line, acting?.Caller) { Outer = call.Parent?.OutermostLine, SuiteCall = call.Text };
     }
 }
 

@@ -4,60 +4,69 @@ namespace Labs.Simulation;
 
 /// <summary>Turns the results of a contract's methods into events, each with the line that returned it. They are not part of the trace
 /// hash.</summary>
-/// <remarks>A continuation on a task could change the order of a run. So this class only looks at the open tasks, before and after each
-/// line that completes one.</remarks>
+/// <remarks>A continuation on a task could change the order of a run. So this class polls the open tasks, above all before and after each
+/// line that completes one. Woven code surrounds such a line: <see cref="BeginCompletion"/>, then <c>reply.SetResult(value)</c> or the end
+/// of an async method, then <see cref="EndCompletion"/>. A task that was open at the first poll, and has ended at the second, gets that
+/// line.</remarks>
 internal sealed class ExitEvents(ByteResults results)
 {
-    // A stuck server can collect any number of open tasks, and each look takes time for all of them.
+    // A stuck server can collect any number of open tasks, and each poll takes time for all of them.
     private const int OpenMax = 1000;
 
     private readonly Dictionary<Incarnation, List<OpenCall>> _open = [];
     private readonly ConditionalWeakTable<Task, Origin> _handlerReturns = [];
+
+    // The line that is completing a task right now, and the last one of this turn that has done so.
     private Origin? _completing;
     private Origin? _lastCompleted;
-    private bool _hasResumed;
+    private bool _hasResumedInTurn;
+
+    private enum Callee
+    {
+        Submission,
+        Suite,
+        Handler,
+    }
 
     public void BeginTurn()
     {
         _completing = null;
         _lastCompleted = null;
-        _hasResumed = false;
+        _hasResumedInTurn = false;
     }
 
     /// <summary>Records that a method of the submission returns a value or a task.</summary>
-    /// <param name="kernel">The run's kernel.</param>
-    /// <param name="method">The method's name.</param>
-    /// <param name="result">The value or the task.</param>
     /// <param name="hasResult">Whether the method declares more than a plain task.</param>
     /// <param name="origin">The line that returns it; null for an async method, whose line is the one that completes its task.</param>
     public void Return(Kernel kernel, string method, object? result, bool hasResult, Origin? origin)
     {
         // Each replica executes each command, so the results for another lab would fill the trace.
-        if (RunningNode(kernel) is not { } node || kernel.Trail!.Entries.IsFromOtherLab(method))
+        if (SourceTrail.RunningNode(kernel) is not { } node || kernel.Trail!.Entries.IsFromOtherLab(method))
             return;
         var task = result as Task ?? Task.FromResult(result);
-        var call = new OpenCall(method, task, kernel.Now, Activities.Current) { Origin = origin, HasResult = hasResult };
+        var call = new OpenCall(Callee.Submission, method, task, kernel.Now, Activities.Current) { Origin = origin, HasResult = hasResult };
         if (call.Task.IsCompleted)
-            Note(node, call, origin ?? _lastCompleted);
+            RecordEnd(node, call, origin ?? _lastCompleted);
         else
             Watch(node, call);
     }
 
     /// <summary>Records that a line has called a method of a contract. If the suite answers it later, that becomes an event.</summary>
-    public void Ask(Kernel kernel, string method, Task answer, Origin origin)
+    public void WatchAnswer(Kernel kernel, string method, Task answer, Origin origin)
     {
-        if (answer.IsCompleted || RunningNode(kernel) is not { } node)
+        if (answer.IsCompleted || SourceTrail.RunningNode(kernel) is not { } node)
             return;
-        bool isOwnMethod = _open.GetValueOrDefault(node) is [.., var last] && last.Task == answer;
-        if (!isOwnMethod)
-            Watch(node, new OpenCall(method, answer, kernel.Now, Activities.Current) { Origin = origin, Variant = EventVariant.FromSuite });
+        // If the submission implements the method, Return has just begun to watch the same task.
+        bool isWatched = _open.GetValueOrDefault(node) is [.., var last] && last.Task == answer;
+        if (!isWatched)
+            Watch(node, new OpenCall(Callee.Suite, method, answer, kernel.Now, Activities.Current) { Origin = origin });
     }
 
     /// <summary>Watches the task of a handler for <see cref="ReturnOf"/>. Its result needs no event, because the reply is one.</summary>
     public void WatchHandler(Incarnation node, Task? reply)
     {
         if (reply is { IsCompleted: false })
-            Watch(node, new OpenCall(Method: null, reply, node.Kernel.Now, Activities.Current));
+            Watch(node, new OpenCall(Callee.Handler, Method: null, reply, node.Kernel.Now, Activities.Current));
     }
 
     /// <summary>Returns the line that completed the task of a handler; null if it is unknown.</summary>
@@ -66,14 +75,14 @@ internal sealed class ExitEvents(ByteResults results)
     /// <summary>Records that a line is about to complete a task.</summary>
     public void BeginCompletion(Kernel kernel, Origin? origin)
     {
-        NoteEnded(kernel);
+        RecordEnded(kernel);
         _completing = origin;
     }
 
     /// <summary>Records that the line has completed its task.</summary>
     public void EndCompletion(Kernel kernel)
     {
-        NoteEnded(kernel);
+        RecordEnded(kernel);
         _lastCompleted = _completing;
         _completing = null;
     }
@@ -82,26 +91,24 @@ internal sealed class ExitEvents(ByteResults results)
     public void Resume(Kernel kernel)
     {
         // An endless loop may await a completed task millions of times.
-        if (!_hasResumed)
-            NoteEnded(kernel);
-        _hasResumed = true;
+        if (!_hasResumedInTurn)
+            RecordEnded(kernel);
+        _hasResumedInTurn = true;
     }
 
-    /// <summary>Adds an event for each task of the running node that has ended since the last look.</summary>
-    public void NoteEnded(Kernel kernel)
+    /// <summary>Adds an event for each task of the running node that has ended since the last poll.</summary>
+    public void RecordEnded(Kernel kernel)
     {
-        if (RunningNode(kernel) is not { } node || !_open.TryGetValue(node, out var calls))
+        if (SourceTrail.RunningNode(kernel) is not { } node || !_open.TryGetValue(node, out var calls))
             return;
         foreach (var call in calls.FindAll(call => call.Task.IsCompleted))
         {
             calls.Remove(call);
-            var completer = call.Variant == EventVariant.FromSuite ? null : _completing;
-            Note(node, call, completer ?? call.Origin);
+            // An answer of the suite keeps the line that asked for it.
+            var completer = call.Callee == Callee.Suite ? null : _completing;
+            RecordEnd(node, call, completer ?? call.Origin);
         }
     }
-
-    private static Incarnation? RunningNode(Kernel kernel) =>
-        kernel is { IsOver: false, Current: { IsAlive: true, IsTester: false, Guard.IsInspected: false } node } ? node : null;
 
     private void Watch(Incarnation node, OpenCall call)
     {
@@ -112,29 +119,32 @@ internal sealed class ExitEvents(ByteResults results)
         calls.Add(call);
     }
 
-    private void Note(Incarnation node, OpenCall call, Origin? origin)
+    private void RecordEnd(Incarnation node, OpenCall call, Origin? origin)
     {
         if (!call.Task.IsCompletedSuccessfully)
             return;
-        if (call.Method is null)
-        {
-            if (origin is not null)
-                _handlerReturns.AddOrUpdate(call.Task, origin);
-            return;
-        }
+        if (call.Callee != Callee.Handler)
+            RecordExitEvent(node, call, origin);
+        else if (origin is not null)
+            _handlerReturns.AddOrUpdate(call.Task, origin);
+    }
 
+    private void RecordExitEvent(Incarnation node, OpenCall call, Origin? returnedAt)
+    {
         // The task of an async method without a result has an internal type in its place.
         var property = call.Task.GetType().GetProperty(nameof(Task<>.Result));
         object? result = property?.GetValue(call.Task);
         string? value = call.HasResult && property is { PropertyType.IsVisible: true } ? ValueText.OfData(result) : null;
+        // If the method only passes on bytes that another one has returned, the event names that one's line.
         var source = results.Find(node, result, call.Began);
-        origin = source?.Origin ?? origin;
-        string owner = call.Variant == EventVariant.FromSuite ? "the tests' " : "";
+        var origin = source?.Origin ?? returnedAt;
+        bool isFromSuite = call.Callee == Callee.Suite;
+        string owner = isFromSuite ? "the tests' " : "";
         string text = $"{owner}{call.Method} returns {value}".TrimEnd();
         long now = node.Kernel.Now;
         node.Kernel.Trace.Record(TraceEvent.Of(TimeSpan.FromTicks(now), node.Node.Address, EventKind.Exit, text) with
         {
-            Variant = call.Variant,
+            Variant = isFromSuite ? EventVariant.FromSuite : EventVariant.None,
             Type = call.Method,
             Value = value,
             Activity = call.Activity,
@@ -144,11 +154,10 @@ internal sealed class ExitEvents(ByteResults results)
         });
     }
 
-    private sealed record OpenCall(string? Method, Task Task, long Began, int Activity)
+    // A handler has no method's name, because it gets no event.
+    private sealed record OpenCall(Callee Callee, string? Method, Task Task, long Began, int Activity)
     {
         public Origin? Origin { get; init; }
-
-        public EventVariant Variant { get; init; }
 
         /// <summary>Whether the method declares a result. One that declares a plain task may still return a task that has one.</summary>
         public bool HasResult { get; init; } = true;

@@ -24,10 +24,14 @@ internal sealed class SourceTrail
     /// <summary>The uses of channels that may lose an item.</summary>
     public ChannelEvents Channels { get; } = new();
 
+    /// <summary>Returns the node whose code is running; null for the scenario, for a probe, and after the run's end.</summary>
+    public static Incarnation? RunningNode(Kernel kernel) =>
+        kernel is { IsOver: false, Current: { IsAlive: true, IsTester: false, Guard.IsInspected: false } node } ? node : null;
+
     public void BeginTurn()
     {
         Exits.BeginTurn();
-        Entries.LeaveOut(null);
+        Entries.ForgetAnnouncement();
         _callers.Clear();
         _acting = null;
     }
@@ -40,9 +44,9 @@ internal sealed class SourceTrail
     public void Asked(Kernel kernel, Task? answer, SourceLine line, string method)
     {
         _acting = null;
-        Entries.LeaveOut(null);
+        Entries.ForgetAnnouncement();
         if (answer is not null)
-            Exits.Ask(kernel, method, answer, new Origin(line, null));
+            Exits.WatchAnswer(kernel, method, answer, new Origin(line, null));
     }
 
     /// <summary>Returns a line of a method with its caller; null if the line is 0.</summary>

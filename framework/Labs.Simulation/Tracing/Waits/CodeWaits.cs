@@ -4,57 +4,61 @@ using Labs.Framework;
 namespace Labs.Simulation;
 
 /// <summary>Remembers at which lines the nodes' code waits, and for what, in a traced run.</summary>
+/// <remarks>For example, at <c>await peer.CallAsync(request)</c>, the peer describes its task with <see cref="Name"/>. Then woven code
+/// calls <see cref="Await"/>, which opens a wait at that line, and later <see cref="Resume"/>, which ends it. A timer counts as a wait,
+/// too. No wait is in the trace unless the run stalls and <see cref="ReportedWaits"/> chooses it.</remarks>
 internal sealed class CodeWaits(Kernel kernel)
 {
     // A flood can leave any number of waits at one line, and each continuation looks through all of them.
     private const int OpenPerLineMax = 100;
 
-    private static readonly Awaited Unknown = new(EventVariant.None, "a task");
-    private static readonly Awaited Item = new(EventVariant.ForChannel, "an item from a channel");
-    private static readonly Awaited Room = new(EventVariant.ForRoom, "room in a full channel");
-    private static readonly Awaited Tick = new(EventVariant.ForDelay, "the next tick of a timer");
+    private static readonly WaitTarget Unknown = new(EventVariant.None, "a task");
+    private static readonly WaitTarget Item = new(EventVariant.ForChannel, "an item from a channel");
+    private static readonly WaitTarget Room = new(EventVariant.ForRoom, "room in a full channel");
+    private static readonly WaitTarget Tick = new(EventVariant.ForDelay, "the next tick of a timer");
 
-    private readonly HashSet<int> _waitingLines = [];
-    private readonly ConditionalWeakTable<Task, Awaited> _names = [];
+    private readonly ConditionalWeakTable<Task, WaitTarget> _targets = [];
     private readonly ConditionalWeakTable<AsyncLock, LockQueue> _locks = [];
-    private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<Wait>> _open = [];
-    private readonly Dictionary<TimerTrail, (Incarnation Node, Wait Wait)> _timers = [];
+    private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<CodeWait>> _openAwaits = [];
+    private readonly Dictionary<TimerTrail, (Incarnation Node, CodeWait Wait)> _openTimers = [];
+    private readonly HashSet<int> _awaitingLineNumbers = [];
+    private readonly ReportedWaits _reported = new();
 
     // The last delay or timeout of each activity, until a line awaits it directly.
-    private readonly Dictionary<(Incarnation Node, int Activity), Alarm> _alarms = [];
+    private readonly Dictionary<(Incarnation Node, int Activity), WaitAlarm> _alarms = [];
 
-    // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
-    private readonly Dictionary<(string Node, SourceLine Line), Stack<Wait>> _ended = [];
-    private Wait? _last;
-    private (Task Task, SourceLine Line, int Segment)? _unawaited;
+    // These two are hints for the next mark. They count only within their own segment.
+    private CodeWait? _lastAwait;
+    private (Task Task, SourceLine Line, int Segment)? _unawaitedPromise;
+
+    // A segment is a turn, or a part of one. So two marks with the same segment come from the same stretch of running code.
+    private int Segment => kernel.Trace.Causes.Segment;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
 
     private Incarnation? Running => kernel is { Current: { IsAlive: true, IsTester: false } node, Checks.IsObserving: false } ? node : null;
 
     /// <summary>Describes a task that a node's code may await.</summary>
-    /// <param name="task">The task.</param>
-    /// <param name="variant">The kind of task.</param>
     /// <param name="what">A description, such as <c>a delay of 3 s</c>.</param>
     /// <param name="sent">For a call, the event that sent the request.</param>
     public void Name(Task task, EventVariant variant, string what, int sent = 0)
     {
         if (!task.IsCompleted)
-            _names.TryAdd(task, new Awaited(variant, what) { Sent = sent });
+            _targets.TryAdd(task, new WaitTarget(variant, what) { Sent = sent });
     }
 
     /// <summary>Records that the running node starts a delay or a timeout, which may end a wait for something else.</summary>
     public void SetAlarm(CancelableEvent alarm, long localTicks)
     {
         if (Running is { } node)
-            _alarms[(node, Activities.Current)] = new Alarm(alarm, TimeSpan.FromTicks(node.Node.Clock.WorldTimeAfter(localTicks)));
+            _alarms[(node, Activities.Current)] = new WaitAlarm(alarm, TimeSpan.FromTicks(node.Node.Clock.WorldTimeAfter(localTicks)));
     }
 
     /// <summary>Records the line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
     public void Promise(Task task, SourceLine line)
     {
         if (!task.IsCompleted)
-            _unawaited = (task, line, kernel.Trace.Causes.Segment);
+            _unawaitedPromise = (task, line, Segment);
     }
 
     /// <summary>Records that a node's code has returned a task to the framework. If no line awaits anything, the line that has taken a
@@ -62,7 +66,7 @@ internal sealed class CodeWaits(Kernel kernel)
     /// <remarks>The two tasks differ if the suite has wrapped the node's task.</remarks>
     public void Return(Task? task)
     {
-        if (task is { IsCompleted: false } && _unawaited is var (promised, line, segment) && segment == kernel.Trace.Causes.Segment)
+        if (task is { IsCompleted: false } && _unawaitedPromise is var (promised, line, segment) && segment == Segment)
             Await(promised, line);
     }
 
@@ -71,11 +75,11 @@ internal sealed class CodeWaits(Kernel kernel)
     {
         if (Running is not { } node)
             return;
-        var turn = new LockTurn(entered, Reserve(node, EventKind.Note, "asks for a lock, which other code then waits for", line));
+        var request = new LockRequest(entered, Reserve(node, EventKind.Note, "asks for a lock, which other code then waits for", line));
         var queue = _locks.GetOrCreateValue(gate);
-        queue.Add(turn);
+        queue.Add(request);
         if (!entered.IsCompleted)
-            _names.TryAdd(entered, new Awaited(EventVariant.ForLock, "a lock") { Queue = queue, Turn = turn });
+            _targets.TryAdd(entered, new WaitTarget(EventVariant.ForLock, "a lock") { Queue = queue, Request = request });
     }
 
     /// <summary>Records that a line of the running node has set a timer.</summary>
@@ -83,168 +87,123 @@ internal sealed class CodeWaits(Kernel kernel)
     {
         if (Running is not { } node)
             return;
-        var awaited = new Awaited(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
+        var target = new WaitTarget(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
         var begin = Reserve(node, EventKind.Waits, "", line) with { Activity = activity };
-        _timers[timer] = (node, new Wait(null, awaited, kernel.Trace.Causes.Segment) { Begin = begin });
+        _openTimers[timer] = (node, new CodeWait(Task: null, target, Segment) { Begin = begin });
     }
 
     /// <summary>Forgets the wait for a timer that is stopped or set again.</summary>
-    public void StopTimer(TimerTrail timer) => _timers.Remove(timer);
+    public void StopTimer(TimerTrail timer) => _openTimers.Remove(timer);
 
     /// <summary>Ends the wait for a timer.</summary>
     public void FireTimer(TimerTrail timer)
     {
-        if (_timers.TryGetValue(timer, out var set))
+        if (_openTimers.TryGetValue(timer, out var set))
             End(set.Wait);
-        _timers.Remove(timer);
+        _openTimers.Remove(timer);
     }
 
     /// <summary>Records that a line of the running node awaits a <see cref="PeriodicTimer"/>.</summary>
-    public void AwaitTick(SourceLine line) => Await(null, line, Tick);
+    public void AwaitTick(SourceLine line) => BeginAwait(task: null, line, Tick);
 
-    /// <summary>Records that a line of the running node awaits a task, or a channel if the task is null.</summary>
-    public void Await(Task? task, SourceLine line, bool isWriter = false) => Await(task, line, isWriter ? Room : Item);
+    /// <summary>Records that a line of the running node awaits an item from a channel.</summary>
+    public void AwaitItem(SourceLine line) => BeginAwait(task: null, line, Item);
 
-    private void Await(Task? task, SourceLine line, Awaited withoutTask)
+    /// <summary>Records that a line of the running node awaits room in a channel.</summary>
+    public void AwaitRoom(SourceLine line) => BeginAwait(task: null, line, Room);
+
+    /// <summary>Records that a line of the running node awaits a task.</summary>
+    public void Await(Task task, SourceLine line) => BeginAwait(task, line, _targets.TryGetValue(task, out var known) ? known : Unknown);
+
+    private void BeginAwait(Task? task, SourceLine line, WaitTarget target)
     {
-        _waitingLines.Add(line.Line);
-        _unawaited = null;
+        _awaitingLineNumbers.Add(line.Line);
+        _unawaitedPromise = null;
         if (Running is not { } node)
             return;
-        if (task is not null && IsAsyncMethod(task))
-        {
-            if (_last is { Begin.Caller: null } inner && inner.Segment == kernel.Trace.Causes.Segment)
-                inner.Begin = inner.Begin with { Caller = line };
-            return;
-        }
+        if (task is not null && IsOfAsyncMethod(task))
+            SetCallerOfLastAwait(line);
+        else
+            Open(node, task, line, target);
+    }
 
-        var awaited = withoutTask;
-        if (task is not null)
-            awaited = _names.TryGetValue(task, out var named) ? named : Unknown;
+    // The awaited method has just stopped at an await of its own, which says more. The line that awaits the method is only its caller.
+    private void SetCallerOfLastAwait(SourceLine caller)
+    {
+        if (_lastAwait is { Begin.Caller: null } inner && inner.Segment == Segment)
+            inner.Begin = inner.Begin with { Caller = caller };
+    }
+
+    private void Open(Incarnation node, Task? task, SourceLine line, WaitTarget target)
+    {
         var begin = Reserve(node, EventKind.Waits, "", line);
-        if (awaited.Variant == EventVariant.ForDelay)
+        if (target.Variant == EventVariant.ForDelay)
             _alarms.Remove((node, begin.Activity));
         var alarm = _alarms.GetValueOrDefault((node, begin.Activity));
-        _last = new Wait(task, awaited, kernel.Trace.Causes.Segment) { Begin = begin, Holder = awaited.Holder, Alarm = alarm };
+        _lastAwait = new CodeWait(task, target, Segment) { Begin = begin, HolderAtBegin = target.Holder, Alarm = alarm };
+
         var place = (node, begin.Activity, line);
-        _open.TryAdd(place, []);
-        var waits = _open[place];
-        // A report needs only the oldest and the newest.
+        _openAwaits.TryAdd(place, []);
+        var waits = _openAwaits[place];
+        // A report needs only the oldest few and the newest, so one from the middle makes room.
         if (waits.Count == OpenPerLineMax)
             waits.RemoveAt(OpenPerLineMax / 2);
-        waits.Add(_last);
+        waits.Add(_lastAwait);
     }
 
     /// <summary>Records that the running node continues after an await.</summary>
     public void Resume(string file, int number)
     {
         // An endless loop may await a completed task millions of times.
-        if (!_waitingLines.Contains(number))
+        if (!_awaitingLineNumbers.Contains(number) || Running is not { } node)
             return;
         var line = new SourceLine(file, number);
-        if (Running is not { } node || !_open.TryGetValue((node, Activities.Current, line), out var waits)
-            || waits.FindLastIndex(wait => wait.Task?.IsCompleted != false) is not (>= 0 and var index))
+        var place = (node, Activities.Current, line);
+        if (!_openAwaits.TryGetValue(place, out var waits))
             return;
-        // A channel serves its oldest wait first, unless this await didn't have to wait at all.
-        if (waits[index].Task is null && waits[index].Segment != kernel.Trace.Causes.Segment)
-            index = waits.FindIndex(wait => wait.Task is null);
+        int index = IndexOfResumed(waits);
+        if (index < 0)
+            return;
         var wait = waits[index];
         waits.RemoveAt(index);
         if (waits.Count == 0)
-            _open.Remove((node, Activities.Current, line));
-        if (wait.For.Variant == EventVariant.ForDelay)
+            _openAwaits.Remove(place);
+        if (wait.IsForDelay)
             kernel.Waits!.Ends.EndDelay(line, wait.Begin.At);
         End(wait);
     }
 
-    private void End(Wait wait)
+    // Returns -1 if no wait at the line can have ended.
+    private int IndexOfResumed(List<CodeWait> waits)
+    {
+        int newest = waits.FindLastIndex(wait => wait.Task is null || wait.Task.IsCompleted);
+        // A channel serves its oldest wait first, unless this await didn't have to wait at all.
+        bool hasWaitedForChannel = newest >= 0 && waits[newest].Task is null && waits[newest].Segment != Segment;
+        return hasWaitedForChannel ? waits.FindIndex(wait => wait.Task is null) : newest;
+    }
+
+    private void End(CodeWait wait)
     {
         wait.Lasted = Now - wait.Begin.At;
-        wait.For.Turn?.Resumed = Now;
-        if (wait.For.Variant == EventVariant.ForDelay)
+        wait.For.Request?.Resumed = Now;
+        if (wait.IsForDelay)
             wait.ClockRemark = kernel.Current?.Node.Clock.RemarkOnDelay(wait.Begin.At);
-        var place = (wait.Begin.Node, wait.Begin.Source!);
-        var longer = _ended[place] = _ended.GetValueOrDefault(place) ?? [];
-        while (longer.TryPeek(out var earlier) && earlier.Lasted <= wait.Lasted)
-            longer.Pop();
-        longer.Push(wait);
+        _reported.AddEnded(wait);
     }
 
-    /// <summary>Returns the events of the waits that may explain a stall, and those that took the locks for which they wait.</summary>
-    /// <remarks>Of each line, these are the oldest and the newest open wait, and the longest one that has ended.</remarks>
-    /// <param name="since">The time from which progress was due.</param>
-    /// <param name="activities">The activities whose open waits are always needed, like those of a lock's holder.</param>
+    /// <inheritdoc cref="ReportedWaits.Events"/>
     public IEnumerable<TraceEvent> Events(TimeSpan since, IEnumerable<int> activities)
     {
-        const int AlikeMax = 8, Shortest = 50;
-        var all = _open.Where(place => place.Key.Node.IsAlive).SelectMany(place => place.Value)
-            .Concat(_timers.Values.Where(timer => timer.Node.IsAlive).Select(timer => timer.Wait))
-            // A run can end in the instant in which a delay is over, but before its code has gone on.
-            .Where(wait => wait.Task?.IsCompleted != true || wait.For.Variant == EventVariant.ForDelay)
-            .OrderBy(wait => wait.Begin.Id).ToList();
-        var needed = all.Select(wait => wait.For.Holder?.Asked.Activity ?? 0).Concat(activities).ToHashSet();
-        var open = all
-            .GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, Own: needed.Contains(wait.Begin.Activity) ? wait.Begin.Activity : 0))
-            .SelectMany(alike => alike.Take(AlikeMax).Union(alike.TakeLast(1)));
-        var ended = _ended.Values.Select(longer => longer.LastOrDefault(wait => wait.Begin.At + wait.Lasted > since)).OfType<Wait>()
-            .Where(wait => wait.Lasted * Shortest > Now - since);
-        return open.Concat(ended).SelectMany(EventsOf).DistinctBy(happened => happened.Id).OrderBy(happened => happened.Id);
+        var awaits = _openAwaits.Where(place => place.Key.Node.IsAlive).SelectMany(place => place.Value);
+        var timers = _openTimers.Values.Where(timer => timer.Node.IsAlive).Select(timer => timer.Wait);
+        return _reported.Events(awaits.Concat(timers), since, Now, activities);
     }
 
-    private IEnumerable<TraceEvent> EventsOf(Wait wait)
-    {
-        bool hasAlarmAhead = wait is { Lasted: null, Alarm.Event.IsCancelled: false } && wait.Alarm.Due > Now;
-        var holder = wait.Lasted is null ? wait.For.Holder : wait.Holder;
-        if (holder is not null)
-            yield return holder.Asked;
-        yield return wait.Begin with
-        {
-            Text = wait.Lasted is { } time ? $"{time.TotalSeconds:0.###} s for {wait.For.What}" : $"for {wait.For.What}",
-            Variant = wait.For.Variant,
-            Wait = new WaitDetail
-            {
-                What = wait.For.What + wait.ClockRemark,
-                Lasted = wait.Lasted,
-                Timeout = hasAlarmAhead ? wait.Alarm!.Due - wait.Begin.At : null,
-                Event = holder?.Asked.Id ?? wait.For.Sent,
-                Held = holder?.HeldBetween(wait.Begin.At, Now),
-            },
-        };
-    }
-
-    // The method itself waits for something, which says more.
-    private static bool IsAsyncMethod(Task task) =>
+    // The task of an async method has its state machine as a type argument. The framework's own methods have no marks, and don't count.
+    private static bool IsOfAsyncMethod(Task task) =>
         task.GetType().GenericTypeArguments is [_, var machine] && machine.Assembly != typeof(CodeWaits).Assembly
         && machine.Assembly != typeof(INode).Assembly && typeof(IAsyncStateMachine).IsAssignableFrom(machine);
 
     private TraceEvent Reserve(Incarnation node, EventKind kind, string text, SourceLine line) =>
         kernel.Trace.Reserve(TraceEvent.Of(Now, node.Node.Address, kind, text) with { Incarnation = node.Node.Incarnation, Source = line });
-
-    private sealed record Awaited(EventVariant Variant, string What)
-    {
-        public int Sent { get; init; }
-
-        public LockQueue? Queue { get; init; }
-
-        public LockTurn? Turn { get; init; }
-
-        public LockTurn? Holder => Queue?.Holder;
-    }
-
-    private sealed record Wait(Task? Task, Awaited For, int Segment)
-    {
-        public required TraceEvent Begin { get; set; }
-
-        /// <summary>The caller that held the awaited lock when the wait began.</summary>
-        public LockTurn? Holder { get; init; }
-
-        /// <summary>The delay or timeout that the activity had started, and not awaited, when the wait began.</summary>
-        public Alarm? Alarm { get; init; }
-
-        public TimeSpan? Lasted { get; set; }
-
-        public string? ClockRemark { get; set; }
-    }
-
-    private sealed record Alarm(CancelableEvent Event, TimeSpan Due);
 }

@@ -3,11 +3,11 @@ namespace Labs.Simulation;
 /// <summary>Remembers who holds a lock and who waits for it, in a traced run.</summary>
 internal sealed class LockQueue
 {
-    private LockTurn? _first;
-    private LockTurn? _last;
+    private LockRequest? _first;
+    private LockRequest? _last;
 
     /// <summary>The last caller that has got the lock; null if none is known.</summary>
-    public LockTurn? Holder
+    public LockRequest? Holder
     {
         get
         {
@@ -17,11 +17,11 @@ internal sealed class LockQueue
     }
 
     /// <summary>Adds a caller at the end of the queue.</summary>
-    public void Add(LockTurn turn)
+    public void Add(LockRequest request)
     {
-        _last?.Next = turn;
-        _last = turn;
-        _first ??= turn;
+        _last?.Next = request;
+        _last = request;
+        _first ??= request;
         DropEarlierHolders();
     }
 
@@ -35,7 +35,7 @@ internal sealed class LockQueue
 /// <summary>One caller's place in the queue of a lock.</summary>
 /// <param name="entered">The task that completes when the caller gets the lock.</param>
 /// <param name="asked">The event at which the caller asks for the lock.</param>
-internal sealed class LockTurn(Task entered, TraceEvent asked)
+internal sealed class LockRequest(Task entered, TraceEvent asked)
 {
     public TraceEvent Asked => asked;
 
@@ -45,8 +45,8 @@ internal sealed class LockTurn(Task entered, TraceEvent asked)
     /// <summary>The time at which the caller continued after waiting for the lock; null if it has not waited, or still waits.</summary>
     public TimeSpan? Resumed { get; set; }
 
-    /// <summary>The turn of the next caller; null if there is none yet.</summary>
-    public LockTurn? Next { get; set; }
+    /// <summary>The request of the next caller; null if there is none yet.</summary>
+    public LockRequest? Next { get; set; }
 
     /// <summary>Returns for how long the caller has held the lock between two times, during which another caller was waiting.</summary>
     public TimeSpan HeldBetween(TimeSpan begin, TimeSpan end)

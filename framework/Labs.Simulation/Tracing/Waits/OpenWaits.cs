@@ -1,27 +1,31 @@
 namespace Labs.Simulation;
 
 /// <summary>Remembers what the scenario and the nodes' code are waiting for, in a traced run.</summary>
-/// <remarks>Nearly all waits end soon, and would only fill the trace. So a wait becomes an event only if the run fails for lack of
-/// progress. The event is at the moment when the wait began. Likewise, a call of the scenario becomes events only if its result is
-/// wrong.</remarks>
+/// <remarks>
+/// <para>Nearly all waits end soon, and would only fill the trace. So a wait only reserves its event, which <see cref="InsertAtStall"/>
+/// inserts if the run fails for lack of progress.</para>
+/// <para>Just before it fails, the suite gives hints: which wait has run out, which nodes lack something, and which calls are late. For
+/// example, the scenario waits 10 s for a put. The wait runs out, so the trace gets that wait, and the put's open call is marked as late.
+/// Hints about nodes and calls have a time, because they count only for a failure at the same instant.</para>
+/// </remarks>
 internal sealed class OpenWaits(Kernel kernel)
 {
     private const int CallsMax = 100;
     private const int WaitsMax = 1000;
 
-    private readonly Dictionary<Task, (Incarnation Node, TraceEvent Begin)> _calls = [];
-    private readonly Dictionary<string, TraceEvent> _expected = new(StringComparer.Ordinal);
-    private readonly Dictionary<int, Task> _awaited = [];
+    // Each of the scenario's waits is represented by its reserved event.
+    private readonly Dictionary<string, TraceEvent> _lastWaitByText = new(StringComparer.Ordinal);
+    private readonly Dictionary<Exception, TraceEvent> _waitByTimeout = [];
+    private readonly Dictionary<int, Task> _taskByWaitId = [];
 
-    // The node of each operation that the suite shows itself, by the event that began it, until the scenario has made its call.
-    private readonly Dictionary<int, string> _operations = [];
-    private readonly Dictionary<Task, int> _shownCalls = [];
-    private readonly Dictionary<Task, (TraceEvent Call, TraceEvent Return)> _returned = [];
-    private readonly Dictionary<Exception, TraceEvent> _thrown = [];
+    // The wait that has run out, and so ends the run; null while there is none.
     private TraceEvent? _overdue;
-    private bool _areNoted;
-    private (long At, WaitDetail? Detail) _lacking;
-    private (long At, Predicate<Task>? Has) _late;
+    private (long At, WaitDetail? Detail) _lackingHint;
+    private (long At, Predicate<Task>? IsLate) _lateHint;
+    private bool _hasInserted;
+
+    /// <summary>The scenario's calls of nodes.</summary>
+    public ScenarioCalls Calls { get; } = new(kernel);
 
     /// <summary>The waits of the nodes' code.</summary>
     public CodeWaits Code { get; } = new(kernel);
@@ -38,147 +42,100 @@ internal sealed class OpenWaits(Kernel kernel)
     /// <summary>The task of the scenario itself; null until it first waits.</summary>
     public Task? Scenario { get; set; }
 
-    private WaitDetail? Lacking => _lacking.At == kernel.Now ? _lacking.Detail : null;
+    private WaitDetail? LackingNow => _lackingHint.At == kernel.Now ? _lackingHint.Detail : null;
+
+    private Predicate<Task>? LateHintNow => _lateHint.At == kernel.Now ? _lateHint.IsLate : null;
+
+    private Task? OverdueTask => _taskByWaitId.GetValueOrDefault(_overdue?.Id ?? Trace.NoEvent);
 
     /// <summary>Records that the scenario begins to wait for something; null if its wait has ended.</summary>
     public void Expect(string? what)
     {
-        _lacking = default;
+        _lackingHint = default;
         Current = what is null
             ? null
             : kernel.Trace.Reserve(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Expects, what));
         if (Current is not null)
-            _expected[Current.Text] = Current;
+            _lastWaitByText[Current.Text] = Current;
     }
 
     /// <summary>Records the task for which the wait that the scenario has just begun is waiting.</summary>
-    public void Await(Task task) => _awaited[Current!.Id] = task;
+    public void Await(Task task) => _taskByWaitId[Current!.Id] = task;
 
     /// <summary>Records that a failure at this instant is about the calls for which a task waits.</summary>
-    public void NoteLate(Task task) => _late = (kernel.Now, call => Waiters.WaitsFor(task, call));
+    public void NoteLate(Task task) => _lateHint = (kernel.Now, call => Waiters.WaitsFor(task, call));
 
     /// <summary>Records that a failure at this instant is about the operation that an event has begun.</summary>
-    public void NoteLate(int begin) => _late = (kernel.Now, call => _shownCalls.GetValueOrDefault(call) == begin);
+    public void NoteLate(int begin) => _lateHint = (kernel.Now, call => Calls.OperationOf(call) == begin);
 
-    /// <summary>Records that a failure at this instant is about too little progress in the whole run, so each open call is late.</summary>
+    /// <summary>Records that a failure at this instant is about all open calls, unless another hint names some.</summary>
     public void NoteAllLate()
     {
-        if (_late.At != kernel.Now)
-            _late = (kernel.Now, _ => true);
+        if (_lateHint.At != kernel.Now)
+            _lateHint = (kernel.Now, _ => true);
     }
 
     /// <summary>Records that a limit of the run ends it, and not a check. The late calls are those for which the scenario waits.</summary>
     public void NoteStuck()
     {
-        _overdue ??= Current is null ? null : Current with { Wait = Lacking };
-        // A wait for a condition has named its call when it last looked.
-        var named = _late.At >= _overdue?.At.Ticks ? _late.Has : null;
-        var waiter = _awaited.GetValueOrDefault(_overdue?.Id ?? 0) ?? Scenario;
-        _late = (kernel.Now, call => named?.Invoke(call) == true || (waiter is not null && Waiters.WaitsFor(waiter, call)));
+        _overdue ??= CurrentWithLacking();
+        // A wait for a condition has named its call when it last looked, so here any hint since the wait began counts.
+        bool isHintOfWait = _overdue is not null && _lateHint.At >= _overdue.At.Ticks;
+        var isNamed = isHintOfWait ? _lateHint.IsLate : null;
+        var waiter = OverdueTask ?? Scenario;
+        _lateHint = (kernel.Now, call => isNamed?.Invoke(call) == true || (waiter is not null && Waiters.WaitsFor(waiter, call)));
     }
 
     /// <summary>Records which of the scenario's waits has taken too long.</summary>
-    public void TimeOut(string what) => _overdue = _expected.TryGetValue(what, out var wait) ? wait with { Wait = Lacking } : null;
+    public void TimeOut(string what) => _overdue = _lastWaitByText.TryGetValue(what, out var wait) ? WithLacking(wait) : null;
 
     /// <summary>Records the exception of a wait that has taken too long. Several waits can do so at once, but only one ends the
     /// run.</summary>
-    public void TimeOut(TraceEvent wait, Exception error) => _thrown[error] = wait with { Wait = Lacking };
+    public void TimeOut(TraceEvent wait, Exception error) => _waitByTimeout[error] = WithLacking(wait);
 
     /// <summary>Records the exception that ends the run.</summary>
-    public void EndBy(FailureException error) => _overdue = _thrown.GetValueOrDefault(error) ?? _overdue;
+    public void EndBy(FailureException error) => _overdue = _waitByTimeout.GetValueOrDefault(error) ?? _overdue;
 
     /// <summary>Records which nodes lack what the scenario waits for. It counts only if the wait ends at this instant.</summary>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="state">The names of the shown values that they lack; null if these nodes are only the ones that are needed, which
     /// says less.</param>
     public void NoteLacking(IEnumerable<SimulatedNode> nodes, IReadOnlyList<string>? state)
     {
-        if (state is not null || Lacking?.Nodes is not [_, ..])
-            _lacking = (kernel.Now, new() { Nodes = [.. nodes.Select(node => node.Address)], State = state ?? Lacking?.State });
+        bool knowsNodes = LackingNow?.Nodes is [_, ..];
+        if (state is not null || !knowsNodes)
+            _lackingHint = (kernel.Now, new() { Nodes = [.. nodes.Select(node => node.Address)], State = state ?? LackingNow?.State });
     }
 
     /// <summary>Records which node is late at this instant, and the event that has created the demand; 0 if none is known.</summary>
-    public void NoteDemand(SimulatedNode late, int demand) => _lacking = (kernel.Now, new() { Nodes = [late.Address], Event = demand });
-
-    /// <summary>Records that the scenario calls a node, and makes the call the cause of what the node does next.</summary>
-    public void Call(Task returned, Incarnation node)
-    {
-        const string Text = "the scenario calls this node, and never gets a result";
-        kernel.Trace.Activities.Begin();
-        int cause = kernel.Trace.Causes.Current;
-        if (_operations.GetValueOrDefault(cause) == node.Node.Address)
-        {
-            _operations.Remove(cause);
-            _shownCalls[returned] = cause;
-            kernel.Trace.Amend(cause, begin => begin with { Activity = Activities.Current });
-        }
-
-        var call = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Pending, Text);
-        _calls[returned] = (node, kernel.Trace.Reserve(call with { Incarnation = node.Node.Incarnation }));
-        kernel.Trace.UseAsCause(_calls[returned].Begin);
-    }
-
-    /// <summary>Records that an operation begins which the suite shows itself, so that the call which follows needs no events.</summary>
-    public void NoteOperation(int begin, string node) => _operations[begin] = node;
-
-    /// <summary>Records that a call of the scenario ends, and makes that the cause of what follows.</summary>
-    /// <param name="returned">The call's task.</param>
-    /// <param name="hasWaited">Whether it has waited. Otherwise it is already among the causes of what follows.</param>
-    public void Return(Task returned, bool hasWaited)
-    {
-        var now = TimeSpan.FromTicks(kernel.Now);
-        bool isShown = _shownCalls.Remove(returned);
-        if (!_calls.Remove(returned, out var pending) || isShown)
-            return;
-        var call = pending.Begin;
-        var end = kernel.Trace.Reserve(TraceEvent.Of(now, call.Node, EventKind.Returned, "the scenario's call returns"));
-        var begin = TraceEvent.Of(call.At, call.Node, EventKind.Called, "the scenario calls this node") with { Iteration = call.Iteration };
-        begin = begin with { Id = call.Id, Cause = call.Cause, Call = call.Id, Activity = call.Activity };
-        _returned[returned] = (begin, end with { Call = call.Id });
-        if (hasWaited)
-            kernel.Trace.UseAsCause(end);
-    }
-
-    /// <summary>Adds the call whose result the scenario is checking to the trace, if there is one.</summary>
-    public void NoteWrongResult()
-    {
-        var (call, events) = _returned.FirstOrDefault(returned => returned.Value.Return.Id == kernel.Trace.Causes.Current);
-        if (call is not null && events.Return.At.Ticks == kernel.Now)
-            NoteWrongResult(call);
-    }
-
-    /// <summary>Adds a call of the scenario to the trace, if it has returned.</summary>
-    public void NoteWrongResult(Task call)
-    {
-        if (_returned.Remove(call, out var wrong))
-            kernel.Trace.Insert([wrong.Call, wrong.Return]);
-    }
+    public void NoteDemand(SimulatedNode late, int demand) =>
+        _lackingHint = (kernel.Now, new() { Nodes = [late.Address], Event = demand });
 
     /// <summary>Adds the scenario's wait to the trace, with its calls that have not returned, and the waits of the nodes' code.</summary>
     /// <remarks>Only the first call does so. A final check may fail for lack of progress, too, but the run keeps its first end.</remarks>
-    public void Note()
+    public void InsertAtStall()
     {
-        if (_areNoted)
+        if (_hasInserted)
             return;
-        _areNoted = true;
-        var late = _late.At == kernel.Now ? _late.Has : null;
-        // A check that names its operation has nothing to do with what the scenario is waiting for.
-        var expected = _overdue ?? (Current is null || late is not null ? null : Current with { Wait = Lacking });
-        // A wait that has not run out makes no call late.
-        if (late is null && _awaited.TryGetValue(_overdue?.Id ?? 0, out var awaited))
-            late = call => Waiters.WaitsFor(awaited, call);
-        TraceEvent[] calls = [.. OpenCalls(late).Take(CallsMax)];
-        var waits = Code.Events(expected?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));
-        kernel.Trace.Insert([.. calls, .. waits.Take(WaitsMax), .. Ends.Events(), .. expected is null ? [] : new[] { expected }]);
+        _hasInserted = true;
+        var failedWait = FailedWait();
+        TraceEvent[] calls = [.. Calls.PendingEvents(IsLate).Take(CallsMax)];
+        var codeWaits = Code.Events(since: failedWait?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));
+        TraceEvent[] scenarioWaits = failedWait is null ? [] : [failedWait];
+        kernel.Trace.Insert([.. calls, .. codeWaits.Take(WaitsMax), .. Ends.Events(), .. scenarioWaits]);
     }
 
-    // Lists the calls that the failure is about, and then the others.
-    private IEnumerable<TraceEvent> OpenCalls(Predicate<Task>? isLate)
+    // The wait that has run out, or else the current one. But a check that names its late calls has nothing to do with the current wait.
+    private TraceEvent? FailedWait() => _overdue ?? (LateHintNow is null ? CurrentWithLacking() : null);
+
+    // A hint decides. Without one, the late calls are those for which the overdue wait is waiting.
+    private bool IsLate(Task call)
     {
-        var open = _calls.Where(call => call.Value.Node.IsAlive).Select(call => Marked(call.Key, call.Value.Begin));
-        return open.OrderBy(call => call.Variant != EventVariant.Awaited).ThenBy(call => call.Id);
-
-        TraceEvent Marked(Task call, TraceEvent begin) =>
-            isLate?.Invoke(call) == true ? begin with { Variant = EventVariant.Awaited } : begin;
+        if (LateHintNow is { } isLate)
+            return isLate(call);
+        return OverdueTask is { } awaited && Waiters.WaitsFor(awaited, call);
     }
+
+    private TraceEvent? CurrentWithLacking() => Current is null ? null : WithLacking(Current);
+
+    private TraceEvent WithLacking(TraceEvent wait) => wait with { Wait = LackingNow };
 }
