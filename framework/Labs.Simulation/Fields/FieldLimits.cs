@@ -32,14 +32,14 @@ internal static class FieldLimits
 
     /// <summary>The values that are looked at in one run, whether they have changed or not.</summary>
     /// <remarks>Exceeding it has the same effect as exceeding <see cref="Changes"/>.</remarks>
-    public const long Reads = 30_000_000;
+    public const long Cost = 30_000_000;
 
     /// <summary>The characters or bytes that count as one value when they are formatted.</summary>
-    public const int CharactersPerRead = 8;
+    public const int CharactersPerCost = 8;
 
     /// <summary>The values that the smallest reading counts as, because each reading has a fixed cost. So a server that polls, or an
     /// endless loop of calls, reaches that limit before the replay reaches its time limit.</summary>
-    public const int ReadsOfStepMin = 200;
+    public const int CostOfStepMin = 200;
 
     /// <summary>The reads and writes by the submission's code in one step. Later ones are not recorded.</summary>
     public const int UsesOfStep = 4_000;

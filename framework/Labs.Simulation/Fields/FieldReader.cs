@@ -4,11 +4,18 @@ using System.Text;
 namespace Labs.Simulation;
 
 /// <summary>Describes all that can be reached from the main objects of an incarnation.</summary>
-/// <remarks>It runs no code of the submission: no getter, <c>ToString</c>, <c>Equals</c>, comparer or enumerator.</remarks>
+/// <remarks>
+/// <para>The result is a tree, such as <c>Server</c> with the part <c>_log</c>, which has the parts <c>[0]</c> and <c>[1]</c>. The reader
+/// runs no code of the submission: no getter, <c>ToString</c>, <c>Equals</c>, comparer or enumerator.</para>
+/// <para>If a value is unchanged, return its previous <see cref="FieldValue"/> itself, because comparisons skip what is the same object.
+/// Each kind of value has its own test for that: a frozen object is the same object, a scalar is equal, a buffer has the same bytes, a leaf
+/// has the same text, and a composite has the same parts.</para>
+/// </remarks>
 internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, ClockReadings clock)
 {
     private const string GapName = "[...]";
 
+    // The objects from the main object down to the one that is being read.
     private readonly HashSet<object> _ancestors = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<object> _searchedWrappers = new(ReferenceEqualityComparer.Instance);
 
@@ -16,15 +23,18 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     private readonly Dictionary<object, string> _itemNames = [];
     private int _valuesLeft;
 
-    /// <summary>The work of the last reading on long texts and long collections, for <see cref="FieldLimits.Reads"/>.</summary>
-    public long ExtraReads { get; private set; }
+    /// <summary>The work of the last reading on long texts and long collections, for <see cref="FieldLimits.Cost"/>.</summary>
+    public long ExtraCost { get; private set; }
+
+    private int Depth => _ancestors.Count;
 
     /// <summary>Returns a value whose parts are the main objects. It is the previous reading if nothing has changed.</summary>
     public FieldValue ReadAll(FieldValue? before)
     {
         objects.BeginReading();
-        ExtraReads = 0;
+        ExtraCost = 0;
         var parts = new PartList(before);
+        // The list can grow during this loop, because the fields of one main object lead to others.
         for (int i = 0; i < objects.All.Count; i++)
         {
             object main = objects.All[i];
@@ -60,7 +70,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         bool isSameBuffer = place.Before?.Bytes is not null && buffer.Equals(place.Before.Source);
         if (isSameBuffer && bytes.SequenceEqual(place.Before!.Bytes))
             return place.Before;
-        ExtraReads += bytes.Length / FieldLimits.CharactersPerRead;
+        ExtraCost += bytes.Length / FieldLimits.CharactersPerCost;
         return new FieldValue(place.Name, FieldText.OfBytes(bytes), []) { Source = buffer, IsFrozen = true, Bytes = bytes.ToArray() };
     }
 
@@ -94,7 +104,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
     private FieldValue ReadBuilder(Place place, StringBuilder builder)
     {
-        ExtraReads += builder.Length / FieldLimits.CharactersPerRead;
+        ExtraCost += builder.Length / FieldLimits.CharactersPerCost;
         return Leaf(place, FieldText.Quote(builder.ToString()));
     }
 
@@ -103,7 +113,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         if (place.Before is { } before && value.Equals(before.Source))
             return before;
         if (value is string text)
-            ExtraReads += text.Length / FieldLimits.CharactersPerRead;
+            ExtraCost += text.Length / FieldLimits.CharactersPerCost;
         string? time = clock.Describe(value);
         return new FieldValue(place.Name, time ?? FieldText.OfScalar(value), [])
         {
@@ -117,7 +127,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     {
         if (_ancestors.Contains(value))
             return Leaf(place, $"(the {layout.Name} that contains it)");
-        if (_ancestors.Count >= FieldLimits.Depth)
+        if (Depth >= FieldLimits.Depth)
             return Leaf(place, "(too deep, left out)", isCut: true);
         if (_valuesLeft <= 0)
             return Leaf(place, "(too many values, left out)", isCut: true);
@@ -129,7 +139,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         if (layout.Collection is { } collection)
         {
             var items = collection.Read(value);
-            ExtraReads += items.Skipped;
+            ExtraCost += items.Skipped;
             AddItems(parts, place, items, collection.Kind);
             text = FieldText.Items(items.Count);
         }
@@ -172,7 +182,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     // Only the fields of a main object lead to others. Deeper down, a contract's interface is that of a value, such as a command.
     private void FindMainObjects(object? value)
     {
-        if (value is null || _ancestors.Count > 1)
+        if (value is null || Depth > 1)
             return;
         var layout = layouts.Of(value);
         if (layout.ImplementsContract)

@@ -6,9 +6,9 @@ namespace Labs.Simulation;
 /// <param name="parts">Its fields or items, which have different names.</param>
 internal sealed class FieldValue(string name, string text, FieldValue[] parts)
 {
-    private const int BytesPerRead = 1024;
+    private const int BytesPerCost = 1024;
 
-    private readonly long _readsOfParts = parts.Sum(part => part.Reads);
+    private readonly long _costOfParts = parts.Sum(part => part.Cost);
     private Dictionary<string, FieldValue>? _partsByName;
 
     public string Name => name;
@@ -20,8 +20,8 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     /// <summary>The number of values in this one, including itself.</summary>
     public int Size { get; } = 1 + parts.Sum(part => part.Size);
 
-    /// <summary>The work of reading this value again, for <see cref="FieldLimits.Reads"/>.</summary>
-    public long Reads => 1 + _readsOfParts + ((Bytes?.Length ?? 0) / BytesPerRead);
+    /// <summary>The work of reading this value again, for <see cref="FieldLimits.Cost"/>.</summary>
+    public long Cost => 1 + _costOfParts + ((Bytes?.Length ?? 0) / BytesPerCost);
 
     /// <summary>The object that was read.</summary>
     public object? Source { get; init; }

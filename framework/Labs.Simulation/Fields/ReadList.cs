@@ -3,7 +3,6 @@ namespace Labs.Simulation;
 /// <summary>Decides which reads of one step depend on what earlier steps have left behind.</summary>
 /// <remarks>For <c>_next[2]</c>, code reads the field, and then the item. Only the item counts, because the step doesn't depend on the
 /// other items. If no such use follows, as in a query, the step depends on the field's whole value.</remarks>
-/// <param name="paths">The paths.</param>
 /// <param name="changed">The paths that the step has changed, and those that contain them.</param>
 internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
 {

@@ -8,7 +8,6 @@ internal sealed class ReadLog
 
     /// <summary>Adds the reads of a step.</summary>
     /// <param name="node">The node's address.</param>
-    /// <param name="at">The virtual time.</param>
     /// <param name="afterStep">The index of the last step before this one.</param>
     /// <param name="reads">The reads, in order.</param>
     public void Add(string node, TimeSpan at, int afterStep, List<PathRead> reads)

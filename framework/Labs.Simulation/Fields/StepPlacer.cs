@@ -1,11 +1,15 @@
 namespace Labs.Simulation;
 
 /// <summary>Finds the event of each step, once the events have their final numbers.</summary>
-/// <param name="events">The run's events.</param>
+/// <remarks>A step is what a node's code has changed in its fields in one go. It belongs to the event that started that code: for example,
+/// a new term belongs to the arrival of the request whose handler has set it. A step without such an event is placed at the next event of
+/// the run. A <see cref="RecordedStep"/> has the numbers from during the run; all other numbers here are final.</remarks>
 /// <param name="finalNumbers">The final number for each number that an event had during the run.</param>
 internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDictionary<int, int> finalNumbers)
 {
-    private readonly Dictionary<string, int> _lastEvents = [];
+    private readonly Dictionary<string, int> _lastEventOfNode = [];
+
+    // The index of the first event that is not earlier than the step. It only moves forward, because the steps come in order.
     private int _firstNotEarlier;
 
     /// <summary>Gives a step its event and its line. Call it for all steps in order.</summary>
@@ -16,27 +20,35 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
             return step with { Event = events[^1].Id };
 
         var sinceInput = EventsSinceInput(recorded);
-        var first = sinceInput.FirstOrDefault();
-        bool isEntryOfLog = first?.Event == EventKind.Call && step is { Applied: > 0, Method: not null };
-        // The end of a call or of a client's operation only queues the code, which runs in a later turn.
-        bool isCalledByFirst = !step.IsStart && (IsInput(first) || isEntryOfLog);
-        var own = isCalledByFirst ? first : FindAtNode(recorded.Cause, step) ?? first;
+        var startingEvent = StartingEvent(recorded, sinceInput.FirstOrDefault());
 
         // A node's steps must keep their order, even if their causes came in another one.
-        int number = Math.Max(own?.Id ?? NextEvent(recorded), _lastEvents.GetValueOrDefault(step.Node));
-        _lastEvents[step.Node] = number;
+        int number = Math.Max(startingEvent?.Id ?? FinalNumberAfter(recorded), _lastEventOfNode.GetValueOrDefault(step.Node));
+        _lastEventOfNode[step.Node] = number;
         return step with
         {
             Event = number,
-            IsOfEvent = own?.Id == number,
+            IsOfEvent = startingEvent?.Id == number,
             Source = step.Source ?? LineAmong(sinceInput),
         };
+    }
+
+    // In this order: the first event if it has called the code, the cause of the turn, or whatever the node has done first.
+    private TraceEvent? StartingEvent(RecordedStep recorded, TraceEvent? first)
+    {
+        var step = recorded.Step;
+        bool isEntryOfLog = first?.Event == EventKind.Call && step is { Applied: > 0, Method: not null };
+        bool isCalledByFirst = !step.IsStart && (IsInput(first) || isEntryOfLog);
+        if (isCalledByFirst)
+            return first;
+        // The end of a call or of a client's operation only queues the code, which runs in a later turn.
+        return FindAtNode(recorded.Cause, step) ?? first;
     }
 
     // One small method usually makes all saves, and a wait for a lock comes before the work, so their own lines say little.
     private static SourceLine? LineAmong(List<TraceEvent> happened)
     {
-        var first = happened.Find(one => one.Source is not null && one.Event != EventKind.Waits);
+        var first = happened.Find(candidate => candidate.Source is not null && candidate.Event != EventKind.Waits);
         return first?.Event == EventKind.Save ? first.Caller ?? first.Source : first?.Source;
     }
 
@@ -59,13 +71,17 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
         return found;
     }
 
+    // Returns null if the event was dropped, or is of another node or instant than the step.
     private TraceEvent? FindAtNode(int numberInRun, FieldStep step)
     {
-        var happened = events.ElementAtOrDefault(finalNumbers.GetValueOrDefault(numberInRun) - events[0].Id);
+        int finalNumber = finalNumbers.GetValueOrDefault(numberInRun);
+        if (finalNumber == Trace.NoEvent)
+            return null;
+        var happened = events.ElementAtOrDefault(finalNumber - events[0].Id);
         return happened?.Node == step.Node && happened.At == step.At ? happened : null;
     }
 
-    private int NextEvent(RecordedStep recorded)
+    private int FinalNumberAfter(RecordedStep recorded)
     {
         while (_firstNotEarlier < events.Count - 1 && events[_firstNotEarlier].At < recorded.Step.At)
             _firstNotEarlier++;

@@ -37,7 +37,6 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
     public bool IsReadOnly { get; private init; }
 
     /// <summary>Finds the layout of a type.</summary>
-    /// <param name="type">The type.</param>
     /// <param name="own">The student's assemblies.</param>
     public static TypeLayout Of(Type type, IReadOnlyList<Assembly> own)
     {
@@ -62,8 +61,6 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     public static bool IsOfBaseLibrary(Type type) => type.Assembly.FullName!.StartsWith("System.", StringComparison.Ordinal);
 
-    private static bool IsOfContract(Type type) => type.Assembly.GetName().Name!.EndsWith(".Api", StringComparison.Ordinal);
-
     private static Type DefinitionOf(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     private static bool IsTuple(Type type) =>
@@ -71,7 +68,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     // Whether a student may see the fields that a type declares.
     private static bool IsOpen(Type type, IReadOnlyList<Assembly> own) =>
-        own.Contains(type.Assembly) || IsOfContract(type) || IsTuple(type) || IsSingleItemList(type);
+        own.Contains(type.Assembly) || ValueText.IsOfContract(type) || IsTuple(type) || IsSingleItemList(type);
 
     // The compiler makes this class for a collection expression with one item, and the next ones for longer ones.
     private static bool IsSingleItemList(Type type) => type.Name.StartsWith("<>z__ReadOnlySingle", StringComparison.Ordinal);
@@ -120,7 +117,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             Fields = [.. fields],
             Collection = collection,
             IsOwn = isOwn,
-            ImplementsContract = isOwn && type.IsClass && type.GetInterfaces().Any(IsOfContract),
+            ImplementsContract = isOwn && type.IsClass && type.GetInterfaces().Any(ValueText.IsOfContract),
             IsReadOnly = collection is null && fields.TrueForAll(field => field.IsReadOnly),
         };
     }
