@@ -4,7 +4,7 @@ namespace Labs.Simulation;
 
 /// <summary>Collects the result of a finished run from the parts of the simulator.</summary>
 /// <remarks>This class decides nothing: the <see cref="RunJudge"/> has already decided how the run has ended. The members that only
-/// reports need are empty unless the run was <i>traced</i>, which means that it has recorded what happened.</remarks>
+/// reports need are empty unless the run was traced.</remarks>
 internal static class RunSummary
 {
     /// <summary>Returns the result, or throws if the lab's own code has thrown an exception.</summary>

@@ -3,6 +3,8 @@ using System.Reflection;
 namespace Labs.Simulation;
 
 /// <summary>The options of a run: its seed, its limits, and whether it is traced.</summary>
+/// <remarks>Two of the limits count <i>steps</i> of the student's code. A <i>plan's step</i> is something else: one random action of a
+/// search, such as a crash. The options about plans and the host are only carried here, for the searches in Labs.Testing.</remarks>
 public sealed record WorldOptions
 {
     /// <summary>The seed, which decides everything random in the run.</summary>
@@ -58,19 +60,21 @@ public sealed record WorldOptions
     /// <summary>The ids of the rules that only give advice. A run that breaks one may still have a failure that counts.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];
 
-    /// <summary>The number of events after which the submission counts as slow; null to decide that by its steps.</summary>
+    /// <summary>The <see cref="WorkLimits.LoadCutoff"/> of an earlier run, after which a large trial stops growing; null to decide that by
+    /// the submission's steps.</summary>
     internal long? LoadCutoff { get; init; }
 
     /// <summary>Whether the host will soon end the run for its time or its memory; null if it never does.</summary>
     internal Func<bool>? IsNearHostLimit { get; init; }
 
-    /// <summary>Whether the steps of a plan ignore the limits that keep drawn trials cheap.</summary>
+    /// <summary>Whether a plan's steps do all that they say, and ignore the limits that keep random trials cheap.</summary>
     internal bool IsFullSize { get; init; }
 
-    /// <summary>Whether a search checks that each step that it draws can be read from a saved plan.</summary>
+    /// <summary>Whether a search checks that each of its plan's steps could be read back from a file.</summary>
     internal bool ChecksSteps { get; init; }
 
     /// <summary>The number by which the limits that find endless loops are divided.</summary>
+    /// <remarks>The first try of a traced run sets it, because tracing an endless loop up to the real limits is very slow.</remarks>
     internal int LoopLimitDivisor { get; init; } = 1;
 
     /// <summary>Ends the run after its current event, as undecided.</summary>

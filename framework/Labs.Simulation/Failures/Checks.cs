@@ -3,7 +3,6 @@ namespace Labs.Simulation;
 /// <summary>Runs the suite's code that looks at a node after each of its turns.</summary>
 /// <remarks>An <i>invariant</i> can fail the run. A <i>probe</i> is an optional interface through which a student's server shows its state.
 /// Code that reads probes only looks for the cause of a failure, or for values to show, and must never change the verdict.</remarks>
-/// <param name="kernel">The kernel.</param>
 /// <param name="isProbed">Whether this run looks for wrong states in the probes. Most runs don't, because that takes time.</param>
 internal sealed class Checks(Kernel kernel, bool isProbed)
 {

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The kind of a failure.</summary>
-/// <remarks>The host of the trial detects the last three, not the simulation.</remarks>
+/// <remarks>The host of the trial detects the last four, not the simulation.</remarks>
 public enum FailureKind
 {
     /// <summary>Something happened that must never happen.</summary>

@@ -29,7 +29,6 @@ internal sealed class NodeExceptions(Incarnation owner)
     private string Address => owner.Node.Address;
 
     /// <summary>Ends the run because of an exception that the node's code didn't catch, unless the node has crashed.</summary>
-    /// <param name="error">The exception.</param>
     /// <param name="from">The code that it came from, for the reason: 'its constructor', 'an activity', and so on.</param>
     public void Report(Exception error, string from)
     {

@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>The kind of an effect, which is an action that other nodes can see or that survives a crash.</summary>
+/// <summary>The kind of an effect, which is a node's action that the simulator sees, such as a send or a save.</summary>
 /// <remarks>A planned crash happens just before or after an effect.</remarks>
 public enum EffectKind
 {

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>Limits how much the nodes of a run may log, so that a talkative submission can't make a run slow or huge.</summary>
-/// <remarks>Only a <i>traced</i> run, which records what happens for a report, formats and keeps log lines. But a traced and an untraced
+/// <remarks>Only a traced run formats and keeps log lines. But a traced and an untraced
 /// run must have the same result. The limit on lines can affect the result, because excess lines count towards the limit of
 /// endless loops. So lines are counted in both. Characters are known only in a traced run, so their limit must only hide lines.</remarks>
 internal sealed class LogLimits(Kernel kernel)

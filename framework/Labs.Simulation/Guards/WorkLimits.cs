@@ -1,14 +1,18 @@
 namespace Labs.Simulation;
 
 /// <summary>Counts the events and steps of a run, and finds code that never lets it end.</summary>
+/// <remarks>A step is a call or a round of a loop in the submission. <see cref="StepBudget"/> counts them down within one instant, and this
+/// class adds up the instants. The total has two uses. Above <see cref="WorldOptions.StepLimit"/>, the run is stopped. Above
+/// <see cref="SlowSteps"/>, the run goes on, but has reached its <see cref="LoadCutoff"/>.</remarks>
 internal sealed class WorkLimits(WorldOptions options)
 {
     // The steps are sampled whenever the number of events has grown by this fraction.
     private const int SampleFraction = 8;
 
+    // KernelThread grants the first instant its steps by the same formula.
     private long _stepsPerInstant = options.StepLimitPerInstant / options.LoopLimitDivisor;
     private long _steps;
-    private long _nextSample;
+    private long _eventsAtNextSample;
 
     /// <summary>The submission's steps before this instant.</summary>
     public long Steps => _steps;
@@ -22,17 +26,24 @@ internal sealed class WorkLimits(WorldOptions options)
     public long SlowSteps { get; set; } = long.MaxValue;
 
     /// <summary>The number of events after which the submission counted as slow; null if it doesn't.</summary>
+    /// <remarks>From then on, a large trial stops growing, so that it stays cheap.</remarks>
     public long? LoadCutoff { get; private set; }
 
     /// <summary>Begins an instant of virtual time, which has a new budget of steps.</summary>
     public void BeginInstant(Kernel kernel)
     {
-        _steps += _stepsPerInstant - StepBudget.Left;
+        long stepsOfLastInstant = _stepsPerInstant - StepBudget.Left;
+        _steps += stepsOfLastInstant;
         StepBudget.Grant(kernel, _stepsPerInstant);
-        if (kernel.Events < _nextSample)
-            return;
-        _nextSample = kernel.Events + 1 + (kernel.Events / SampleFraction);
+        if (kernel.Events >= _eventsAtNextSample)
+            Sample(kernel);
+    }
+
+    private void Sample(Kernel kernel)
+    {
+        _eventsAtNextSample = kernel.Events + 1 + (kernel.Events / SampleFraction);
         SampledSteps = _steps;
+        // A repeated run is given the cutoff of the first one, because it may count other steps.
         bool isSlow = options.LoadCutoff is { } given ? kernel.Events >= given : _steps > SlowSteps;
         if (isSlow)
             LoadCutoff ??= kernel.Events;
@@ -41,7 +52,9 @@ internal sealed class WorkLimits(WorldOptions options)
     /// <summary>Gives this instant and all later ones a multiple of their steps.</summary>
     public void MultiplySteps(int factor)
     {
-        StepBudget.Charge(_stepsPerInstant - (factor * _stepsPerInstant));
+        long extraSteps = (factor - 1) * _stepsPerInstant;
+        // A negative charge adds to the steps that are left, and keeps the count of those that were taken.
+        StepBudget.Charge(-extraSteps);
         _stepsPerInstant *= factor;
     }
 

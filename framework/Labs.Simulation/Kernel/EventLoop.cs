@@ -3,11 +3,11 @@ namespace Labs.Simulation;
 /// <summary>The event loop of a run: it takes the next event, moves virtual time to it, runs it, and checks the outcome.</summary>
 /// <remarks>
 /// <para>An <i>event</i> (<see cref="Work"/>) is a callback that is due at a virtual time, such as a timer, or the code after an await. Its
-/// <i>owner</i> is the <see cref="Incarnation"/> for which it runs: one life of a node, from its start to its crash. The execution of an
-/// event is a <i>turn</i>. Turns run one at a time and take no virtual time. Of simultaneous events, the one with the lowest priority
-/// number runs first. If the numbers are equal, the event that was queued first wins.</para>
-/// <para>The loop tells the kernel's limits and recorders about each turn. The recorders behind <c>?.</c> exist only in a <i>traced</i>
-/// run, which records what happens, for a report.</para>
+/// <i>owner</i> is the <see cref="Incarnation"/> for which it runs. The execution of an event is a <i>turn</i>. Turns run one at a time and
+/// take no virtual time. Of simultaneous events, the one with the lowest priority number runs first. If the numbers are equal, the event
+/// that was queued first wins.</para>
+/// <para>The loop tells the kernel's limits and recorders about each turn. The recorders behind <c>?.</c> exist only in a traced
+/// run.</para>
 /// <para>A seed must always give the same turns, traced or not. So a change must keep the order of events, and nothing that a recorder
 /// does may affect them.</para>
 /// </remarks>
@@ -70,7 +70,6 @@ internal sealed class EventLoop(Kernel kernel)
 
     /// <summary>Runs a callback for its owner, within the current turn. An exception that escapes from it is the owner's failure.</summary>
     /// <param name="owner">The owner; null for the simulator's own callbacks, such as the arrival of a message.</param>
-    /// <param name="run">The callback.</param>
     /// <param name="state">The callback's argument.</param>
     /// <param name="runsNodeCode">Whether it runs the owner's code, instead of only completing a task that this code awaits.</param>
     public void Execute(Incarnation? owner, SendOrPostCallback run, object? state, bool runsNodeCode)

@@ -90,7 +90,7 @@ public sealed partial class Network
     }
 
     /// <summary>Sets the delay of a link in one direction, which replaces the profile's delay.</summary>
-    /// <remarks>Delays are uniform over the range.</remarks>
+    /// <remarks>The run's <see cref="Timing"/> distributes the delays over the range.</remarks>
     public void SetLatency(SimulatedNode source, SimulatedNode target, TimeSpan least, TimeSpan most)
     {
         ArgumentNullException.ThrowIfNull(source);

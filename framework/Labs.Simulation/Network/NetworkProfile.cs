@@ -2,9 +2,10 @@ namespace Labs.Simulation;
 
 /// <summary>The delays and losses of a network.</summary>
 /// <remarks>
-/// Times are uniform over their ranges, and probabilities are in thousandths. The figures of <see cref="Labrpc"/> and
-/// <see cref="LabrpcUnreliable"/> are those of labrpc, the network of MIT's 6.5840, with one difference: there the delay of a reliable
-/// message depends on the machine's scheduler; here it is small and uniform. A cut link stops only messages that are sent after the cut.
+/// The run's <see cref="Timing"/> distributes delays over their ranges. Probabilities are in thousandths. The figures of
+/// <see cref="Labrpc"/> and <see cref="LabrpcUnreliable"/> are those of labrpc, the network of MIT's 6.5840, with one difference: there the
+/// delay of a reliable message depends on the machine's scheduler; here it is small. A cut link stops only messages that are sent after the
+/// cut.
 /// </remarks>
 public sealed record NetworkProfile
 {

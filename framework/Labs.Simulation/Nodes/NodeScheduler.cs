@@ -2,7 +2,7 @@ namespace Labs.Simulation;
 
 /// <summary>Puts the events of one node into the kernel's queue: its timers and delays, and the code after each await.</summary>
 /// <remarks>
-/// <para>The events belong to an <see cref="Incarnation"/>, which is one life of the node. After a crash, the kernel skips its queued
+/// <para>The events belong to an <see cref="Incarnation"/>. After a crash, the kernel skips its queued
 /// events, and this class queues no new ones, so the crashed code never continues.</para>
 /// <para>Each queued event draws a priority, which orders it among the events of the same virtual time. The draws are numbered. So one
 /// event more or less changes all later priorities of the node, and old seeds would then no longer give their runs.</para>
@@ -29,7 +29,6 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
 
     /// <summary>Queues an event for a virtual time.</summary>
     /// <param name="time">The time, in ticks.</param>
-    /// <param name="alarm">The event.</param>
     /// <param name="runsNodeCode">Whether it runs the node's code, as a timer's callback does, instead of only completing a task.</param>
     public void Schedule(long time, CancelableEvent alarm, bool runsNodeCode = false)
     {

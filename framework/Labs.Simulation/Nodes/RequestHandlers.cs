@@ -4,7 +4,7 @@ using Labs.Wire;
 namespace Labs.Simulation;
 
 /// <summary>The server's side of remote calls: it hands each request to the student's handler, and sends the handler's reply.</summary>
-/// <remarks>The handlers belong to an <see cref="Incarnation"/>, which is one life of a node, so a restarted server registers them anew.
+/// <remarks>The handlers belong to an <see cref="Incarnation"/>, so a restarted server registers them anew.
 /// Unless the run fails, each request that reaches a handler stays open until it is answered or the node crashes. A change must keep that,
 /// because a caller learns of the crash only through its open request.</remarks>
 internal sealed class RequestHandlers(Incarnation owner)

@@ -47,7 +47,7 @@ public static class StudentFrames
         return string.Join('\n', lines);
     }
 
-    /// <summary>Whether a stack frame belongs to the submission.</summary>
+    /// <summary>Whether a stack frame belongs to the submission or to a suite, and so neither to .NET nor to the framework.</summary>
     internal static bool Has(StackFrame frame) =>
         frame.GetMethod()?.Module.Assembly.FullName?.Split(',', 2)[0] is { } assembly
         && !assembly.StartsWith("System.", StringComparison.Ordinal)

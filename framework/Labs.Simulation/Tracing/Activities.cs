@@ -2,7 +2,7 @@ namespace Labs.Simulation;
 
 /// <summary>Numbers the <i>activities</i> of a run. An activity is one chain of awaits, such as the handling of a request.</summary>
 /// <remarks>To explain a timeout, a report must find the code that is stuck. An event's cause doesn't show that, because one event can wake
-/// many background tasks. So each recorded event also gets the number of its activity. Only a <i>traced</i> run, which records events, has
+/// many background tasks. So each recorded event also gets the number of its activity. Only a traced run has
 /// these numbers, so they must never affect the run.</remarks>
 internal sealed class Activities(bool isTraced)
 {

@@ -3,7 +3,7 @@ namespace Labs.Simulation;
 /// <summary>Records when a scenario's faults begin and end, such as cut links and pauses.</summary>
 /// <remarks>
 /// <para>Every run has a hash of what happened, which shows whether two runs were the same. Each call of <see cref="Record"/> adds the
-/// fault's node to it. Only a <i>traced</i> run, which is made for a report, also records an event that describes the fault.</para>
+/// fault's node to it. Only a traced run also records an event that describes the fault.</para>
 /// <para>Old seeds must keep their hashes. So a new kind of fault may call <see cref="Record"/>, but an existing one must keep its calls.
 /// Descriptions can change freely. Call it after the fault has taken effect, because it looks at the links.</para>
 /// </remarks>

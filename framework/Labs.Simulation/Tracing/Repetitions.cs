@@ -1,12 +1,20 @@
 namespace Labs.Simulation;
 
 /// <summary>Finds the events that a full trace misses least: those of a run that has long been sending the same messages.</summary>
-/// <remarks>Such a run is stuck, and the reason is before the repetitions.</remarks>
+/// <remarks>Such a run is stuck, and the reason is before the repetitions. For example, a leader sends the same rejected entries
+/// 50,000 times. The first and the last of those calls stay, and the ones between them are removed.</remarks>
 internal static class Repetitions
 {
     private const int EventsOfSample = 2000;
     private const int RequestsOfFloodMin = 20;
     private const int RequestsPerSecondMax = 200;
+
+    // A twentieth of the list is kept at each end of the repetitions, and a removal must free at least a quarter of the list.
+    private const int MarginDivisor = 20;
+    private const int RemovedMinDivisor = 4;
+
+    // Messages count as repetitions if at most one in so many is new.
+    private const int MessagesPerNewOne = 100;
 
     /// <summary>Whether the last events show a node that repeats one request far more often than any heartbeat.</summary>
     public static bool AreAtEndOf(List<TraceEvent> events)
@@ -18,41 +26,56 @@ internal static class Repetitions
     }
 
     /// <summary>Removes the repetitions at the end of a list of events, except their first and last rounds.</summary>
-    /// <param name="events">The events.</param>
     /// <returns>The place of the gap, and the number of removed events; 0 if there are too few repetitions to make room.</returns>
     public static (int Index, int Count) RemoveFrom(List<TraceEvent> events)
     {
-        int margin = Math.Max(1, events.Count / 20);
+        int margin = Math.Max(1, events.Count / MarginDivisor);
         var (first, end) = (StartOfRepetitions(events) + margin, events.Count - margin);
-        // An earlier gap has a later number than its neighbours.
+        // The range is compared by numbers below. The note of an earlier gap can't begin it, since it has a later number than its
+        // neighbours.
         while (first < end && events[first].Variant == EventVariant.Gap)
             first++;
         if (first >= end)
             return (0, 0);
         var (firstId, endId) = (events[first].Id, events[end].Id);
-        return events.Count(IsRepetition) < events.Count / 4 ? (0, 0) : (first, events.RemoveAll(IsRepetition));
+        if (events.Count(IsRepetition) < events.Count / RemovedMinDivisor)
+            return (0, 0);
+        int removed = events.RemoveAll(IsRepetition);
+        return (first, removed);
 
-        // A call is removed as a whole, so that none seems to lack its reply.
-        bool IsRepetition(TraceEvent happened) => happened.State is null && (happened.Peer is not null
-            ? happened.Call >= firstId && happened.Call < endId
-            : happened.Event is EventKind.Save or EventKind.Log or EventKind.Call or EventKind.Enter or EventKind.Exit
-                && happened.Id >= firstId && happened.Id < endId);
+        bool IsInRange(int number) => number >= firstId && number < endId;
+
+        bool IsRepetition(TraceEvent happened)
+        {
+            bool changesState = happened.State is not null;
+            if (changesState)
+                return false;
+            // A message goes by the number of its request. So a call is removed as a whole, and none seems to lack its reply.
+            bool isMessage = happened.Peer is not null;
+            return isMessage ? IsInRange(happened.Call) : IsRoutine(happened.Event) && IsInRange(happened.Id);
+        }
     }
 
-    // Returns the earliest place after which at most one message in a hundred is new.
+    private static bool IsRoutine(EventKind kind) =>
+        kind is EventKind.Save or EventKind.Log or EventKind.Call or EventKind.Enter or EventKind.Exit;
+
+    // Returns the earliest index from which on the messages count as repetitions; the length of the list if there is none.
     private static int StartOfRepetitions(List<TraceEvent> events)
     {
         var known = new HashSet<(string, string?, ulong)>();
-        (int Index, bool IsNew)[] messages =
-        [
-            .. events.Index().Where(one => one.Item.Event is EventKind.Send or EventKind.Reply)
-                .Select(one => (one.Index, known.Add((one.Item.Node, one.Item.Peer, one.Item.Content)))),
-        ];
-        var (start, news) = (events.Count, 0);
-        for (int i = messages.Length - 1; i >= 0; i--)
+        List<(int Index, bool IsNew)> messages = [];
+        foreach (var (index, sent) in events.Index().Where(entry => entry.Item.Event is EventKind.Send or EventKind.Reply))
         {
-            news += messages[i].IsNew ? 1 : 0;
-            if (news * 100 <= messages.Length - i)
+            bool isNew = known.Add((sent.Node, sent.Peer, sent.Content));
+            messages.Add((index, isNew));
+        }
+
+        int start = events.Count;
+        int newCount = 0;
+        for (int i = messages.Count - 1; i >= 0; i--)
+        {
+            newCount += messages[i].IsNew ? 1 : 0;
+            if (newCount * MessagesPerNewOne <= messages.Count - i)
                 start = messages[i].Index;
         }
 

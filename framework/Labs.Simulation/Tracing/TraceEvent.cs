@@ -1,12 +1,30 @@
 namespace Labs.Simulation;
 
 /// <summary>Something that happened in a run, as a traced run records it for reports.</summary>
+/// <remarks>Four members depend on the kind of event. They are <see langword="null"/> or 0 where they don't apply.
+/// <code>
+/// Kind                 Value                      Type                Call                  Wait
+/// a message's events   the message, or why lost   the request's type  the request's Send    at Send, the timeout
+/// Save                 the state                  its type
+/// Call                 the call                   a protocol's value
+/// Enter                the call                   the method
+/// Exit                 the result                 the method                                how long it took
+/// Throw                                           the exception
+/// Deviates             the deviation's key        its kind
+/// a fault              a detail, such as a drift
+/// a client's events                               the key             the operation's begin
+/// Called, Returned                                                    the Called event
+/// Waits, Expects                                                                            what is awaited
+/// a remark or a note   depends on the variant                                               what it is about
+/// </code>
+/// </remarks>
 /// <param name="At">The virtual time since the start of the run.</param>
 /// <param name="Node">The node, such as <c>raft/2</c>; <c>tester</c> for the scenario itself and <c>world</c> for faults.</param>
 /// <param name="Kind">The kind of event: <c>send</c>, <c>receive</c>, <c>reply</c>, <c>save</c>, <c>log</c>, <c>crash</c>...</param>
 /// <param name="Text">A description for readers. Its wording can change, so code should use the other members.</param>
 public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Text)
 {
+    // A new member must also be compared in Equals. If it holds the number of an event, FinalTrace.ToList must translate it.
     private static readonly string[] Words = [.. Enum.GetNames<EventKind>().Select(name => name.ToLowerInvariant())];
     private static readonly Dictionary<string, EventKind> Kinds = Enum.GetValues<EventKind>().ToDictionary(kind => Words[(int)kind]);
 
@@ -19,14 +37,13 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The special case of its kind.</summary>
     public EventVariant Variant { get; init; }
 
-    /// <summary>The thing that the text is about: a message, a saved state or a call as a record, such as <c>Vote { Term = 3 }</c>; the
-    /// reason why a message was lost; a clock's drift; or the key of a deviation. It is <see langword="null"/> for other events.</summary>
+    /// <summary>The thing that the text is about, such as the message <c>Vote { Term = 3 }</c>.</summary>
     public string? Value { get; init; }
 
     /// <summary>The facts of a client's operation; <see langword="null"/> for other events, and if the suite gives none.</summary>
     public OperationDetail? Operation { get; init; }
 
-    /// <summary>The facts of a wait; <see langword="null"/> for other events, and if none are known.</summary>
+    /// <summary>The facts of a wait, a timeout or a duration; <see langword="null"/> if none are known.</summary>
     public WaitDetail? Wait { get; init; }
 
     /// <summary>The nodes that the node is cut off from in at least one direction; <see langword="null"/> if that has not
@@ -55,8 +72,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The number of the node's incarnation, from 1; 0 if the node itself did nothing.</summary>
     public int Incarnation { get; init; }
 
-    /// <summary>For a message, the number of the event that sent the request; for a client's operation, of the event that began it;
-    /// otherwise 0.</summary>
+    /// <summary>The number of the first event of the call or the operation that this event belongs to; otherwise 0.</summary>
     public int Call { get; init; }
 
     /// <summary>The number of the event that wrote what this one reads; 0 if there is none.</summary>
@@ -67,8 +83,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>For a message, the node at the other end.</summary>
     public string? Peer { get; init; }
 
-    /// <summary>The type of a request, a saved state or an exception; the kind of a deviation; the key of an operation; or the value
-    /// of a protocol's event.</summary>
+    /// <summary>The name by which similar events are grouped, such as a request's type or an operation's key.</summary>
     public string? Type { get; init; }
 
     /// <summary>The size of a message that is sent, in bytes.</summary>

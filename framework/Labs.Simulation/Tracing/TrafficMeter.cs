@@ -2,7 +2,9 @@ namespace Labs.Simulation;
 
 /// <summary>Finds the messages that a budget has counted, in a traced run.</summary>
 /// <remarks>A scenario reads a counter before and after the time that it measures, and checks only the difference. So its readings tell
-/// the time, the senders and the unit. The meter has its own list of messages, because a full trace drops those that repeat.</remarks>
+/// the time, the senders and the unit. The meter has its own list of messages, because a full trace drops those that repeat.
+/// For example, a scenario reads 100 calls at 2 s and 350 at 3 s, and then checks the amount 250. The messages of that second are the
+/// counted ones.</remarks>
 internal sealed class TrafficMeter(Kernel kernel)
 {
     private readonly List<Message> _messages = [];
@@ -21,7 +23,7 @@ internal sealed class TrafficMeter(Kernel kernel)
         if (kernel.Current is not { IsTester: true })
             return value;
         var counter = new Counter(node, isBytes);
-        _readings.TryAdd(counter, [default]);
+        _readings.TryAdd(counter, [Reading.AtStart]);
         _readings[counter].Add(new Reading(value, _messages.Count, kernel.Now, kernel.Events, _checks));
         return value;
     }
@@ -29,7 +31,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     /// <summary>Records that an amount is compared with a budget, which may be one of something else than messages.</summary>
     public void Check(long amount, long limit)
     {
-        _overspent = amount > limit ? Measurements(amount) : [];
+        _overspent = amount > limit ? GuessMeasurements(amount) : [];
         _checkedAt = kernel.Now;
         _checks++;
     }
@@ -37,40 +39,61 @@ internal sealed class TrafficMeter(Kernel kernel)
     /// <summary>Returns the messages that explain a failure; null if it is not about messages.</summary>
     public CountedTraffic? Explain(Failure? failure)
     {
-        if (failure?.Violation.Topic is not (ViolationTopic.Calls or ViolationTopic.Bytes))
-            return failure?.Kind == FailureKind.Budget && _checkedAt == kernel.Now ? Sum(_overspent) : null;
-        var all = new Counter(null, failure.Violation.Topic == ViolationTopic.Bytes);
-        return Sum([new Measurement(all, default, new Reading { Messages = _messages.Count, Time = kernel.Now })]);
-    }
-
-    private List<Measurement> Measurements(long amount)
-    {
-        List<Measurement> latest = [];
-        foreach (var (counter, readings) in _readings.OrderByDescending(known => (known.Value[^1].Event, known.Value[^1].Checks)))
+        // A failure with one of these topics is explained by all messages of the run.
+        if (failure?.Violation.Topic is ViolationTopic.Calls or ViolationTopic.Bytes)
         {
-            var end = readings[^1];
-            bool isNow = end.Event == kernel.Events;
-            // Long after its measurement, a counter may match by chance, so only its last two readings count then.
-            int begin = readings.FindLastIndex(reading => end.Value - reading.Value == amount);
-            if (begin >= 0 && (isNow || (begin > 0 && begin == readings.Count - 2 && end.Checks == _checks)))
-                return [new Measurement(counter, readings[begin], end)];
-            if (isNow && end.Checks == _checks)
-                latest.Add(new Measurement(counter, readings.FindLast(reading => reading.Event < end.Event), end));
+            var network = new Counter(Node: null, IsBytes: failure.Violation.Topic == ViolationTopic.Bytes);
+            return Sum([new Measurement(network, Reading.AtStart, new Reading { Messages = _messages.Count, Time = kernel.Now })]);
         }
 
-        // The amount is not a plain difference. It may be a sum or a rate of the counters that were just read.
-        return latest;
+        bool isOfLastCheck = failure?.Kind == FailureKind.Budget && _checkedAt == kernel.Now;
+        return isOfLastCheck ? Sum(_overspent) : null;
     }
+
+    // Guesses which readings have given an amount. A difference of two readings of one counter wins, and the counter that was read last is
+    // tried first. If there is none, the amount may be a sum or a rate of the counters that were just read.
+    private List<Measurement> GuessMeasurements(long amount)
+    {
+        var counters = _readings.OrderByDescending(known => (known.Value[^1].Turn, known.Value[^1].ChecksBefore));
+        List<Measurement> justRead = [];
+        foreach (var (counter, readings) in counters)
+        {
+            var end = readings[^1];
+            if (BeginOfDifference(readings, amount) is { } begin)
+                return [new Measurement(counter, begin, end)];
+            if (IsOfThisTurn(end) && IsSinceLastCheck(end))
+                justRead.Add(new Measurement(counter, readings.FindLast(reading => reading.Turn < end.Turn), end));
+        }
+
+        return justRead;
+    }
+
+    // Returns the reading that is lower than the last one by exactly the amount; null if there is none.
+    private Reading? BeginOfDifference(List<Reading> readings, long amount)
+    {
+        var end = readings[^1];
+        int index = readings.FindLastIndex(reading => end.Value - reading.Value == amount);
+        if (index < 0)
+            return null;
+        // Long after its measurement, a counter may match by chance, so only the scenario's last two readings count then.
+        bool isLastPair = index > 0 && index == readings.Count - 2;
+        bool isPlausible = IsOfThisTurn(end) || (isLastPair && IsSinceLastCheck(end));
+        return isPlausible ? readings[index] : null;
+    }
+
+    private bool IsOfThisTurn(Reading reading) => reading.Turn == kernel.Events;
+
+    private bool IsSinceLastCheck(Reading reading) => reading.ChecksBefore == _checks;
 
     private CountedTraffic? Sum(List<Measurement> measurements)
     {
-        bool isBytes = measurements.TrueForAll(one => one.Counter.IsBytes);
-        var rows = _messages.Where((message, index) => measurements.Exists(one => one.Includes(message, index)))
+        bool isBytes = measurements.TrueForAll(measurement => measurement.Counter.IsBytes);
+        var rows = _messages.Where((message, index) => measurements.Exists(measurement => measurement.Includes(message, index)))
             .GroupBy(message => message with { Size = 0 }, RowOf)
             .OrderByDescending(row => isBytes ? row.Bytes : row.Count).ToList();
         if (rows.Count == 0)
             return null;
-        var from = TimeSpan.FromTicks(measurements.Min(one => one.Begin.Time));
+        var from = TimeSpan.FromTicks(measurements.Min(measurement => measurement.Begin.Time));
         return new CountedTraffic(from, TimeSpan.FromTicks(measurements[0].End.Time), rows);
     }
 
@@ -85,7 +108,12 @@ internal sealed class TrafficMeter(Kernel kernel)
 
     private sealed record Counter(SimulatedNode? Node, bool IsBytes);
 
-    private readonly record struct Reading(long Value, int Messages, long Time, long Event, int Checks);
+    /// <summary>A counter's value, with the numbers of messages, turns and budget checks that the run had had when it was read.</summary>
+    private readonly record struct Reading(long Value, int Messages, long Time, long Turn, int ChecksBefore)
+    {
+        /// <summary>The first reading of each counter, for a scenario that measures from the start of the run.</summary>
+        public static Reading AtStart => default;
+    }
 
     private sealed record Measurement(Counter Counter, Reading Begin, Reading End)
     {
