@@ -22,7 +22,7 @@ internal sealed class AppendTrail(FieldHistory fields, string text)
     }
 
     /// <summary>Returns the change that has appended the text for the second time, as "ab" -> "aba" does; null if there is none.</summary>
-    /// <remarks>It may be long before the read, so this searches all changes, and not only those of a <see cref="KeyHistory"/>.</remarks>
+    /// <remarks>It may be long before the read, so this searches all changes, and not only those of a <see cref="KeyTrail"/>.</remarks>
     public EntryChange? FindSecondAppend(string node, List<int> entries)
     {
         var appends =

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>For example, a get has missed a put, and a row says <c>_table["k"] is absent on server 0; "a" on server 1</c>.</para>
 /// <para>If the check has marked a transaction, the rows tell what became of its write. Otherwise they tell the execution of a refused put,
-/// a loss, a lost request, the last change, and how the servers disagree. <see cref="KeyHistory"/> has the changes, and judges
+/// a loss, a lost request, the last change, and how the servers disagree. <see cref="KeyTrail"/> has the changes, and judges
 /// losses.</para>
 /// <para>A <i>transaction</i> is an operation on several keys. A check <i>marks</i> it with a <see cref="TracedOperation.Conflict"/>, which
 /// names the key and the value that it has written there.</para>
@@ -40,7 +40,7 @@ internal sealed class KeyFinder
         if (_scene.IsStall || !_scene.IsFailedCheck || !_fields.IsWhole || _entries.Count == 0)
             return [];
         var execution = ExecutionOfRefusedPut();
-        var history = new KeyHistory(_scene, _entries, upTo: _scene.FocusEvent);
+        var history = new KeyTrail(_scene, _entries, upTo: _scene.FocusEvent);
         if (history.Changes.Count == 0)
             return execution;
         List<Evidence> ofTransactions = [.. _scene.Index.Operations.SelectMany(operation => FateOfMarkedWrite(operation, history))];
@@ -55,13 +55,13 @@ internal sealed class KeyFinder
         if (Failing.End?.Operation is not { Kind: nameof(OperationKind.Put), Value: { } value, Result: not nameof(OperationResult.Ok) })
             return [];
         // A late copy of the put may be executed after the refusal.
-        var history = new KeyHistory(_scene, _entries, upTo: _scene.FailureEvent);
+        var history = new KeyTrail(_scene, _entries, upTo: _scene.FailureEvent);
         var store = new WriteTrail(_fields, history.OncePerCommand(), Failing.Begin, value).FindStore();
         return store is null ? [] : [RowOf(store, history)];
     }
 
     // What became of the value that a marked transaction has written.
-    private IEnumerable<Evidence> FateOfMarkedWrite(TracedOperation transaction, KeyHistory history)
+    private IEnumerable<Evidence> FateOfMarkedWrite(TracedOperation transaction, KeyTrail history)
     {
         if (MarkedValueOf(transaction) is not { } value)
             yield break;
@@ -84,7 +84,7 @@ internal sealed class KeyFinder
     private static string? MarkedValueOf(TracedOperation operation) =>
         operation.Conflict?.Operation is { Kind: null } mark ? mark.Value : null;
 
-    private IEnumerable<Evidence> LastChanges(KeyHistory history, bool isExecutionShown)
+    private IEnumerable<Evidence> LastChanges(KeyTrail history, bool isExecutionShown)
     {
         var loss = IsWrongOnlyByReturning() ? null : FindLoss(history);
         if (loss is not null)
@@ -121,7 +121,7 @@ internal sealed class KeyFinder
         return exit is { Value: null };
     }
 
-    private EntryChange? FindLoss(KeyHistory history)
+    private EntryChange? FindLoss(KeyTrail history)
     {
         var append = AppendTrail.OfMarkedAppend(_scene);
         return append?.FindSecondAppend(history.AnswererOrLastWriter, _entries)
@@ -130,7 +130,7 @@ internal sealed class KeyFinder
     }
 
     // If the server that answered never had the key: the requests of one type that a holder of the key has sent to it, all in vain.
-    private Evidence? LostRequest(KeyHistory history)
+    private Evidence? LostRequest(KeyTrail history)
     {
         var holders = history.Changes.Select(change => change.Node).ToHashSet();
         // A state machine gets its keys from a log, which makes up for lost requests.
@@ -145,7 +145,7 @@ internal sealed class KeyFinder
     }
 
     // The row that tells which server holds which value; null if all hold the same.
-    private Evidence? Disagreement(KeyHistory history)
+    private Evidence? Disagreement(KeyTrail history)
     {
         var running = _fields.Nodes.Where(_scene.IsUp).ToList();
         var held = _entries.Where(entry => running.Exists(node => _scene.StateOf(node).Has(entry)));
@@ -159,7 +159,7 @@ internal sealed class KeyFinder
     }
 
     // The running nodes of the groups that have these tables, which clients don't. The server that answered comes first.
-    private IEnumerable<string> ServersToCompare(List<string> running, List<int> entries, KeyHistory history)
+    private IEnumerable<string> ServersToCompare(List<string> running, List<int> entries, KeyTrail history)
     {
         string first = history.AnswererOrLastWriter;
         var changes = history.Changes.Where(change => entries.Contains(change.Entry));
@@ -174,7 +174,7 @@ internal sealed class KeyFinder
     }
 
     // The row of the step that has made a change, with details such as: _table["k"]: "ab" -> "aba"
-    private Evidence RowOf(EntryChange change, KeyHistory history)
+    private Evidence RowOf(EntryChange change, KeyTrail history)
     {
         var ofStep = history.Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change).Take(EntriesPerRowMax);
         var details = ofStep.Select(other => new FieldChange(other.Entry, other.Before, other.After).ToString());

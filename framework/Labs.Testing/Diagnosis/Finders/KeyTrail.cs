@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>The changes of the failure's key on all nodes, up to some event. It tells which of them have lost a value.</summary>
 /// <remarks>A key has an <i>entry</i> in each table that holds it, such as <c>_values["k"]</c> and <c>_locks["k"]</c>. An entry is given by
 /// its index in <see cref="FieldHistory.Paths"/>, which is the same on all nodes.</remarks>
-internal sealed class KeyHistory
+internal sealed class KeyTrail
 {
     private const int ChangesPerEntryMax = 200;
     private const int LaterChangesMax = 3;
@@ -15,7 +15,7 @@ internal sealed class KeyHistory
     private readonly FieldHistory _fields;
     private readonly List<int> _entries;
 
-    public KeyHistory(FailureScene scene, List<int> entries, TraceEvent upTo)
+    public KeyTrail(FailureScene scene, List<int> entries, TraceEvent upTo)
     {
         _scene = scene;
         _fields = scene.Fields;
