@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Labs.Reporting;
 using Labs.Simulation;
 using Labs.Testing;
@@ -12,7 +10,7 @@ namespace Labs.Grader.Questions;
 /// <param name="Failing">A shrunk, traced run in which it breaks a rule.</param>
 /// <param name="Original">The same run of the unchanged code, which passes.</param>
 /// <param name="Files">The paths of the files that may have the bug.</param>
-internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original, IReadOnlyList<string> Files)
+internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadOnlyList<string> Files)
 {
     private const int ChangesMax = 80;
 
@@ -20,26 +18,24 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
     private const int ChangesForSafety = 8;
 
     /// <summary>Plants a bug that needs a fault, and that the earlier parts don't notice.</summary>
-    /// <param name="runner">The runner of the student's code.</param>
     /// <param name="scenarios">The scenarios of the chosen parts. Searches are preferred.</param>
     /// <param name="seed">The seed from which all choices are drawn.</param>
-    /// <param name="avoided">The marks of the lines that must stay as they are.</param>
+    /// <param name="avoided">The fingerprints of the lines that must stay as they are.</param>
     /// <returns>Null if no such bug was found.</returns>
     /// <exception cref="InputException">The code passes no scenario.</exception>
     public static Hunt? Plant(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed, IReadOnlyList<string> avoided)
     {
         var random = new DeterministicRandom(seed);
-        var passed = scenarios.GroupBy(scenario => scenario.IsSearch).OrderBy(kind => !kind.Key)
-            .Select(kind => kind.Where(scenario => runner.Draw(runner.Code.Job, scenario, (ulong)random.NextInt64()).Passes).ToList())
-            .FirstOrDefault(kind => kind.Count > 0)
-            ?? throw new InputException($"a hunt needs working code, but yours passes no scenario yet; see '{ShellWord.Launcher} grade {runner.Code.Suite.Suite.Lab.Name}'");
+        var passed = PassedScenarios(runner, scenarios, random);
         var filter = new BugFilter(runner, scenarios, random);
         List<Bug> waiting = [];
-        var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Mark)).Take(ChangesMax);
+        var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Fingerprint)).Take(ChangesMax);
         foreach (var (tried, found) in tries.Index())
         {
             if (found is not null && !filter.FailsAtOnce(found) && filter.NeedsFault(found)) waiting.Add(found);
-            if ((tried < ChangesForSafety ? waiting.Find(IsUnsafe) : waiting.FirstOrDefault()) is not { } bug) continue;
+            // Early on, only a bug of safety is taken. The others wait, in case none turns up.
+            var bug = tried < ChangesForSafety ? waiting.Find(IsUnsafe) : waiting.FirstOrDefault();
+            if (bug is null) continue;
             waiting.Remove(bug);
             if (Prepare(runner, filter, bug) is { } hunt) return hunt;
         }
@@ -56,7 +52,8 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
     /// <returns>Whether the student found it; null if the input ended first.</returns>
     public bool? Play(Dialogue dialogue)
     {
-        string[] hints = [.. Hints()];
+        string[] differenceHints = [.. DifferenceHints()];
+        string[] hints = [.. differenceHints, .. PlaceHints()];
         int given = 0;
         dialogue.Say("Name the line, as in File.cs:12. Or write 'hint', or 'give up'.");
         while (dialogue.Ask("Which line was changed?") is { } answer)
@@ -64,10 +61,11 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
             if (answer.ToUpperInvariant() is "GIVE UP" or "QUIT" or "EXIT") return Reveal(dialogue, isFound: false);
             if (answer.ToUpperInvariant() is not ("HINT" or "?"))
             {
-                var (paths, line, problem) = Read(answer, knowsFile: given > hints.Length - 3);
-                if (problem is null && paths[0] == Change.Path && line == Change.Line) return Reveal(dialogue, isFound: true);
-                dialogue.Say(problem ?? "That line is unchanged.");
-                if (problem is not null) continue;
+                bool knowsFile = given > differenceHints.Length;
+                var guess = LineGuess.Read(answer, Files, knowsFile ? Change.Path : null);
+                if (guess.Path == Change.Path && guess.Line == Change.Line) return Reveal(dialogue, isFound: true);
+                dialogue.Say(guess.Problem ?? "That line is unchanged.");
+                if (guess.Problem is not null) continue;
             }
 
             dialogue.Say($"Hint: {hints[Math.Min(given++, hints.Length - 1)]}");
@@ -76,6 +74,19 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
         return null;
     }
 
+    // Returns the searches that the code passes in one trial. The other scenarios run only if it passes no search.
+    private static List<Scenario> PassedScenarios(Runner runner, IReadOnlyList<Scenario> scenarios, DeterministicRandom random)
+    {
+        var searches = scenarios.Where(scenario => scenario.IsSearch && Passes(scenario)).ToList();
+        if (searches.Count > 0) return searches;
+        var others = scenarios.Where(scenario => !scenario.IsSearch && Passes(scenario)).ToList();
+        if (others.Count > 0) return others;
+        throw new InputException($"a hunt needs working code, but yours passes no scenario yet; see '{ShellWord.Launcher} grade {runner.Code.Suite.Suite.Lab.Name}'");
+
+        bool Passes(Scenario scenario) => runner.Draw(runner.Code.Job, scenario, (ulong)random.NextInt64()).Passes;
+    }
+
+    // Runs the costly checks, and shrinks the run; returns null if the bug doesn't suit a hunt after all.
     private static Hunt? Prepare(Runner runner, BugFilter filter, Bug bug)
     {
         runner.Renew();
@@ -87,11 +98,13 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
             : null;
     }
 
-    // The last three hints name the file, the member and a few lines.
-    private IEnumerable<string> Hints()
+    private IEnumerable<string> DifferenceHints() => Divergence.Between(Original, Failing) is { } first
+        ? [$"This is the first difference from your own code. {first.Tell(new Wording(Failing))}"]
+        : [];
+
+    // They name the file, then the member, and then a few lines.
+    private IEnumerable<string> PlaceHints()
     {
-        if (Divergence.Between(Original, Failing) is { } first)
-            yield return $"This is the first difference from your own code. {first.Tell(new Wording(Failing))}";
         var member = CodeLines.Of(Change.Member, Change.Line);
         yield return $"The change is in {PlainText.Line(Change.Path)}.";
         yield return PlainText.Line(Change.Member switch
@@ -105,27 +118,6 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
         yield return $"It is in one of the lines {from + 1} to {from + 5}.";
     }
 
-    private (string[] Paths, int Line, string? Problem) Read(string answer, bool knowsFile)
-    {
-        if (Place().Match(answer) is not { Success: true, Groups: var parts })
-            return ([], 0, "Write a file and a line, as in File.cs:12, or 'hint', or 'give up'.");
-        string file = $"/{parts["file"].Value.Replace('\\', '/').TrimStart('.', '/')}";
-        string[] paths = file == "/"
-            ? knowsFile ? [Change.Path] : [.. Files]
-            : [.. Files.Where(path => new[] { file, $"{file}.cs" }.Any(name => EndsWith($"/{path}", name) || EndsWith(name, $"/{path}")))];
-        return (paths, int.Parse(parts["line"].Value, CultureInfo.InvariantCulture), paths switch
-        {
-            [_] => null,
-            _ when file == "/" => "Write the file, too, as in File.cs:12.",
-            [] => PlainText.Line($"This lab has no file '{file[1..]}'; {Nearest.Hint(file[1..], Files.Select(NameOf))}"),
-            _ => $"Several files have this name; write one of {PlainText.Line(string.Join(", ", paths))}.",
-        });
-
-        static string NameOf(string path) => Path.GetFileName(path);
-
-        static bool EndsWith(string path, string end) => path.EndsWith(end, StringComparison.OrdinalIgnoreCase);
-    }
-
     private bool Reveal(Dialogue dialogue, bool isFound)
     {
         dialogue.Say($"{(isFound ? "Right. " : "")}The change was in {Change.Place}:\n  - {Change.Before}");
@@ -135,10 +127,4 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
         dialogue.Say($"The rule that it broke: {PlainText.Line(broken.Demand ?? broken.Text, most: 1000)}");
         return isFound;
     }
-
-    [GeneratedRegex(
-        @"\A(?<file>.*?)[\s:,(]*(?:\bline\s*)?(?<![\w.])(?<line>[0-9]{1,7})(?:[:,][0-9]+)?\)?\z",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
-        matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Place();
 }

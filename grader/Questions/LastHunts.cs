@@ -1,4 +1,5 @@
 using Labs.Grader.Submissions;
+using Labs.Grader.Updating;
 using Labs.Testing;
 
 namespace Labs.Grader.Questions;
@@ -6,8 +7,6 @@ namespace Labs.Grader.Questions;
 /// <summary>The seeds and lines of a student's last hunts in a lab, in the file <c>.labs/LAB/hunts.txt</c>.</summary>
 /// <remarks>A line of the file has a seed, the mark of the changed line, and the marks that this hunt avoided. A file that can't be read or
 /// written counts as empty.</remarks>
-/// <param name="catalog">The repository.</param>
-/// <param name="lab">The lab's name.</param>
 internal sealed class LastHunts(LabCatalog catalog, string lab)
 {
     private const int AvoidedMax = 10;
@@ -16,9 +15,9 @@ internal sealed class LastHunts(LabCatalog catalog, string lab)
     // It stands for a mark, and makes the next hunts forget all lines before it.
     private const string Exhausted = "-";
 
-    private readonly string _path = Path.Combine(catalog.Root, ".labs", lab, "hunts.txt");
+    private readonly string _path = Path.Combine(catalog.Root, HandoutPath.LocalFolder, lab, "hunts.txt");
 
-    /// <summary>Returns the <see cref="CodeChange.Mark"/> of each line that a hunt must not change.</summary>
+    /// <summary>Returns the <see cref="CodeChange.Fingerprint"/> of each line that a hunt must not change.</summary>
     /// <param name="seed">The seed that the student has given, which brings the same hunt back; null for a new hunt.</param>
     public IReadOnlyList<string> Avoided(ulong? seed) => seed is { } given
         ? Read().Find(words => words[0] == Seeds.Format(given) && words[1] != Exhausted)?[2..] ?? []
@@ -27,10 +26,10 @@ internal sealed class LastHunts(LabCatalog catalog, string lab)
     /// <summary>Adds a hunt.</summary>
     /// <param name="seed">Its seed.</param>
     /// <param name="change">Its bug; null if there was no new one.</param>
-    /// <param name="avoided">The marks that it avoided.</param>
+    /// <param name="avoided">The fingerprints that it avoided.</param>
     public void Add(ulong seed, CodeChange? change, IReadOnlyList<string> avoided)
     {
-        string[] added = [Seeds.Format(seed), change?.Mark ?? Exhausted, .. avoided];
+        string[] added = [Seeds.Format(seed), change?.Fingerprint ?? Exhausted, .. avoided];
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);

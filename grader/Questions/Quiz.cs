@@ -9,18 +9,22 @@ namespace Labs.Grader.Questions;
 /// others about a copy with a planted bug. A <see cref="Hunt"/> lets the student find such a bug. The copies are as untrusted as the
 /// submission, so they are compiled and run in the sandbox, too.</para>
 /// <para>In <c>Questions</c>, <c>Code</c> has the sources and their changes, and <c>Runs</c> has the runs and their events. <c>Kinds</c>
-/// makes the questions, and <c>Sheets</c> writes the files for a whole class.</para>
-/// <para>A change must preserve this: the same code and seed give the same questions on any machine. So the limits here are counts, and
-/// never measured times.</para>
+/// makes the questions, and <c>Sheets</c> writes the files for a whole class. Each kind drafts candidates, rejects the unfair ones, and
+/// confirms the rest by replay.</para>
+/// <para>A change must preserve this: the same code and seed give the same questions on any machine. All choices come from one generator,
+/// so the order of the draws matters. The limits are counts; only <see cref="Runner"/> also has times, to stop code that hangs.</para>
 /// </remarks>
 internal sealed class Quiz
 {
     // The printed lines of a page, and those that the heading takes. See sheet.liquid.
     private const int PageHeight = 70;
     private const int HeadingHeight = 6;
+
+    // The first page has three short questions about runs, and the second has two long ones about bugs.
+    private const int ShortQuestions = 3;
+    private const int LongQuestions = 2;
     private const int ShortHeightMax = 28;
-    private const int ShortOnes = 3;
-    private const int LongOnes = 2;
+    private const int LongHeightMax = PageHeight / LongQuestions;
 
     private const int RunsMax = 48;
     private const int SurveyEventsMax = 40_000;
@@ -38,7 +42,6 @@ internal sealed class Quiz
     private Quiz(Runner runner, ulong seed) => (_runner, _random) = (runner, new DeterministicRandom(seed));
 
     /// <summary>Makes the questions.</summary>
-    /// <param name="runner">The runner of the student's code.</param>
     /// <param name="scenarios">The searches from which the runs come.</param>
     /// <param name="seed">The seed from which all choices are drawn.</param>
     /// <exception cref="InputException">No question can be made; the message says why.</exception>
@@ -58,7 +61,7 @@ internal sealed class Quiz
 
     /// <summary>Sorts the questions of each page by kind. No question moves to another page, where it might not fit.</summary>
     public static IEnumerable<Question> InOrder(IEnumerable<Question> questions) =>
-        questions.Chunk(ShortOnes).SelectMany(page => page.OrderBy(question => question.Kind));
+        questions.Chunk(ShortQuestions).SelectMany(page => page.OrderBy(question => question.Kind));
 
     // Runs each search in turn, and returns the first run of each that does not pass.
     private List<Run> Survey(IReadOnlyList<Scenario> scenarios)
@@ -70,7 +73,7 @@ internal sealed class Quiz
             // A wrong answer is worth more runs, but an exception or an endless loop would only come again.
             if (failed.Exists(run => run.Scenario == scenario && !run.BreaksRule)) continue;
             var run = _runner.Draw(_runner.Code.Job, scenario, (ulong)_random.NextInt64(), keepTrace: true);
-            if (run.Trace is [{ Id: 1 }, ..]) _runs.Add(run);
+            if (run.HasWholeTrace) _runs.Add(run);
             if (run.Result.Verdict == Verdict.Failed && !failed.Exists(known => known.Scenario == scenario)) failed.Add(run);
         }
 
@@ -83,27 +86,36 @@ internal sealed class Quiz
         var search = new BugSearch(_runner, passed, _random);
         var filter = new BugFilter(_runner, chosen, _random);
         var (changes, faults) = (new ChangeQuestions(_runner, search, _random), new FaultQuestions(_runner, _runs, _random));
-        const int Height = PageHeight / LongOnes;
-        var fault = failed.Where(run => run.BreaksRule).Select(run => faults.Make(Shrunk(new Bug(null, _runner.Code.Job, run)), Height))
+        // A bug of the student's own is preferred for the question about a fault.
+        var fault = failed.Where(run => run.BreaksRule)
+            .Select(run => faults.Make(Shrunk(new Bug(null, _runner.Code.Job, run)), LongHeightMax))
             .FirstOrDefault(question => question is not null);
         Question? change = null;
-        var suite = _runner.Code.Suite.Suite;
-        var grade = (suite.Lab.TrialCost ?? TimeSpan.Zero) * suite.Scenarios.Sum(scenario => scenario.Trials);
-        int tries = Math.Clamp((int)grade.TotalSeconds / GradeSecondsForChange, ChangesMin, ChangesMax);
-        foreach (var found in search.Try(IsFree).Take(tries).OfType<Bug>())
+        // The search is lazy, so IsFree sees the questions that were made so far.
+        foreach (var found in search.Try(IsFree).Take(ChangesToTry()).OfType<Bug>())
         {
-            if (change is not null && !faults.MayNeedFault(found)) continue;
+            bool lacksOnlyFault = change is not null;
+            if (lacksOnlyFault && !faults.MayNeedFault(found)) continue;
             if (filter.FailsAtOnce(found) || !filter.PassesEarlierParts(found)) continue;
             var bug = Shrunk(found);
-            if (fault is null && (fault = faults.Make(bug, Height)) is not null && change is null) continue;
-            change ??= changes.Make(bug, fault?.Change, Height);
+            var faultOfBug = fault is null ? faults.Make(bug, LongHeightMax) : null;
+            if (faultOfBug is not null) fault = faultOfBug;
+            else change ??= changes.Make(bug, fault?.Change, LongHeightMax);
             if (fault is not null && change is not null) break;
         }
 
         return [.. new[] { change, fault }.OfType<Question>()];
 
+        // Whether no question has a bug in the same member, or offers this change as an option.
         bool IsFree(CodeChange other) =>
             other.Member != fault?.Change?.Member && other.Member != change?.Change?.Member && change?.Options.Contains($"{other}") != true;
+    }
+
+    private int ChangesToTry()
+    {
+        var suite = _runner.Code.Suite.Suite;
+        var gradeTime = (suite.Lab.TrialCost ?? TimeSpan.Zero) * suite.Scenarios.Sum(scenario => scenario.Trials);
+        return Math.Clamp((int)gradeTime.TotalSeconds / GradeSecondsForChange, ChangesMin, ChangesMax);
     }
 
     private Bug Shrunk(Bug bug) => bug with { Failing = _runner.Shrink(bug.Job, bug.Failing) };
@@ -111,20 +123,27 @@ internal sealed class Quiz
     // These questions fill the first page, and replace missing questions about bugs. The kinds take turns.
     private List<Question> AskAboutRuns(List<Question> aboutBugs)
     {
-        var nodes = new NodeQuestions(_runner, _runs, _random) { IsWorthAReply = history => !history.IsLookUp };
+        var nodes = new NodeQuestions(_runner, _runs, _random);
         var reads = new ReadQuestions(_runner, _runs, _random);
         var kinds = new Queue<QuestionKind>([QuestionKind.Read, QuestionKind.Restart, QuestionKind.Reply]);
         List<Question> questions = [];
-        while (questions.Count + aboutBugs.Count < ShortOnes + LongOnes && kinds.TryDequeue(out var kind))
+        while (questions.Count + aboutBugs.Count < ShortQuestions + LongQuestions && kinds.TryDequeue(out var kind))
         {
-            int left = ShortOnes - questions.Count;
-            int room = PageHeight - HeadingHeight - questions.Sum(question => question.Height);
-            int height = left > 0 ? Math.Min(ShortHeightMax, left == 1 ? room : (room / left) + 2) : ShortHeightMax;
+            int height = HeightAfter(questions);
             if ((kind == QuestionKind.Read ? reads.Make(height) : nodes.Make(kind, height)) is not { } question) continue;
             questions.Add(question);
             if (questions.Count(other => other.Kind == kind) < SameKindMax) kinds.Enqueue(kind);
         }
 
         return questions;
+    }
+
+    // A question may take two lines more than its even share of the room on the first page. The last one there gets what is left.
+    private static int HeightAfter(List<Question> earlier)
+    {
+        int placesLeft = ShortQuestions - earlier.Count;
+        if (placesLeft <= 0) return ShortHeightMax;
+        int room = PageHeight - HeadingHeight - earlier.Sum(question => question.Height);
+        return Math.Min(ShortHeightMax, placesLeft == 1 ? room : (room / placesLeft) + 2);
     }
 }

@@ -4,9 +4,7 @@ using Microsoft.CodeAnalysis;
 namespace Labs.Grader.Questions;
 
 /// <summary>Some consecutive lines of a student's file.</summary>
-/// <param name="Path">The file's path.</param>
 /// <param name="First">The number of the first line, from 1.</param>
-/// <param name="Lines">The lines.</param>
 internal sealed record CodeLines(string Path, int First, IReadOnlyList<string> Lines)
 {
     private const int LinesMax = 30;

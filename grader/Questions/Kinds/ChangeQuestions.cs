@@ -3,9 +3,8 @@ using Labs.Simulation;
 namespace Labs.Grader.Questions;
 
 /// <summary>Asks which of four changes has made a run fail.</summary>
-/// <remarks>The table ends where the run first differs from that of the student's code. Each wrong option is replayed, and must do what
-/// the student's code does until after that point.</remarks>
-/// <param name="runner">The runner of the student's code.</param>
+/// <remarks>The table ends where the run first differs from that of the student's code. Each distractor (wrong option) is replayed, and
+/// must do what the student's code does until after that point.</remarks>
 /// <param name="search">The search, which has the changes.</param>
 /// <param name="random">Chooses the options.</param>
 internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random random)
@@ -22,84 +21,114 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     {
         var failing = bug.Failing;
         var original = runner.Repeat(runner.Code.Job, failing, keepTrace: true);
-        if (!failing.BreaksRule || !original.Passes || failing.Trace is not [{ Id: 1 }, ..]) return null;
-        if (Divergence.Between(original, failing) is not { IsImmediate: true } divergence || !divergence.IsShown(runner.Code)) return null;
-        if (!StoryBefore(original, divergence.Expected).SequenceEqual(StoryBefore(failing, divergence.Seen))) return null;
+        if (!failing.BreaksRule || !original.Passes || !failing.HasWholeTrace) return null;
+        if (Divergence.Between(original, failing) is not { IsImmediate: true } divergence) return null;
+        if (!divergence.MayDisclose(runner.Code) || SuiteSawEarlierDifference(original, failing, divergence)) return null;
 
-        var change = bug.Change!;
         var history = new NodeHistory(failing, runner.Code, divergence.Seen ?? divergence.Before, showsSaves: true);
-        // Room for wrong options that are as long as the right one, and one more line.
-        var draft = Ask(failing, divergence, history, [.. Enumerable.Repeat(change, Options)], change, height - 1);
-        if (draft is null) return null;
-        int agreement = Divergence.Agreement(original, failing);
-        List<CodeChange> changes = [change];
-        bool isWhole = history.IsComplete && draft.Rows.Sum(row => row.Events.Count) == history.Events.Count;
-        var rivals = Rivals(change, history, isWhole).Where(other => other != known && changes.TrueForAll(one => one.Place != other.Place));
-        foreach (var other in rivals.Take(TriesMax))
+        var draft = new Draft(bug.Change!, failing, divergence, history);
+        // Distractors are costly, so first see whether a table fits beside options as long as the answer, with one line to spare.
+        if (AskWithLongestTable(draft, [.. Enumerable.Repeat(draft.Answer, Options)], height - 1) is not { } sample) return null;
+        bool showsAllEvents = history.IsComplete && sample.Rows.Sum(row => row.Events.Count) == history.Events.Count;
+        var options = FindOptions(draft, original, Candidates(draft, showsAllEvents).Where(other => other != known));
+        return options.Count == Options ? AskWithLongestTable(draft, [.. options.OrderBy(_ => random.Next())], height) : null;
+    }
+
+    // The suite may have seen an earlier difference, such as a call of the application, which no row shows.
+    private static bool SuiteSawEarlierDifference(Run original, Run failing, Divergence divergence)
+    {
+        return !StoryBefore(original, divergence.Expected).SequenceEqual(StoryBefore(failing, divergence.Seen));
+
+        IEnumerable<string> StoryBefore(Run run, TraceEvent? end) => run.Trace
+            .TakeWhile(happened => happened.At <= divergence.At && happened.Id != end?.Id)
+            .Where(happened => happened.Event == EventKind.Story && !Steps.IsRepair(happened)).Select(happened => happened.Text);
+    }
+
+    // Distractors are drawn like the bug, first from the files that the node runs. If the table lacks a part of the node's history, two
+    // changes of one method could both explain it.
+    private IEnumerable<CodeChange> Candidates(Draft draft, bool showsAllEvents)
+    {
+        var files = draft.History.Events.SelectMany(happened => new[] { happened.Source?.File, happened.Caller?.File })
+            .Append(draft.Answer.Path).ToHashSet();
+        return search.Changes.Where(other => showsAllEvents || other.Member != draft.Answer.Member)
+            .OrderBy(other => !files.Contains(other.Path));
+    }
+
+    // Returns the answer and the distractors that were found, each on a line of its own.
+    private List<CodeChange> FindOptions(Draft draft, Run original, IEnumerable<CodeChange> candidates)
+    {
+        int agreement = Divergence.Agreement(original, draft.Failing);
+        List<CodeChange> options = [draft.Answer];
+        int tries = 0;
+        foreach (var candidate in candidates)
         {
-            if (search.Compile(other) is { } job
-                && Divergence.Agreement(original, runner.Repeat(job, failing, keepTrace: true)) > agreement)
-                changes.Add(other);
-            if (changes.Count == Options)
-                return Ask(failing, divergence, history, [.. changes.OrderBy(_ => random.Next())], change, height);
+            if (options.Exists(option => option.Place == candidate.Place)) continue;
+            if (AgreesLonger(candidate)) options.Add(candidate);
+            tries++;
+            if (options.Count == Options || tries == TriesMax) break;
         }
 
-        return null;
+        return options;
 
-        // The suite may have seen an earlier difference, such as a call of the application, which no row shows.
-        IEnumerable<string> StoryBefore(Run run, TraceEvent? end) => run.Trace
-            .TakeWhile(one => one.At <= divergence.At && one.Id != end?.Id)
-            .Where(one => one.Event == EventKind.Story && !Steps.IsRepair(one)).Select(one => one.Text);
+        bool AgreesLonger(CodeChange change) => search.Compile(change) is { } job
+            && Divergence.Agreement(original, runner.Repeat(job, draft.Failing, keepTrace: true)) > agreement;
     }
 
-    // They are drawn like the bug, from the files that the node runs. If the table lacks a part of the node's history, two changes of one
-    // method could both explain it.
-    private IEnumerable<CodeChange> Rivals(CodeChange change, NodeHistory history, bool isWhole)
-    {
-        var files = history.Events.SelectMany(happened => new[] { happened.Source?.File, happened.Caller?.File })
-            .Append(change.Path).ToHashSet();
-        return search.Changes.Where(other => isWhole || other.Member != change.Member).OrderBy(other => !files.Contains(other.Path));
-    }
+    // Whether a table fits depends on the text around it, so each is worded in turn.
+    private Question? AskWithLongestTable(Draft draft, CodeChange[] options, int height) =>
+        Tables(draft).Select(table => Ask(draft, table, options)).FirstOrDefault(question => question.Fits(height));
 
-    private Question? Ask(Run failing, Divergence divergence, NodeHistory history, CodeChange[] changes, CodeChange right, int height)
+    // The whole history comes first, and then fewer and fewer of its last events.
+    private IEnumerable<Table> Tables(Draft draft)
     {
-        var wording = new Wording(failing);
+        if (draft.History.IsComplete) yield return new Table(draft.History.Events, IsWholeHistory: true);
+        // Otherwise, the changed line may have done its harm before the first row.
+        if (!DiffersInChangedMember(draft)) yield break;
         // In a part of a history, the messages of lower labs would only crowd out those of this one.
+        var events = draft.History.Events.Where(happened => happened.At == draft.Divergence.At || !IsOfLowerLab(happened)).ToList();
+        for (int count = NodeHistory.EventsMax; count >= WindowMin; count--)
+            yield return new Table([.. events.TakeLast(count)], IsWholeHistory: false);
+    }
+
+    private Question Ask(Draft draft, Table table, CodeChange[] options)
+    {
+        var (answer, failing, divergence, history) = draft;
+        var wording = new Wording(failing);
         string lower = runner.Code.Own == runner.Code.All ? "" : ", without most of the lower labs,";
-        var window = history.Events.Where(happened => happened.At == divergence.At || IsOwn(happened)).ToList();
-        var tables = Enumerable.Range(WindowMin, NodeHistory.EventsMax - WindowMin + 1).Reverse()
-            .Select(count => (Events: (IReadOnlyList<TraceEvent>)[.. window.TakeLast(count)], IsWhole: false));
-        if (!IsInLastTurn(right, divergence)) tables = [];
-        if (history.IsComplete) tables = tables.Prepend((history.Events, true));
-        return tables.Select(table => new Question
+        return new Question
         {
             Kind = QuestionKind.Change,
             Setting = $"One line of your code was changed, and a run failed in the end: {wording.Named(Wording.Reason(failing.Result.Run.Failure!))}. "
-                + (table.IsWhole ? history.Caption : $"The table has the last events of {wording.Introduce(history.Node)}{lower} up to the first difference.{history.Gaps}"),
+                + (table.IsWholeHistory ? history.Caption : $"The table has the last events of {wording.Introduce(history.Node)}{lower} up to the first difference.{history.RepeatsNote}"),
             Rows = history.Rows(table.Events),
-            Prompt = (divergence.Seen, table.IsWhole, divergence.Expected) switch
+            Prompt = (divergence.Seen, table.IsWholeHistory, divergence.Expected) switch
             {
                 (null, _, _) => $"Up to here, your own code does the same. Then it {wording.Action(divergence.Expected!)}, but the changed code does not.",
                 (_, true, _) => "The last row is the first in which the run differs from that of your own code.",
                 (_, _, null) => "The last row is the first difference: your own code does not do this.",
                 _ => $"The last row is the first difference: instead, your own code {wording.Action(divergence.Expected)}.",
             } + " Which change was made?",
-            Options = [.. changes.Select(change => change.ToString())],
-            Right = [Array.IndexOf(changes, right)],
+            Options = [.. options.Select(change => change.ToString())],
+            Right = [Array.IndexOf(options, answer)],
             Explanation = $"{divergence.Tell(wording)} With any of the other changes, it does the same as the unchanged code here.",
-            Lines = [CodeLines.Of(right.Member, right.Line)],
+            Lines = [CodeLines.Of(answer.Member, answer.Line)],
             Run = failing,
-            Change = right,
-        }).FirstOrDefault(question => question.Fits(height));
+            Change = answer,
+        };
     }
 
-    // Otherwise, the changed line may have done its harm before the first row of a partial history.
-    private static bool IsInLastTurn(CodeChange change, Divergence divergence) => new[] { divergence.Seen, divergence.Expected }
-        .SelectMany(happened => new[] { happened?.Source, happened?.Caller })
-        .Any(source => source?.File == change.Path && CodeLines.Of(change.Member, change.Line) is var lines
-            && source.Line >= lines.First && source.Line <= lines.Last);
+    private static bool DiffersInChangedMember(Draft draft)
+    {
+        var member = CodeLines.Of(draft.Answer.Member, draft.Answer.Line);
+        return new[] { draft.Divergence.Seen, draft.Divergence.Expected }
+            .SelectMany(happened => new[] { happened?.Source, happened?.Caller })
+            .Any(source => source?.File == draft.Answer.Path && source.Line >= member.First && source.Line <= member.Last);
+    }
 
-    private bool IsOwn(TraceEvent happened) =>
-        (happened.Event == EventKind.Save || happened.Peer is not null ? happened.Type : null)
-        is not { } type || runner.Code.Own.Declares(type) || !runner.Code.All.Declares(type);
+    private bool IsOfLowerLab(TraceEvent happened) => (happened.Event == EventKind.Save || happened.Peer is not null)
+        && happened.Type is { } type && !runner.Code.Own.Declares(type) && runner.Code.All.Declares(type);
+
+    private sealed record Draft(CodeChange Answer, Run Failing, Divergence Divergence, NodeHistory History);
+
+    private sealed record Table(IReadOnlyList<TraceEvent> Events, bool IsWholeHistory);
 }

@@ -1,24 +1,27 @@
 using System.Text.RegularExpressions;
-using Labs.Reporting;
 using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
 /// <summary>Asks without which fault a failing run passes.</summary>
-/// <remarks>A shrunk run needs all its faults. So faults of other runs are added as wrong options, and the run is replayed without each
-/// option.</remarks>
-/// <param name="runner">The runner of the student's code.</param>
-/// <param name="runs">Runs whose faults can be borrowed.</param>
+/// <remarks>A shrunk run needs all its faults. So faults of other runs are added as distractors (wrong options), and the run is replayed
+/// without each option.</remarks>
+/// <param name="runs">Runs whose faults can become distractors.</param>
 /// <param name="random">Chooses the options.</param>
 internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {
     private const int EventsMax = 400_000;
     private const int StepsMax = 12;
-    private const int BorrowedMax = 60;
+    private const int CandidatesOfFormMax = 30;
     private const int OptionsMin = 3;
     private const int OptionsMax = 4;
     private const int Variations = 2;
+
+    // A candidate's rank is a random number below the spread, plus its penalties. The lowest is tried first.
+    private const int RankSpread = 100;
+    private const int OtherNodePenalty = 40;
+    private const int IdleNodePenalty = RankSpread;
 
     /// <summary>Whether a bug's run no longer fails in its way without all faults. Otherwise it is not worth shrinking.</summary>
     public bool MayNeedFault(Bug bug) => !runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.KeysWithoutFaults)).FailsLike(bug.Failing);
@@ -28,34 +31,48 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     /// <param name="height">The most printed lines.</param>
     public Question? Make(Bug bug, int height)
     {
-        long start = runner.Events;
-        var run = bug.Failing;
-        if (!run.BreaksRule || run.Keys.Count > StepsMax || run.Keys.Any(key => LatePoint().IsMatch(key))) return null;
-        var needed = run.Faults.OrderBy(_ => random.Next()).FirstOrDefault(fault => Without(bug, run, fault).Passes);
-        if (needed is null) return null;
+        long eventsAtStart = runner.Events;
+        var shrunk = bug.Failing;
+        if (!shrunk.BreaksRule || shrunk.Keys.Count > StepsMax || shrunk.Keys.Any(key => LatePoint().IsMatch(key))) return null;
+        var answer = shrunk.Faults.OrderBy(_ => random.Next()).FirstOrDefault(fault => ReplayWithout(fault, bug).Passes);
+        if (answer is null) return null;
 
-        List<FaultStep> faults = [needed];
-        foreach (var borrowed in Borrowed(run, needed.Step))
+        var draft = new Draft(bug, answer, Distractors: []);
+        foreach (var candidate in Candidates(shrunk, answer.Step))
         {
-            if (faults.Count == OptionsMax || runner.Events - start > EventsMax) break;
-            var (longer, added) = Insert(run, borrowed);
-            if (run.Faults.Any(added.IsLike) || (added.LosesMessages && Concerns(run, needed.Key, added.Key))) continue;
-            var result = runner.Repeat(bug.Job, longer);
-            if (!result.FailsLike(run) || !result.Keys.ToHashSet().SetEquals(longer.Keys)) continue;
-            if (result.Result.Run.TraceHash == run.Result.Run.TraceHash || !Holds(bug, result, [.. faults, added])) continue;
-            var traced = runner.Repeat(bug.Job, result, keepTrace: true);
-            if (!faults.Append(added).All(fault => Happens(traced, fault))) continue;
-            run = traced;
-            faults.Add(added);
+            if (draft.Options.Count == OptionsMax || runner.Events - eventsAtStart > EventsMax) break;
+            draft = TryAddDistractor(draft, candidate) ?? draft;
         }
 
-        if (faults.Count < OptionsMin || !IsStable(bug, run, faults)) return null;
-        var question = Ask(bug, run, faults);
-        return question.Fits(height) && (bug.Change is null || runner.Repeat(runner.Code.Job, run).Passes) ? question : null;
+        if (draft.Options.Count < OptionsMin || !IsStable(draft)) return null;
+        var question = Ask(draft);
+        if (!question.Fits(height)) return null;
+        // The text about a planted bug says that the student's own code passes.
+        return bug.Change is null || runner.Repeat(runner.Code.Job, draft.Run).Passes ? question : null;
+    }
+
+    // Returns null if the fault would be an unfair option. The checks that need no replay come first.
+    private Draft? TryAddDistractor(Draft draft, FaultStep candidate)
+    {
+        var (run, job) = (draft.Run, draft.Bug.Job);
+        var (request, added) = InsertAtRandom(run, candidate);
+        if (run.Faults.Any(added.IsLike)) return null;
+        // Whether messages of the nodes that matter are lost depends on their timing, which the table lacks.
+        if (added.LosesMessages && NamesNodeThatMatters(added, draft)) return null;
+
+        var replay = runner.Repeat(job, request);
+        bool tookAllSteps = replay.Keys.ToHashSet().SetEquals(request.Keys);
+        bool hadEffect = replay.Result.Run.TraceHash != run.Result.Run.TraceHash;
+        if (!replay.FailsLike(run) || !tookAllSteps || !hadEffect) return null;
+        var longer = draft.WithRun(replay) with { Distractors = [.. draft.Distractors, added] };
+        if (!IsConfirmedByReplay(longer)) return null;
+
+        var traced = runner.Repeat(job, replay, keepTrace: true);
+        return longer.Options.All(fault => TookEffect(traced, fault)) ? longer.WithRun(traced) : null;
     }
 
     // A fault that the search doesn't allow, such as a pause of a crashed server, leaves no event. Nor does holding a message.
-    private static bool Happens(Run run, FaultStep fault)
+    private static bool TookEffect(Run run, FaultStep fault)
     {
         var next = run.Trace.SkipWhile(one => Steps.At(one) != fault.Step).Skip(1).FirstOrDefault(one => one.Event != EventKind.State);
         return fault.Role switch
@@ -67,42 +84,54 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         };
     }
 
-    // Whether messages of the nodes that matter are lost depends on their timing, which the table lacks.
-    private static bool Concerns(Run run, string needed, string fault)
+    // The nodes that matter are those that the answer or the failure names.
+    private static bool NamesNodeThatMatters(FaultStep fault, Draft draft)
     {
-        var wording = new Wording(run);
-        string matter = wording.Named($"{needed} {run.Result.Run.Failure!.Reason}");
-        return Wording.NodesIn(fault).Any(node => matter.Contains(wording.NameOf(node), StringComparison.Ordinal));
+        var wording = new Wording(draft.Run);
+        string text = wording.Named($"{draft.Answer.Key} {draft.Run.Result.Run.Failure!.Reason}");
+        return Wording.NodesIn(fault.Key).Any(node => text.Contains(wording.NameOf(node), StringComparison.Ordinal));
     }
 
-    private static bool Hits(PlanStep fault, IEnumerable<string> texts) =>
-        Wording.NodesIn(fault.Text).Take(1).Intersect(texts.SelectMany(Wording.NodesIn)).Any();
+    private static bool FirstNodeIsIn(FaultStep fault, IEnumerable<string> texts) =>
+        Wording.NodesIn(fault.Step.Text).Take(1).Intersect(texts.SelectMany(Wording.NodesIn)).Any();
 
     // The nodes that send something while the plan runs.
     private static IEnumerable<string> Callers(Run run) => run.Trace.TakeWhile(happened => !Steps.IsRepair(happened))
         .Where(happened => happened.Event is EventKind.Send or EventKind.Reply).Select(happened => happened.Node).Distinct();
 
-    private Run Without(Bug bug, Run run, FaultStep fault) => runner.Repeat(bug.Job, run.With(run.Keys.Except([fault.Key])));
+    private Run ReplayWithout(FaultStep fault, Bug bug) => runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.Keys.Except([fault.Key])));
 
-    // The first fault is the answer.
-    private bool Holds(Bug bug, Run run, List<FaultStep> faults) =>
-        Without(bug, run, faults[0]).Passes && faults.Skip(1).All(fault => Without(bug, run, fault).FailsLike(run));
+    private bool IsConfirmedByReplay(Draft draft) => ReplayWithout(draft.Answer, draft.Bug).Passes
+        && draft.Distractors.All(fault => ReplayWithout(fault, draft.Bug).FailsLike(draft.Run));
 
     // The sheet doesn't show the nodes' random numbers. With others the run may pass, but it must not have another answer.
-    private bool IsStable(Bug bug, Run run, List<FaultStep> faults) => Enumerable.Range(1, Variations).Select(run.Varied)
-        .All(varied => runner.Repeat(bug.Job, varied).FailsLike(run) ? Holds(bug, varied, faults) : Without(bug, varied, faults[0]).Passes);
+    private bool IsStable(Draft draft) => Enumerable.Range(1, Variations)
+        .Select(variation => draft.WithRun(draft.Run.Varied(variation)))
+        .All(varied => runner.Repeat(varied.Bug.Job, varied.Run).FailsLike(draft.Run)
+            ? IsConfirmedByReplay(varied)
+            : ReplayWithout(varied.Answer, varied.Bug).Passes);
 
     // Faults that have the answer's form or its nodes come first, so that neither gives it away. Those of idle nodes come last.
-    private IEnumerable<FaultStep> Borrowed(Run failing, PlanStep answer) => runs.Where(run => run.Scenario == failing.Scenario)
-        .SelectMany(run => run.Faults).DistinctBy(fault => fault.Step.Text)
-        .Where(fault => !fault.Step.IsAtPoint || fault.Step.Text.Contains(" the 1st ", StringComparison.Ordinal))
-        .Where(fault => Wording.NodesIn(fault.Step.Action).CountBy(node => node).All(node => node.Value == 1))
-        .OrderBy(fault => random.Next(100) + (Hits(fault.Step, [answer.Text]) ? 0 : 40) + (Hits(fault.Step, Callers(failing)) ? 0 : 100))
-        .GroupBy(fault => fault.Step.IsAtPoint).OrderBy(form => form.Key != answer.IsAtPoint)
-        .SelectMany(form => form.Take(BorrowedMax / 2));
+    private IEnumerable<FaultStep> Candidates(Run failing, PlanStep answer)
+    {
+        return runs.Where(run => run.Scenario == failing.Scenario)
+            .SelectMany(run => run.Faults).DistinctBy(fault => fault.Step.Text)
+            .Where(fault => (!fault.Step.IsAtPoint || IsAtFirstPoint(fault.Step)) && NamesNoNodeTwice(fault.Step))
+            .OrderBy(fault => random.Next(RankSpread) + Penalty(fault))
+            .GroupBy(fault => fault.Step.IsAtPoint).OrderBy(form => form.Key != answer.IsAtPoint)
+            .SelectMany(form => form.Take(CandidatesOfFormMax));
+
+        int Penalty(FaultStep fault) =>
+            (FirstNodeIsIn(fault, [answer.Text]) ? 0 : OtherNodePenalty) + (FirstNodeIsIn(fault, Callers(failing)) ? 0 : IdleNodePenalty);
+
+        // As in "after the 1st request of server/0: pause server/1 for 2 s".
+        static bool IsAtFirstPoint(PlanStep step) => step.Text.Contains(" the 1st ", StringComparison.Ordinal);
+
+        static bool NamesNoNodeTwice(PlanStep step) => Wording.NodesIn(step.Action).CountBy(node => node).All(node => node.Value == 1);
+    }
 
     // A step goes before another step or at the end, and a point's step after one.
-    private (Run Run, FaultStep Added) Insert(Run run, FaultStep fault)
+    private (Run Request, FaultStep Added) InsertAtRandom(Run run, FaultStep fault)
     {
         var step = fault.Step with { Number = PlanStep.In(run.Keys).Max(other => other.Number) + 1 };
         int[] places = [.. run.Keys.Index().Where(key => PlanStep.Of(key.Item) is { IsAtPoint: false }).Select(key => key.Index)];
@@ -112,18 +141,13 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         return (run.With([.. run.Keys.Take(at), step.Key, .. run.Keys.Skip(at)]), fault with { Step = step });
     }
 
-    private Question Ask(Bug bug, Run run, List<FaultStep> faults)
+    private Question Ask(Draft draft)
     {
+        var (bug, run) = (draft.Bug, draft.Run);
         var wording = new Wording(run);
-        var told = Story.Sentences(run.Result.Run).SkipLast(1).Where(sentence => sentence.Event > 0)
-            .Select(sentence => (sentence.Text, Event: run.Index.Find(sentence.Event)!)).ToList();
-        // A step that calls a client says the same as the call.
-        told.RemoveAll(one => one.Event.Event == EventKind.Invoke
-            && run.Index.Find(one.Event.Cause) is { } cause && cause.At == one.Event.At && Steps.At(cause) is not null);
-        int repair = told.FindIndex(one => Steps.IsRepair(one.Event));
-        Row[] rows = [.. told.Take(repair < 0 ? told.Count : repair + 1).Select(one => new Row(TextOf(one.Event, one.Text), [one.Event]))];
-        int[] options = [.. faults.Select(fault => RowOf($"{fault.Step.Number}"))];
-        int right = options[0];
+        var table = new StepTable(run, wording);
+        int[] options = [.. draft.Options.Select(fault => table.RowOf(fault.Step))];
+        int right = table.RowOf(draft.Answer.Step);
         random.Shuffle(options);
         var first = bug.Change is null ? null : Divergence.Between(runner.Repeat(runner.Code.Job, run, keepTrace: true), run);
         var failure = run.Result.Run.Failure!;
@@ -134,34 +158,33 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
                 + (PlanStep.In(run.Keys).Any(step => step.IsAtPoint)
                     ? "A step that begins with 'at' or 'after' happens within the step above it. "
                     : "")
-                + (repair >= 0 ? "The last row ends every fault, however long; the test's checks follow. " : "")
+                + (table.EndsWithRepair ? "The last row ends every fault, however long; the test's checks follow. " : "")
                 + (bug.Change is null ? "Your code fails this test." : $"Your code passes this test, but not with this change: {bug.Change}"),
-            Rows = rows,
+            Rows = table.Rows,
             Prompt = $"At {Wording.Time(failure.At)} ms the run fails: {wording.Named(Wording.Reason(failure))}. "
                 + "Which one of these faults must be removed for the run to pass?",
-            Options = [.. options.Select(row => $"row {row}: {rows[row - 1].Text}")],
+            Options = [.. options.Select(row => $"row {row}: {table.Rows[row - 1].Text}")],
             Right = [Array.IndexOf(options, right)],
             Explanation = $"Without row {right}, the run passes. Without the row of any other option, it fails in the same way."
-                + (first?.IsShown(runner.Code) == true ? $" This is where the change first shows: {first.Tell(wording)}" : ""),
-            PlanNote = $"To see the run pass, delete step {faults[0].Step.Number} (row {right}) from the plan that is named below.",
+                + (first?.MayDisclose(runner.Code) == true ? $" This is where the change first shows: {first.Tell(wording)}" : ""),
+            PlanNote = $"To see the run pass, delete step {draft.Answer.Step.Number} (row {right}) from the plan that is named below.",
             Lines = bug.Change is { } change ? [CodeLines.Of(change.Member, change.Line)] : [],
             Run = run,
             Change = bug.Change,
         };
-
-        int RowOf(string step) => told.FindIndex(one => $"{Steps.At(one.Event)?.Number}" == step) + 1;
-
-        // An empty disk would read like one more fault.
-        string TextOf(TraceEvent happened, string sentence) => PlainText.Line(wording.Named(
-            Steps.At(happened) is { } step ? Reference().Replace(step.Text, other => $"of row {RowOf(other.Groups["step"].Value)}")
-            : happened.Variant == EventVariant.WithEmptyDisk ? $"{happened.Node} restarts"
-            : sentence));
     }
 
-    // The steps don't say what the 6th message is.
+    // A point after the third, as in "at the 6th Pull". The steps don't say what that message is.
     [GeneratedRegex(@"\bthe (?![123][a-z])\d+[a-z]{2} ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LatePoint();
 
-    [GeneratedRegex(@"of step (?<step>\d+)\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Reference();
+    // A question in the making. The bug's run has the distractors as further steps.
+    private sealed record Draft(Bug Bug, FaultStep Answer, IReadOnlyList<FaultStep> Distractors)
+    {
+        public Run Run => Bug.Failing;
+
+        public IReadOnlyList<FaultStep> Options => [Answer, .. Distractors];
+
+        public Draft WithRun(Run run) => this with { Bug = Bug with { Failing = run } };
+    }
 }

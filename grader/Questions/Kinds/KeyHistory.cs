@@ -5,6 +5,7 @@ namespace Labs.Grader.Questions;
 
 /// <summary>The operations of all clients on one key, up to the return of a get. They are read from the events that
 /// <see cref="Testing.ClientHistory"/> writes.</summary>
+/// <remarks>Event ids serve as times. So an operation's <c>Call</c> is the id of its call's event, and also identifies it.</remarks>
 /// <param name="Events">The calls and returns. The last is the return of the get.</param>
 /// <param name="Others">The other operations; those that have not returned by then have no result.</param>
 /// <param name="Get">The get, with its result.</param>
@@ -26,20 +27,21 @@ internal sealed record KeyHistory(
         // An operation of another form, such as a transaction, may change any key.
         var events = run.Trace.Where(happened => happened.Event is EventKind.Invoke or EventKind.Return)
             .TakeWhile(happened => happened.Event == EventKind.Return || happened.Operation?.Kind is not null);
-        foreach (var key in events.GroupBy(happened => happened.Type))
+        // The type of a call or a return is its key.
+        foreach (var ofKey in events.GroupBy(happened => happened.Type))
         {
             var operations = new Dictionary<int, Operation>();
             List<TraceEvent> seen = [];
             bool hasVersions = false;
-            foreach (var happened in key.Take(NodeHistory.EventsMax))
+            foreach (var happened in ofKey.Take(NodeHistory.EventsMax))
             {
-                var now = Read(happened);
-                if (now is null || (now.Return is not null && !operations.ContainsKey(happened.Call))) break;
-                operations[happened.Call] = now;
+                var operation = Read(happened);
+                if (operation is null || (operation.Return is not null && !operations.ContainsKey(happened.Call))) break;
+                operations[happened.Call] = operation;
                 seen.Add(happened);
                 hasVersions |= happened.Operation!.Version is not null;
-                if (now is { Kind: OperationKind.Get, Return: not null })
-                    yield return new KeyHistory([.. seen], [.. operations.Values.Where(other => other != now)], now, hasVersions);
+                if (operation is not { Kind: OperationKind.Get, Return: not null }) continue;
+                yield return new KeyHistory([.. seen], [.. operations.Values.Where(other => other != operation)], operation, hasVersions);
             }
         }
     }
@@ -51,13 +53,14 @@ internal sealed record KeyHistory(
     /// <summary>Finds an order in which the operations take effect if the get returns this state.</summary>
     /// <returns>The rows of their calls; null if no order fits.</returns>
     public IEnumerable<int>? OrderFor(KeyState state) =>
-        Order(Model.Initial, [.. Others.Where(other => !other.IsRead || other.Return is not null), GetOf(state)])?.Select(RowOf);
+        FindOrder(Model.Initial, [.. Others.Where(other => !other.IsRead || other.Return is not null), GetOf(state)])?.Select(RowOf);
 
     /// <summary>Lists states that a reader might expect: those after some of the writes, in nearly the order of their calls.</summary>
     public IEnumerable<KeyState> States()
     {
         var writes = Others.Where(operation => !operation.IsRead).ToList();
         if (HasVersions) return writes.Select(put => new KeyState(put.Value, put.Version + 1)).Append(new KeyState("", 0)).Distinct();
+        // For the writes a, b, c and i = 1, these are: a, b (up to it); a, c (without it); and a, c, b (with it last).
         var orders = Enumerable.Range(0, writes.Count).SelectMany(i => new[]
         {
             writes[..(i + 1)], [.. writes[..i], .. writes[(i + 1)..]], [.. writes[..i], .. writes[(i + 1)..], writes[i]],
@@ -67,8 +70,11 @@ internal sealed record KeyHistory(
     }
 
     /// <summary>Describes what a get returns.</summary>
-    public string Describe(KeyState state) => !HasVersions ? $"\"{state.Value}\""
-        : state.Version == 0 ? "no such key" : $"\"{state.Value}\", version {state.Version}";
+    public string Describe(KeyState state)
+    {
+        if (!HasVersions) return $"\"{state.Value}\"";
+        return state.Version == 0 ? "no such key" : $"\"{state.Value}\", version {state.Version}";
+    }
 
     /// <summary>Describes a call or a return.</summary>
     public string Describe(TraceEvent happened)
@@ -82,10 +88,10 @@ internal sealed record KeyHistory(
             return $"{client} calls {name}{(operation.IsRead ? "" : $" \"{operation.Value}\"{version}")}";
         }
 
-        string result = operation == Get ? " ?"
-            : operation.IsRead ? $" {Describe(new KeyState(operation.Value, operation.Version))}"
-            : HasVersions ? $" {happened.Operation!.Told}" : "";
-        return $"{client}: the {name} of row {RowOf(operation)} returns{result}";
+        string returns = $"{client}: the {name} of row {RowOf(operation)} returns";
+        if (operation == Get) return $"{returns} ?";
+        if (operation.IsRead) return $"{returns} {Describe(new KeyState(operation.Value, operation.Version))}";
+        return HasVersions ? $"{returns} {happened.Operation!.Told}" : returns;
     }
 
     private int RowOf(Operation operation) => Events.Count(happened => happened.Id <= operation.Call);
@@ -97,22 +103,31 @@ internal sealed record KeyHistory(
         Result = HasVersions && state.Version == 0 ? OperationResult.NoKey : OperationResult.Ok,
     };
 
-    // An uncertain write that has returned before the next operation's call can't take effect later.
-    private Operation[]? Order(KeyState state, List<Operation> left) => left.TrueForAll(one => one.IsUncertain) ? [] : (
-        from next in left.OrderBy(one => one.IsUncertain)
-        where !left.Exists(other => !other.IsUncertain && other.Return < next.Call)
-        let after = Model.Apply(state, next)
-        let rest = after is null ? null : Order(after.Value, left.FindAll(other => other != next && !(other.Return < next.Call)))
-        where rest is not null
-        select (Operation[])[next, .. rest]).FirstOrDefault();
+    // The checker gives only a verdict, but the answer key names an order. So this searches for one, by backtracking. Uncertain operations
+    // may never take effect, so they are tried last, and may be left over.
+    private Operation[]? FindOrder(KeyState state, List<Operation> left)
+    {
+        if (left.TrueForAll(operation => operation.IsUncertain)) return [];
+        foreach (var next in left.OrderBy(operation => operation.IsUncertain))
+        {
+            bool mustWait = left.Exists(other => !other.IsUncertain && other.Return < next.Call);
+            if (mustWait || Model.Apply(state, next) is not { } after) continue;
+            // An uncertain write that has returned before the next operation's call can't take effect later.
+            var later = left.FindAll(other => other != next && !(other.Return < next.Call));
+            if (FindOrder(after, later) is { } rest) return [next, .. rest];
+        }
 
+        return null;
+    }
+
+    // Returns null if a question can't show the operation.
     // Each operation gets a separate client, because only the times order them. Only short values of visible letters can be told apart on
     // paper.
     private static Operation? Read(TraceEvent happened)
     {
         if (happened.Operation is not { Kind: { } kind, Version: null or (>= 0 and < 1_000_000_000) } facts) return null;
-        var operation = new Operation(
-            happened.Call, Enum.Parse<OperationKind>(kind), "", happened.Call, facts.Result is null ? null : happened.Id)
+        int client = happened.Call;
+        var operation = new Operation(client, Enum.Parse<OperationKind>(kind), "", happened.Call, facts.Result is null ? null : happened.Id)
         {
             Value = facts.Value,
             Version = facts.Version ?? 0,

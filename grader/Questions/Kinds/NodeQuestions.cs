@@ -5,7 +5,6 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>Asks what a server replies, or with what state it restarts, after all that has happened to it.</summary>
-/// <param name="runner">The runner of the student's code.</param>
 /// <param name="runs">Traced runs of that code.</param>
 /// <param name="random">Chooses the questions.</param>
 internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
@@ -13,15 +12,15 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     // A history that is longer than this won't fit, even without its repeated calls.
     private const int HistoryMax = 150;
     private const int CandidatesMax = 200;
+    private const int CandidatesOfShapeMax = 20;
+    private const int RankSpread = 100;
     private const int HiddenStepsMax = 6;
-    private const int OthersMax = 12;
+    private const int SimilarRecordsMax = 12;
     private const int RowsMin = 4;
 
-    private readonly HashSet<string> _asked = [];
+    // The shape of an answer is its record without numbers and strings. A quiz asks about each shape, and each run, only once.
+    private readonly HashSet<string> _askedShapes = [];
     private readonly HashSet<Run> _used = [];
-
-    /// <summary>Whether to ask for the reply that follows a history.</summary>
-    public Func<NodeHistory, bool> IsWorthAReply { get; init; } = _ => true;
 
     private StudentCode Code => runner.Code;
 
@@ -33,15 +32,15 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         // Each shape of answer is as likely as any other, however rare it is in the runs. This lab comes before those below it.
         var shapes = runs.Where(run => !_used.Contains(run)).SelectMany(run => Candidates(run, kind))
             .GroupBy(candidate => FieldOptions.ShapeOf(Wording.Content(candidate.Answer)))
-            .Where(shape => !_asked.Contains(shape.Key))
-            .OrderBy(shape => random.Next(100) + (Code.Own.Declares(shape.Key.Split('(')[0]) || Code.Own == Code.All ? 0 : 100))
+            .Where(shape => !_askedShapes.Contains(shape.Key))
+            .OrderBy(shape => random.Next(RankSpread) + (IsOfThisLab(shape.Key) ? 0 : RankSpread))
             .ToList();
         var candidates = shapes
-            .SelectMany(shape => shape.OrderBy(_ => random.Next()).Take(CandidatesMax / 10), (shape, one) => (shape.Key, one));
+            .SelectMany(shape => shape.OrderBy(_ => random.Next()).Take(CandidatesOfShapeMax), (shape, one) => (shape.Key, one));
         foreach (var (shape, candidate) in candidates.Take(CandidatesMax))
         {
-            if (Ask(candidate) is not { } question || !question.Fits(height) || !Holds(candidate, kind)) continue;
-            _asked.Add(shape);
+            if (Ask(candidate, kind) is not { } question || !question.Fits(height) || !IsConfirmedByReplay(candidate, kind)) continue;
+            _askedShapes.Add(shape);
             _used.Add(candidate.Run);
             return question;
         }
@@ -55,13 +54,14 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         source is { } line ? $", in {PlainText.Line(Path.GetFileName(line.File))}:{line.Line}" : "";
 
     // The latest of the earlier records are the most tempting.
-    private static IEnumerable<string> Others(IEnumerable<TraceEvent> events, TraceEvent answer) => events
+    private static IEnumerable<string> SimilarRecords(IEnumerable<TraceEvent> events, TraceEvent answer) => events
         .Where(happened => happened.Event == answer.Event && happened.Type == answer.Type && TypeOf(happened) == TypeOf(answer))
         .OrderBy(happened => (happened.Id > answer.Id, Math.Abs(happened.Id - answer.Id)))
         .DistinctBy(happened => happened.Event == EventKind.Reply ? $"{happened.Content}" : happened.Value)
-        .Take(OthersMax)
+        .Take(SimilarRecordsMax)
         .Select(Wording.Content);
 
+    // Lists the replies that follow a message at once, or the crashes that follow a save.
     private static IEnumerable<Candidate> Candidates(Run run, QuestionKind kind)
     {
         foreach (var node in run.Trace.Where(NodeHistory.IsVisible).GroupBy(happened => happened.Node))
@@ -75,62 +75,92 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
                 {
                     if (kind == QuestionKind.Reply && happened.Event == EventKind.Reply
                         && input is { Event: EventKind.Receive or EventKind.Answer } && input.At == happened.At)
-                        yield return new Candidate(run, input, happened, happened);
+                        yield return new Candidate(run, Last: input, Answer: happened, End: happened);
                     // A crash in the middle of a turn could be before or after a save, unless it follows something that is shown.
                     if (kind == QuestionKind.Restart && happened.Event == EventKind.Crash && saved is not null
                         && (previous!.Event is EventKind.Send or EventKind.Reply or EventKind.Return || previous.At < happened.At))
-                        yield return new Candidate(run, happened, saved, happened);
+                        yield return new Candidate(run, Last: happened, Answer: saved, End: happened);
                 }
 
                 input = happened.Is(EventRoles.Input) ? happened : input;
-                saved = happened.Event == EventKind.Save ? happened : happened.Event == EventKind.Start ? null : saved;
+                if (happened.Event == EventKind.Save) saved = happened;
+                if (happened.Event == EventKind.Start) saved = null;
                 previous = happened;
             }
         }
     }
 
-    private Question? Ask(Candidate candidate)
+    private bool IsOfThisLab(string shape) => Code.Own.Declares(shape.Split('(')[0]) || Code.Own == Code.All;
+
+    private Question? Ask(Candidate candidate, QuestionKind kind)
     {
-        var (run, last, answer, end) = candidate;
-        bool isReply = answer.Event == EventKind.Reply;
-        var history = new NodeHistory(run, Code, last, showsSaves: false);
-        if (!history.IsComplete || !NodeHistory.IsShown(answer, Code)) return null;
+        var history = new NodeHistory(candidate.Run, Code, candidate.Last, showsSaves: false);
+        if (!history.IsComplete || !NodeHistory.MayDisclose(candidate.Answer, Code)) return null;
         if (history.Events.Count is < RowsMin or > NodeHistory.EventsMax) return null;
-        if (isReply && !IsWorthAReply(history)) return null;
-        if (isReply ? answer.Source is null : !history.Events.Any(shown => shown.At == answer.At && shown.Event != EventKind.Crash))
-            return null;
+        return kind == QuestionKind.Reply ? AskForReply(candidate, history) : AskForRestart(candidate, history);
+    }
+
+    private Question? AskForReply(Candidate candidate, NodeHistory history)
+    {
+        var reply = candidate.Answer;
+        // A look-up is too easy, and the answer key must name the line that replies.
+        if (history.IsLookUp || reply.Source is null) return null;
+        if (Draft(candidate, history, QuestionKind.Reply) is not { } draft) return null;
+        int request = LastRowWith(draft.Rows, happened => happened.Event == EventKind.Receive && happened.Call == reply.Call);
+        if (request == 0) return null;
+        string name = new Wording(candidate.Run).NameOf(history.Node);
+        return draft with
+        {
+            Prompt = $"Now {name} replies to the request in row {request}. What is in its {TypeOf(reply)}?",
+            Explanation = $"The handler of {reply.Type} replies {Wording.Content(reply)}{PlaceOf(reply.Source)}.",
+        };
+    }
+
+    private Question? AskForRestart(Candidate candidate, NodeHistory history)
+    {
+        var (save, crash) = (candidate.Answer, candidate.End);
+        // The table has no saves, so another row must show that the node ran at that time.
+        if (!history.Events.Any(shown => shown.At == save.At && shown.Event != EventKind.Crash)) return null;
+        if (Draft(candidate, history, QuestionKind.Restart) is not { } draft) return null;
+        int cause = LastRowWith(draft.Rows, happened => happened.Id < save.Id && happened.At == save.At);
+        bool isAbrupt = draft.Rows is [.., { Events: [.., var before] }, _] && before.At == crash.At && before.Is(EventRoles.Output);
+        string name = new Wording(candidate.Run).NameOf(history.Node);
+        return draft with
+        {
+            Prompt = (isAbrupt ? $"The crash comes right after row {draft.Rows.Count - 1}, before the next statement. " : "")
+                + $"With what state does {name} restart: what is in the {TypeOf(save)} on its disk?",
+            Explanation = $"Only the last save survives. It is at {Wording.Time(save.At)} ms{(cause > 0 ? $", after row {cause}" : "")}{PlaceOf(save.Caller ?? save.Source)}: {Wording.Content(save)}.",
+        };
+    }
+
+    // Rows count from 1, so 0 means that there is none.
+    private static int LastRowWith(IEnumerable<Row> rows, Func<TraceEvent, bool> isWanted) =>
+        rows.ToList().FindLastIndex(row => isWanted(row.Events[0])) + 1;
+
+    // Makes the table and the options, which both kinds have. The caller adds the prompt and the explanation.
+    private Question? Draft(Candidate candidate, NodeHistory history, QuestionKind kind)
+    {
+        var (run, answer) = (candidate.Run, candidate.Answer);
         var rows = history.Rows(history.Events);
         string record = Wording.Content(answer);
-        // The table must not have the answer already.
-        if (rows.Any(row =>
-            row.Events[0].Event is EventKind.Reply or EventKind.Start && row.Text.Contains(record, StringComparison.Ordinal)))
-            return null;
-        var near = Others(run.Trace.Where(happened => happened.Node == answer.Node), answer);
-        var far = runs.Prepend(run).SelectMany(other => Others(other.Trace, answer));
+        bool showsAnswer = rows.Any(row =>
+            row.Events[0].Event is EventKind.Reply or EventKind.Start && row.Text.Contains(record, StringComparison.Ordinal));
+        if (showsAnswer) return null;
+        var near = SimilarRecords(run.Trace.Where(happened => happened.Node == answer.Node), answer);
+        var far = runs.Prepend(run).SelectMany(other => SimilarRecords(other.Trace, answer));
         string table = string.Join('\n', rows.Select(row => row.Text));
         if (FieldOptions.Make(record, near, far, table, random) is not var (options, right)) return null;
-
-        string name = new Wording(run).NameOf(history.Node);
-        int request = rows.ToList().FindLastIndex(row => row.Events[0].Event == EventKind.Receive && row.Events[0].Call == answer.Call) + 1;
-        int cause = rows.ToList().FindLastIndex(row => row.Events[0].Id < answer.Id && row.Events[0].At == answer.At) + 1;
-        if (isReply && request == 0) return null;
-        bool isAbrupt = rows is [.., { Events: [.., var before] }, _] && before.At == end.At && before.Is(EventRoles.Output);
         return new Question
         {
-            Kind = isReply ? QuestionKind.Reply : QuestionKind.Restart,
+            Kind = kind,
             Setting = history.Caption,
             Rows = rows,
-            Prompt = isReply
-                ? $"Now {name} replies to the request in row {request}. What is in its {TypeOf(answer)}?"
-                : (isAbrupt ? $"The crash comes right after row {rows.Count - 1}, before the next statement. " : "")
-                    + $"With what state does {name} restart: what is in the {TypeOf(answer)} on its disk?",
+            Prompt = "",
             Options = options,
             Right = [right],
-            Explanation = isReply
-                ? $"The handler of {answer.Type} replies {record}{PlaceOf(answer.Source)}."
-                : $"Only the last save survives. It is at {Wording.Time(answer.At)} ms{(cause > 0 ? $", after row {cause}" : "")}{PlaceOf(answer.Caller ?? answer.Source)}: {record}.",
+            Explanation = "",
             Lines = LinesOf(answer),
-            Run = run.Until(end),
+            Run = run.Until(candidate.End),
         };
     }
 
@@ -146,7 +176,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
 
     // A replay must give the same table and answer. Without a step that the table lacks, or with other random numbers, the table may
     // change, but the same table must not have another answer.
-    private bool Holds(Candidate candidate, QuestionKind kind)
+    private bool IsConfirmedByReplay(Candidate candidate, QuestionKind kind)
     {
         var run = candidate.Run.Until(candidate.End);
         var history = new NodeHistory(candidate.Run, Code, candidate.Last, showsSaves: false);

@@ -4,7 +4,6 @@ using Labs.Simulation;
 namespace Labs.Grader.Questions;
 
 /// <summary>Asks which values a read may return. The linearizability checker decides each option.</summary>
-/// <param name="runner">The runner of the student's code.</param>
 /// <param name="runs">Traced runs of that code.</param>
 /// <param name="random">Chooses the questions.</param>
 internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
@@ -20,33 +19,43 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     {
         // Most reads have only one right value, so those with more come first for two sheets in three.
         bool wantsSeveral = random.Next(3) > 0;
-        var questions = runs.Where(run => run.Passes && !_used.Contains(run))
-            .SelectMany(KeyHistory.In, (run, history) => (Source: run, History: history, Draft: Ask(run, history)))
-            .Where(one => one.Draft is not null)
-            .Select(one => (one.Source, one.History, one.Draft!.Value.Question, one.Draft.Value.States))
-            .Where(one => one.Question.Fits(height) && one.History.HasRace)
-            .OrderBy(one => one.Question.Right.Count > 1 != wantsSeveral)
-            .ThenBy(one => -one.Question.Options.Count).ThenBy(_ => random.Next());
-        foreach (var (source, history, question, states) in questions.Where(one => Holds(one.Question)))
+        var drafts = runs.Where(run => run.Passes && !_used.Contains(run))
+            .SelectMany(KeyHistory.In, DraftOf).OfType<Draft>()
+            .Where(draft => draft.Question.Fits(height) && draft.History.HasRace)
+            .OrderBy(draft => draft.HasSeveralAnswers != wantsSeveral)
+            .ThenByDescending(draft => draft.Options.Length).ThenBy(_ => random.Next());
+        foreach (var draft in drafts)
         {
-            var orders = question.Right.Select(option => (Option: option, Rows: history.OrderFor(states[option]))).ToList();
-            if (orders.Exists(order => order.Rows is null)) continue;
-            _used.Add(source);
-            string reasons = string.Concat(orders.Select(order =>
-                $"For {Question.Letter(order.Option)}, the calls take effect in the order of rows {string.Join(", ", order.Rows!)}. "));
-            return question with { Explanation = reasons + question.Explanation };
+            if (!IsConfirmedByReplay(draft.Question) || Explain(draft) is not { } explanation) continue;
+            _used.Add(draft.Source);
+            return draft.Question with { Explanation = explanation };
         }
 
         return null;
     }
 
-    private (Question Question, KeyState[] States)? Ask(Run run, KeyHistory history)
+    // Names an order of the calls for each right option; returns null if one has none.
+    private static string? Explain(Draft draft)
     {
-        var seen = new KeyState(history.Get.Value, history.Get.Version);
+        var history = draft.History;
+        var orders = draft.Question.Right.Select(option => (Option: option, Rows: history.OrderFor(draft.Options[option]))).ToList();
+        if (orders.Exists(order => order.Rows is null)) return null;
+        string reasons = string.Concat(orders.Select(order =>
+            $"For {Question.Letter(order.Option)}, the calls take effect in the order of rows {string.Join(", ", order.Rows!)}. "));
+        return $"{reasons}No other option is consistent with the table. In the replay, the get returns {history.Describe(Seen(history))}.";
+    }
+
+    private static KeyState Seen(KeyHistory history) => new(history.Get.Value, history.Get.Version);
+
+    // The draft lacks its explanation, which needs a search. It has at least one right and one wrong option.
+    private Draft? DraftOf(Run run, KeyHistory history)
+    {
+        var seen = Seen(history);
         if (history.Others.Count(operation => !operation.IsRead) < 2 || !history.Allows(seen)) return null;
         var states = history.States().Append(seen).Distinct().OrderBy(_ => random.Next()).ToLookup(history.Allows);
-        KeyState[] options = [.. states[true].Take(OptionsMax - 1).Concat(states[false]).Take(OptionsMax)];
-        if (options.Length < OptionsMin || !states[false].Any()) return null;
+        var (allowed, forbidden) = (states[true], states[false]);
+        KeyState[] options = [.. allowed.Take(OptionsMax - 1).Concat(forbidden).Take(OptionsMax)];
+        if (options.Length < OptionsMin || !forbidden.Any()) return null;
         random.Shuffle(options);
 
         var end = history.Events[^1];
@@ -60,16 +69,20 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             Rows = [.. history.Events.Select(happened => new Row(history.Describe(happened), [happened]))],
             Prompt = "Which results may the get in the last row return, if the service is linearizable? Mark all that are possible.",
             Options = [.. options.Select(history.Describe)],
-            Right = [.. Enumerable.Range(0, options.Length).Where(i => states[true].Contains(options[i]))],
-            Explanation = "No other option is consistent with the table. "
-                + $"In the replay, the get returns {history.Describe(seen)}.",
+            Right = [.. Enumerable.Range(0, options.Length).Where(i => allowed.Contains(options[i]))],
+            Explanation = "",
             Lines = runner.Code.All.HandlerOf(answer?.Type ?? ""),
             Run = run.Until(end),
         };
-        return (question, options);
+        return new Draft(run, history, question, options);
     }
 
     // The answer needs only the table, so the replay only has to show the same operations.
-    private bool Holds(Question question) => KeyHistory.In(runner.Repeat(runner.Code.Job, question.Run, keepTrace: true))
+    private bool IsConfirmedByReplay(Question question) => KeyHistory.In(runner.Repeat(runner.Code.Job, question.Run, keepTrace: true))
         .Any(history => history.Events.Select(history.Describe).SequenceEqual(question.Rows.Select(row => row.Text)));
+
+    private sealed record Draft(Run Source, KeyHistory History, Question Question, KeyState[] Options)
+    {
+        public bool HasSeveralAnswers => Question.Right.Count > 1;
+    }
 }

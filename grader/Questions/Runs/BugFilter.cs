@@ -3,8 +3,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Tells the bugs that are worth a hunt from those that any run shows, and from those of an earlier part.</summary>
-/// <param name="runner">The runner of the student's code.</param>
+/// <summary>Tells the bugs that are worth a hunt or a question from those that any run shows, and from those of an earlier part.</summary>
 /// <param name="chosen">The scenarios of the chosen parts.</param>
 /// <param name="random">The source of seeds.</param>
 internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, Random random)

@@ -4,7 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>Plants bugs in copies of a student's code, and looks for runs in which they break a rule.</summary>
-/// <param name="runner">The runner of the code.</param>
 /// <param name="scenarios">The scenarios that the unchanged code passes.</param>
 /// <param name="random">The source of changes and seeds.</param>
 internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios, Random random)
@@ -22,10 +21,10 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
     public IReadOnlyList<CodeChange> Changes { get; } = CodeChange.Draw(runner.Code.Own, random);
 
     /// <summary>Tries one change after the other.</summary>
-    /// <param name="isWanted">Whether to try a change when its turn comes; null to try all.</param>
+    /// <param name="isWanted">Whether to try a change when its turn comes.</param>
     /// <returns>For each change its bug, or null if no run broke a rule. The unchanged code may fail the same run.</returns>
-    public IEnumerable<Bug?> Try(Func<CodeChange, bool>? isWanted = null) =>
-        scenarios.Count == 0 ? [] : Changes.Where(isWanted ?? (_ => true)).Select(Find);
+    public IEnumerable<Bug?> Try(Func<CodeChange, bool> isWanted) =>
+        scenarios.Count == 0 ? [] : Changes.Where(isWanted).Select(Find);
 
     /// <summary>Compiles a change, unless that was done before; returns null if it does not compile.</summary>
     public WorkerJob? Compile(CodeChange change) =>
@@ -49,5 +48,4 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
 /// <summary>A bug, with a run in which it breaks a rule.</summary>
 /// <param name="Change">The change that planted it; null if it is the student's own.</param>
 /// <param name="Job">The code with the bug.</param>
-/// <param name="Failing">The run.</param>
 internal sealed record Bug(CodeChange? Change, WorkerJob Job, Run Failing);

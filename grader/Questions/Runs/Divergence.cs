@@ -19,23 +19,17 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
     /// <summary>Finds the difference; returns null if there is none, or if it isn't something that a node does.</summary>
     public static Divergence? Between(Run original, Run changed)
     {
-        var (expected, seen) = (Visible(original), Visible(changed));
-        int same = Agreement(original, changed);
-        var (one, other) = (expected.ElementAtOrDefault(same), seen.ElementAtOrDefault(same));
-        if (one is not null && other is not null && (one.Node, one.At) != (other.Node, other.At))
-        {
-            // Only one of them is the difference. The other is what comes next anyway.
-            string? running = seen.ElementAtOrDefault(same - 1)?.Node;
-            if (one.At == other.At ? other.Node == running && other.Is(EventRoles.Output) : other.At < one.At) one = null;
-            else other = null;
-        }
-
-        (one, other) = (AsOutput(one), AsOutput(other));
-        if ((other ?? one) is not { } first) return null;
+        var changedEvents = Visible(changed);
+        int agreed = Agreement(original, changed);
+        var (expected, seen) = FirstOf(
+            Visible(original).ElementAtOrDefault(agreed),
+            changedEvents.ElementAtOrDefault(agreed),
+            runningNode: changedEvents.ElementAtOrDefault(agreed - 1)?.Node);
+        if ((AsOutput(seen) ?? AsOutput(expected)) is not { } first) return null;
         // If the suite has ended the run, the node had no chance to go on.
-        if (same == seen.Count && first.At >= changed.Result.Run.VirtualTime) return null;
-        var before = seen.Take(same).LastOrDefault(happened => happened.Node == first.Node);
-        return before is null ? null : new Divergence(one, other, before);
+        if (agreed == changedEvents.Count && first.At >= changed.Result.Run.VirtualTime) return null;
+        var before = changedEvents.Take(agreed).LastOrDefault(happened => happened.Node == first.Node);
+        return before is null ? null : new Divergence(AsOutput(expected), AsOutput(seen), before);
     }
 
     /// <summary>Counts the visible events at the beginning that two runs have in common.</summary>
@@ -44,7 +38,8 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         .Count();
 
     /// <summary>Whether a sheet may show both events.</summary>
-    public bool IsShown(StudentCode code) => new[] { Expected, Seen }.All(one => one is null || NodeHistory.IsShown(one, code));
+    public bool MayDisclose(StudentCode code) =>
+        new[] { Expected, Seen }.All(one => one is null || NodeHistory.MayDisclose(one, code));
 
     /// <summary>Says what the two versions do, in a sentence.</summary>
     public string Tell(Wording wording) => $"At {Wording.Time(At)} ms, {wording.NameOf(Node)} " + (Expected, Seen) switch
@@ -53,6 +48,16 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         (_, null) => $"does nothing more. The unchanged code {wording.Action(Expected)}.",
         _ => $"{wording.Action(Seen)}. The unchanged code {wording.Action(Expected)}.",
     };
+
+    // Two events of one node and time replace each other. Otherwise only the earlier one is the difference, and the other comes next
+    // anyway: if a reply at 5 ms is left out, the changed run shows a message at 9 ms in its place. At equal times, the changed run's
+    // event is the earlier one only if it is one more output of the node that was running.
+    private static (TraceEvent? Expected, TraceEvent? Seen) FirstOf(TraceEvent? expected, TraceEvent? seen, string? runningNode)
+    {
+        if (expected is null || seen is null || (expected.Node, expected.At) == (seen.Node, seen.At)) return (expected, seen);
+        bool isSeenFirst = expected.At == seen.At ? seen.Node == runningNode && seen.Is(EventRoles.Output) : seen.At < expected.At;
+        return isSeenFirst ? (null, seen) : (expected, null);
+    }
 
     private static TraceEvent? AsOutput(TraceEvent? happened) => happened is not null && happened.Is(EventRoles.Output) ? happened : null;
 

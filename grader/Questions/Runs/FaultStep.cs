@@ -4,7 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>A step of a plan that harms a node, a link or a message.</summary>
-/// <param name="Step">The step.</param>
 /// <param name="Role">The harm that it does.</param>
 internal sealed record FaultStep(PlanStep Step, StepRole Role)
 {

@@ -12,33 +12,36 @@ internal sealed class NodeHistory
 
     private readonly List<TraceEvent> _events;
     private readonly Wording _wording;
-    private readonly TraceEvent? _disk;
+    private readonly TraceEvent? _restoredSave;
     private readonly bool _hidesSaves;
 
-    /// <summary>Collects a history.</summary>
-    /// <param name="run">The traced run.</param>
-    /// <param name="code">The student's code.</param>
-    /// <param name="last">The node's last event in the history.</param>
-    /// <param name="showsSaves">Whether saves are shown.</param>
+    /// <summary>Collects the history of the node at which the last event happens.</summary>
     public NodeHistory(Run run, StudentCode code, TraceEvent last, bool showsSaves)
     {
         (_wording, Node) = (new Wording(run), last.Node);
-        var before = run.Trace.TakeWhile(happened => happened.Id <= last.Id).ToList();
-        var own = before.FindAll(happened => happened.Node == Node);
-        var start = run.Index.ConditionAfter(last)?.Start ?? own[0];
-        _disk = start.Variant == EventVariant.WithSavedState ? own.FindLast(one => one.Event == EventKind.Save && one.Id < start.Id) : null;
-        var shown = own.FindAll(one => one.Id >= start.Id && IsVisible(one) && (showsSaves || one.Event != EventKind.Save));
-        // A suite may note a provisional result first.
-        shown.RemoveAll(one => one.Event == EventKind.Return
-            && shown.Exists(later => later.Event == EventKind.Return && later.Call == one.Call && later.Id > one.Id));
         _hidesSaves = !showsSaves && run.Trace.Any(happened => happened.Event == EventKind.Save);
-        var inputs = Inputs(run, before, own, start);
-        _events = [.. WithoutRepeats([.. shown.Where(one => IsShown(one, code)).Concat(inputs).OrderBy(one => one.Id)])];
-        // No event shows what a snapshot contains, or when the service asked for it.
+        var ofRun = run.Trace.TakeWhile(happened => happened.Id <= last.Id).ToList();
+        var ofNode = ofRun.FindAll(happened => happened.Node == Node);
+        var start = run.Index.ConditionAfter(last)?.Start ?? ofNode[0];
+        _restoredSave = start.Variant == EventVariant.WithSavedState
+            ? ofNode.FindLast(happened => happened.Event == EventKind.Save && happened.Id < start.Id)
+            : null;
+
+        var visible = VisibleSince(start, ofNode, showsSaves);
+        (var inputs, HiddenSteps) = InputsFromSuite(run, ofRun, ofNode, start);
+        var events = visible.Where(happened => MayDisclose(happened, code)).Concat(inputs).OrderBy(happened => happened.Id).ToList();
+        var repeats = Repeats(events);
+        _events = events.FindAll(happened => !repeats.Contains(happened));
+        RepeatsNote = repeats.Count > 0 ? " If identical calls and replies repeat, it shows only the first and the last." : "";
+
         IsComplete = start.Event == EventKind.Start
-            && shown.Append(_disk).All(one => one is null || (IsShown(one, code) && !RecordText.IsShortened(one.Value ?? "")))
-            && !own.Exists(one => one.Variant == EventVariant.WithSnapshot && (_disk is not null || one.Id > start.Id))
-            && !before.Exists(Steps.IsRepair);
+            && visible.Append(_restoredSave).OfType<TraceEvent>().All(happened => CanShowInFull(happened, code))
+            && !ofNode.Exists(IsSnapshotThatMatters)
+            && !ofRun.Exists(Steps.IsRepair);
+
+        // No event shows what a snapshot contains, or when the service asked for it.
+        bool IsSnapshotThatMatters(TraceEvent happened) =>
+            happened.Variant == EventVariant.WithSnapshot && (_restoredSave is not null || happened.Id > start.Id);
     }
 
     public string Node { get; }
@@ -47,10 +50,10 @@ internal sealed class NodeHistory
     public bool IsComplete { get; }
 
     /// <summary>A further sentence for the caption if some calls were left out, because they only repeat others; otherwise empty.</summary>
-    public string Gaps { get; private set; } = "";
+    public string RepeatsNote { get; }
 
     /// <summary>The steps of the plan that may have called the node, but are not shown.</summary>
-    public List<string> HiddenSteps { get; } = [];
+    public IReadOnlyList<string> HiddenSteps { get; }
 
     /// <summary>The events, oldest first.</summary>
     public IReadOnlyList<TraceEvent> Events => _events;
@@ -63,18 +66,18 @@ internal sealed class NodeHistory
     /// <summary>A sentence that says what the table shows.</summary>
     public string Caption =>
         $"The table shows everything that {_wording.Introduce(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."
-        + Gaps;
+        + RepeatsNote;
 
     /// <summary>Whether an event is something that others can see of a node, or that happens to it.</summary>
     public static bool IsVisible(TraceEvent happened) =>
         happened.IsAtNode() && (happened.Is(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
 
     /// <summary>Whether an event may be shown. Those of a reference solution, or of the suite's own servers, must not be.</summary>
-    public static bool IsShown(TraceEvent happened, StudentCode code) => happened.Event == EventKind.Save
+    public static bool MayDisclose(TraceEvent happened, StudentCode code) => happened.Event == EventKind.Save
         ? code.All.Declares(happened.Type ?? "")
         : happened.Peer is null || code.WithReference.Count == 0 || code.All.Declares(happened.Type ?? "");
 
-    /// <summary>Makes the rows for some of the events.</summary>
+    /// <summary>Makes the rows for some of the events. A request that goes to several nodes at once takes one row.</summary>
     public IReadOnlyList<Row> Rows(IEnumerable<TraceEvent> events)
     {
         List<Row> rows = [];
@@ -103,46 +106,76 @@ internal sealed class NodeHistory
         return begun < 0 || begun == rows.Count - 1 ? "" : $" (row {begun + 1})";
     }
 
-    private string Describe(TraceEvent happened) => happened.Event == EventKind.Start && _disk is not null
-        ? PlainText.Line($"restarts, and its disk has {Wording.Content(_disk)}", most: 1000)
+    private string Describe(TraceEvent happened) => happened.Event == EventKind.Start && _restoredSave is not null
+        ? PlainText.Line($"restarts, and its disk has {Wording.Content(_restoredSave)}", most: 1000)
         : _wording.Action(happened);
 
-    // What the suite has set up, and the steps that call the node. A client's operation has its own event.
-    private List<TraceEvent> Inputs(Run run, List<TraceEvent> before, List<TraceEvent> own, TraceEvent start)
-    {
-        var inputs = before.TakeWhile(happened => happened.At == TimeSpan.Zero && Steps.At(happened) is null)
-            .Where(happened => happened.Event == EventKind.Story).ToList();
-        var caused = own.Where(happened => happened.Id > start.Id).ToLookup(happened => happened.Cause);
-        foreach (var noted in before)
-        {
-            if (Steps.At(noted) is not { } step || !run.IsInput(step)) continue;
-            if (caused[noted.Id].Any(one => one.Event == EventKind.Invoke)) continue;
-            bool isShown = Wording.IsAbout(step.Action, Node) is not { } isAbout
-                || (noted.Id > start.Id && (isAbout || caused[noted.Id].Any(one => one.Is(EventRoles.Output))));
-            if (isShown) inputs.Add(noted);
-            else if (noted.Id > start.Id) HiddenSteps.Add(step.Key);
-        }
+    private static bool CanShowInFull(TraceEvent happened, StudentCode code) =>
+        MayDisclose(happened, code) && !RecordText.IsShortened(happened.Value ?? "");
 
-        var earlier = inputs.Where(one => one.Id < start.Id).Reverse().DistinctBy(_wording.Action);
-        return [.. earlier, .. inputs.Where(one => one.Id > start.Id)];
+    private static List<TraceEvent> VisibleSince(TraceEvent start, List<TraceEvent> ofNode, bool showsSaves)
+    {
+        var visible = ofNode.FindAll(happened =>
+            happened.Id >= start.Id && IsVisible(happened) && (showsSaves || happened.Event != EventKind.Save));
+        return visible.FindAll(happened => !IsProvisional(happened));
+
+        // A suite may note a provisional result of a call before the final one.
+        bool IsProvisional(TraceEvent result) => result.Event == EventKind.Return
+            && visible.Exists(later => later.Event == EventKind.Return && later.Call == result.Call && later.Id > result.Id);
     }
 
-    // A call is left out if the calls before and after it on its link are the same, and nothing new has happened since the one before.
-    private IEnumerable<TraceEvent> WithoutRepeats(List<TraceEvent> events)
+    // Returns what the suite has set up and the steps that call the node, and also the keys of the steps that only may have called it.
+    private (List<TraceEvent> Inputs, List<string> HiddenSteps) InputsFromSuite(
+        Run run, List<TraceEvent> ofRun, List<TraceEvent> ofNode, TraceEvent start)
     {
-        var links = events.Where(happened => happened.Peer is not null).GroupBy(happened => happened.Call, (_, call) => call.ToList())
-            .GroupBy(call => (call[0].Event, call[0].Peer, call[0].Type), (_, link) => link.ToList()).ToList();
-        var repeated = links.SelectMany(link => link.Zip(link.Skip(1))).Where(pair => IsSame(pair.First, pair.Second))
-            .SelectMany(pair => pair.Second).ToHashSet();
-        var news = events.FindAll(happened => !repeated.Contains(happened));
-        var skipped = links.SelectMany(link => link.Zip(link.Skip(1), link.Skip(2)))
-            .Where(calls => IsSame(calls.First, calls.Second) && IsSame(calls.Second, calls.Third))
-            .Where(calls => !news.Exists(one => one.Id > calls.First[1].Id && one.Id < calls.Second[1].Id))
-            .SelectMany(calls => calls.Second).ToHashSet();
-        if (skipped.Count > 0) Gaps = " If identical calls and replies repeat, it shows only the first and the last.";
-        return events.Where(happened => !skipped.Contains(happened));
+        var inputs = ofRun.TakeWhile(happened => happened.At == TimeSpan.Zero && Steps.At(happened) is null)
+            .Where(happened => happened.Event == EventKind.Story).ToList();
+        List<string> hiddenSteps = [];
+        var effectsOf = ofNode.Where(happened => happened.Id > start.Id).ToLookup(happened => happened.Cause);
+        foreach (var noted in ofRun)
+        {
+            if (Steps.At(noted) is not { } step || !run.IsInput(step)) continue;
+            // A client's operation has its own event.
+            if (effectsOf[noted.Id].Any(effect => effect.Event == EventKind.Invoke)) continue;
+            bool? namesNodeFirst = Wording.IsAbout(step.Action, Node);
+            bool namesNoNode = namesNodeFirst is null;
+            bool reachesNode = namesNodeFirst == true || effectsOf[noted.Id].Any(effect => effect.Is(EventRoles.Output));
+            if (namesNoNode || (noted.Id > start.Id && reachesNode)) inputs.Add(noted);
+            else if (noted.Id > start.Id) hiddenSteps.Add(step.Key);
+        }
 
-        static bool IsSame(List<TraceEvent> one, List<TraceEvent> other) =>
-            one is [_, { Value: not null }] && one.Select(end => end.Value).SequenceEqual(other.Select(end => end.Value));
+        // Of equal inputs before the start, only the last one is shown.
+        var earlier = inputs.Where(input => input.Id < start.Id).Reverse().DistinctBy(_wording.Action);
+        return ([.. earlier, .. inputs.Where(input => input.Id > start.Id)], hiddenSteps);
+    }
+
+    // Finds the events to leave out: of five equal heartbeats with equal replies, those of the middle three. A call is left out if the
+    // calls before and after it on its link are the same, and nothing new has happened since the one before.
+    private static HashSet<TraceEvent> Repeats(List<TraceEvent> events)
+    {
+        var calls = events.Where(happened => happened.Peer is not null)
+            .GroupBy(happened => happened.Call, (_, ends) => new Exchange([.. ends]));
+        var links = calls.GroupBy(call => (call.Request.Event, call.Request.Peer, call.Request.Type), (_, link) => link.ToList()).ToList();
+        var repeated = links.SelectMany(link => link.Zip(link.Skip(1)))
+            .Where(pair => pair.First.IsSameAs(pair.Second))
+            .SelectMany(pair => pair.Second.Events).ToHashSet();
+        var news = events.FindAll(happened => !repeated.Contains(happened));
+        return links.SelectMany(link => link.Zip(link.Skip(1), link.Skip(2)))
+            .Where(three => three.First.IsSameAs(three.Second) && three.Second.IsSameAs(three.Third))
+            .Where(three => !news.Exists(happened => happened.Id > three.First.Reply.Id && happened.Id < three.Second.Reply.Id))
+            .SelectMany(three => three.Second.Events).ToHashSet();
+    }
+
+    // The node's events of one call, as its sender or as its receiver.
+    private sealed record Exchange(List<TraceEvent> Events)
+    {
+        public TraceEvent Request => Events[0];
+
+        // It exists if IsSameAs holds.
+        public TraceEvent Reply => Events[1];
+
+        // Only calls with a reply count as the same.
+        public bool IsSameAs(Exchange other) =>
+            Events is [_, { Value: not null }] && Events.Select(end => end.Value).SequenceEqual(other.Events.Select(end => end.Value));
     }
 }

@@ -8,8 +8,6 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>Runs one student's code, and changed copies of it, in a sandboxed worker.</summary>
-/// <param name="code">The code.</param>
-/// <param name="cancel">Cancels the work.</param>
 internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisposable
 {
     // After this many trials that hang or fill the memory, no more are begun.

@@ -9,7 +9,6 @@ namespace Labs.Grader.Questions;
 /// <summary>The folder with a class's sheets and keys.</summary>
 /// <remarks>A sheet is written after its key, so each sheet has one.</remarks>
 /// <param name="path">The folder, as the user named it.</param>
-/// <param name="lab">The lab.</param>
 internal sealed class QuizFolder(UserPath path, Lab lab)
 {
     /// <summary>The name of the page with all sheets.</summary>
