@@ -1,7 +1,6 @@
 namespace Labs.Grader.Authoring;
 
 /// <summary>Reads files for a handout or a package. All paths are relative to one folder, with slashes.</summary>
-/// <param name="root">The folder.</param>
 internal sealed class FileTree(string root)
 {
     /// <summary>Whether a file exists.</summary>

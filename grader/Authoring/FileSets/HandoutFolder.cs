@@ -2,8 +2,8 @@ using System.IO.Compression;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Writes a handout.</summary>
-/// <remarks>It never overwrites other files, such as those of an existing repository.</remarks>
+/// <summary>Writes a set of files, such as a handout, packages or a new course.</summary>
+/// <remarks>By default, it refuses a folder with other files, such as an existing repository.</remarks>
 internal static class HandoutFolder
 {
     /// <summary>The date of the files in an archive. A fixed date makes archives reproducible.</summary>
@@ -16,8 +16,6 @@ internal static class HandoutFolder
         Readable | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Writes the files into a folder.</summary>
-    /// <param name="folder">The folder.</param>
-    /// <param name="files">The files.</param>
     /// <param name="isAlone">Whether to refuse a folder that contains other files.</param>
     /// <exception cref="InputException">The folder is refused, or can't be written.</exception>
     public static void Write(UserPath folder, IReadOnlyList<SourceFile> files, bool isAlone = true)

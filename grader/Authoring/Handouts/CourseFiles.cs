@@ -8,7 +8,6 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Selects the files of a course's labs that students get: the sources, the built suites and the solution file.</summary>
 /// <remarks>Only the kinds of files that are listed here are included.</remarks>
-/// <param name="catalog">The course.</param>
 internal sealed class CourseFiles(LabCatalog catalog)
 {
     private static readonly string[] Extensions =
@@ -20,7 +19,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
     /// <summary>The course's settings, after the options have overridden them.</summary>
     public CourseSettings Settings { get; init; } = new();
 
-    /// <summary>What the instructor should check in the files that were listed so far.</summary>
+    /// <summary>What the instructor should check in the files. Each call of <see cref="Of"/> adds to it.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Lists the labs that the settings name; if they name none, the standard ones.</summary>
@@ -44,44 +43,18 @@ internal sealed class CourseFiles(LabCatalog catalog)
         [.. catalog.Labs().Intersect(FoldersOf(lab)).Except(SuiteInputs.ReplacedFor(catalog.LabsFolder, lab))];
 
     /// <summary>Lists the files of some labs.</summary>
-    /// <param name="labs">The labs.</param>
     /// <param name="isForStudents">Whether students get the files. If not, they include the hidden scenarios.</param>
     /// <exception cref="InputException">A lab is incomplete or needs a dropped part, or a file gives away a solution or a hidden
     /// scenario.</exception>
     public IReadOnlyList<SourceFile> Of(IReadOnlyList<string> labs, bool isForStudents = true)
     {
-        string[] leftOut =
-        [
-            .. Directory.GetDirectories(catalog.LabsFolder).Where(folder => File.Exists(Path.Combine(folder, Lab.FileName)))
-                .Select(folder => Path.GetFileName(folder)).Except(labs),
-        ];
-        // A lab that is left out still lends its contract to a suite that has a model of it.
-        var lent = labs.SelectMany(lab => SuiteInputs.FilesOf(catalog.LabsFolder, lab, withHidden: false))
-            .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
-        bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !lent.Contains(path);
-        var sources = new FileTree(catalog.Course)
-            .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath)
-            .Select(file => PageLinks.Without(file, IsLeftOut))
-            .ToList();
-        foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
-        foreach (var file in sources.Where(file => !IsHidden(file))) StrayFiles.RefuseMisplaced(file);
-        SolutionLeak.Refuse(sources.Where(file => !IsHidden(file)), catalog.SolutionsFolder);
-        SuiteBuild.BuildTogether(catalog, labs);
-        var suites = labs.ToDictionary(lab => lab, lab => new SuiteCopy(catalog, lab, isForStudents));
-        if (suites.Values.SelectMany(suite => DroppedParts.Gaps(catalog, suite.Built.Suite, labs)).ToList() is [_, ..] gaps)
-            throw new InputException(string.Join('\n', gaps));
-        var shaped = isForStudents ? ForStudents(sources, suites) : sources;
-        string[] paths = [.. shaped.Select(file => file.Path)];
-        SourceFile[] files =
-        [
-            .. shaped,
-            .. labs.Select(lab =>
-                SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
-            .. labs.SelectMany(lab => suites[lab].Files()),
-            .. labs.Select(lab => SolutionFilter.Of(lab, FoldersOf(lab), paths)),
-            SolutionFile.Of([.. paths, .. Kit.Documents().Select(file => file.Path)]),
-            .. SettingsFiles(labs),
-        ];
+        // The checks that need only the sources come before the build.
+        var sources = SelectSources(labs);
+        RefuseBadSources(labs, sources);
+        var suites = BuildSuites(labs, isForStudents);
+        var handedOut = isForStudents ? CutForStudents(sources, suites) : sources;
+        SourceFile[] files = [.. handedOut, .. GeneratedFiles(labs, suites, [.. handedOut.Select(file => file.Path)])];
+        // This check comes last, because a generated file can name a hidden scenario, too.
         foreach (var hidden in suites.Values.Select(suite => suite.Withheld))
             Warnings.UnionWith(HiddenLeak.Refuse(files, hidden, LabsShowing));
         return files;
@@ -108,13 +81,56 @@ internal sealed class CourseFiles(LabCatalog catalog)
         }
     }
 
-    private IReadOnlyList<SourceFile> ForStudents(List<SourceFile> sources, Dictionary<string, SuiteCopy> suites)
+    private List<SourceFile> SelectSources(IReadOnlyList<string> labs)
+    {
+        string[] leftOut =
+        [
+            .. Directory.GetDirectories(catalog.LabsFolder).Where(folder => File.Exists(Path.Combine(folder, Lab.FileName)))
+                .Select(folder => Path.GetFileName(folder)).Except(labs),
+        ];
+        // A suite that has a model of a lab still needs that lab's contract, even if the lab is left out.
+        var neededBySuites = labs.SelectMany(lab => SuiteInputs.FilesOf(catalog.LabsFolder, lab, withHidden: false))
+            .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
+        var sources = new FileTree(catalog.Course)
+            .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath);
+        return [.. sources.Select(file => PageLinks.Without(file, IsLeftOut))];
+
+        bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !neededBySuites.Contains(path);
+    }
+
+    private void RefuseBadSources(IReadOnlyList<string> labs, List<SourceFile> sources)
+    {
+        foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
+        foreach (var file in sources.Where(file => !IsHidden(file))) StrayFiles.RefuseMisplaced(file);
+        SolutionLeak.Refuse(sources.Where(file => !IsHidden(file)), catalog.SolutionsFolder);
+    }
+
+    private Dictionary<string, SuiteCopy> BuildSuites(IReadOnlyList<string> labs, bool isForStudents)
+    {
+        SuiteBuild.BuildTogether(catalog, labs);
+        var suites = labs.ToDictionary(lab => lab, lab => new SuiteCopy(catalog, lab, isForStudents));
+        var gaps = suites.Values.SelectMany(suite => DroppedParts.Gaps(catalog, suite.Built.Suite, labs)).ToList();
+        return gaps.Count == 0 ? suites : throw new InputException(string.Join('\n', gaps));
+    }
+
+    private SourceFile[] GeneratedFiles(IReadOnlyList<string> labs, Dictionary<string, SuiteCopy> suites, string[] sourcePaths) =>
+    [
+        .. labs.Select(lab =>
+            SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
+        .. labs.SelectMany(lab => suites[lab].Files()),
+        .. labs.Select(lab => SolutionFilter.Of(lab, FoldersOf(lab), sourcePaths)),
+        SolutionFile.Of([.. sourcePaths, .. Kit.Documents().Select(file => file.Path)]),
+        .. SettingsFiles(labs),
+    ];
+
+    // Removes the hidden files and the dropped text, and checks that what is left gives nothing away.
+    private IReadOnlyList<SourceFile> CutForStudents(List<SourceFile> sources, Dictionary<string, SuiteCopy> suites)
     {
         SourceFile[] withheld = [.. sources.Where(file => IsHidden(file) && SuiteOf(file)?.HasHidden != true)];
         // Even after its release, students get only those files of the hidden folder from which the suite is built.
         var given = sources.Except(withheld).Where(file => !IsHidden(file) || SuiteInputs.IsSource(file.Path));
         var files = HandoutPages.Cut(
-            [.. given.Select(file => SuiteOf(file) is { } suite ? ForStudents(file, suite) : file)],
+            [.. given.Select(file => SuiteOf(file) is { } suite ? StudentsVersionOf(file, suite) : file)],
             suites.ToDictionary(suite => suite.Key, suite => new LabPages(suite.Value.Built, Settings.Hints)));
         files = StrayFiles.WithoutCutPictures(files, uncut: sources);
         Warnings.UnionWith(HiddenCopies.Refuse(files, withheld));
@@ -126,7 +142,8 @@ internal sealed class CourseFiles(LabCatalog catalog)
         SuiteCopy? SuiteOf(SourceFile file) => suites.GetValueOrDefault(file.Path.Split('/')[1]);
     }
 
-    private SourceFile ForStudents(SourceFile file, SuiteCopy suite)
+    // Only two kinds of files, both at the top of a lab's folder, differ: its settings, and pages with outdated tables of rules.
+    private SourceFile StudentsVersionOf(SourceFile file, SuiteCopy suite)
     {
         if (file.Path.Split('/') is not [_, var lab, var name]) return file;
         if (name == Lab.FileName) return StudentsLabFile.Of(file, suite.Built.Suite, suite.Withheld);

@@ -22,7 +22,6 @@ namespace Labs.Grader.Authoring;
 /// packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and <c>Rules</c> that its
 /// checks match the lab's stated rules.</para>
 /// </remarks>
-/// <param name="catalog">The course.</param>
 /// <param name="course">The files of its labs.</param>
 /// <param name="feed">The feed from which the handout gets the packages.</param>
 internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed feed)

@@ -11,7 +11,6 @@ internal static class HiddenLeak
     private const int TitleWordsMin = 3;
 
     /// <summary>Refuses files that name a hidden scenario as Labs spells it: with underscores, or with spaces as in a report.</summary>
-    /// <param name="files">The handout's files.</param>
     /// <param name="hidden">The scenarios that students don't get.</param>
     /// <param name="labsShowing">Lists the labs that have a visible scenario with some name. Their files may contain that name.</param>
     /// <returns>A warning for each name that appears in another spelling, which may be a coincidence.</returns>

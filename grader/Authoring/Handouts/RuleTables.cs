@@ -7,8 +7,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>The tables of rules in a lab's pages. Each follows a line <c>&lt;!-- rules: NAME --&gt;</c>, and is written from the
 /// suite.</summary>
 /// <remarks>If the same page has a line <c>&lt;!-- limits: NAME --&gt;</c>, the rules with a time or a number go there instead.</remarks>
-/// <param name="folder">The lab's folder.</param>
-/// <param name="suite">The lab's suite.</param>
 internal sealed partial class RuleTables(string folder, Suite suite)
 {
     private const string Header = "| rule | what must hold |";

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Authoring;
 
@@ -8,7 +9,6 @@ internal static class SolutionFilter
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>Creates the file <c>labs/LAB/LAB.slnf</c>.</summary>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="needed">The labs that its projects need, including itself.</param>
     /// <param name="paths">The paths of the handout's files.</param>
     public static SourceFile Of(string lab, IEnumerable<string> needed, IEnumerable<string> paths)
@@ -22,7 +22,7 @@ internal static class SolutionFilter
                 .Order(StringComparer.Ordinal)
                 .Select(path => path.Replace('/', '\\')),
         ];
-        var filter = new { solution = new { path = @"..\..\Labs.sln", projects } };
+        var filter = new { solution = new { path = $@"..\..\{CourseLayout.Solution}", projects } };
         return new SourceFile($"labs/{lab}/{lab}.slnf", JsonSerializer.SerializeToUtf8Bytes(filter, Indented));
     }
 }

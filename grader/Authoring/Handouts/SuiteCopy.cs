@@ -4,8 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>A lab's built suite in a handout, so that students need no build before their first grade.</summary>
-/// <param name="catalog">The course.</param>
-/// <param name="lab">The lab's name.</param>
 /// <param name="isForStudents">Whether students get the copy. If not, it always has the hidden scenarios.</param>
 /// <exception cref="InputException">The suite can't be built.</exception>
 /// <exception cref="LabException">The lab's <c>lab.json</c> doesn't fit its suite.</exception>

@@ -5,8 +5,6 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>The command with which students begin. It names a lab that their handout has, so that they can paste it.</summary>
-/// <param name="files">The handout's files.</param>
-/// <param name="labs">The handout's labs.</param>
 internal sealed partial class FirstCommand(IReadOnlyList<SourceFile> files, IReadOnlyList<Lab> labs)
 {
     private const string LabsPage = "labs/README.md";

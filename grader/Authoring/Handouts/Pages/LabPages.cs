@@ -6,7 +6,6 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Cuts from a lab's pages what a course leaves out: the dropped parts, and the hints.</summary>
-/// <param name="built">The lab's suite.</param>
 /// <param name="hasHints">Whether students get the hints.</param>
 internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
 {
@@ -17,7 +16,6 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
 
     /// <summary>Returns what is left of a page; null if the page was only about dropped parts.</summary>
     /// <param name="name">The page's path in the lab.</param>
-    /// <param name="text">The page's text.</param>
     public string? Cut(string name, string text)
     {
         var page = new MarkdownText(text);
@@ -47,7 +45,7 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
         foreach (string heading in page.EmptyHeadings.Except(new MarkdownText(original).EmptyHeadings).ToList())
         {
             var rules = RulesOf(name, heading).Select(rule => $"- {rule.Sentence}").DefaultIfEmpty("See the rules of the lab.");
-            if (IsLinked(name, heading)) page.Add(heading, string.Join('\n', rules));
+            if (CanFailureLinkTo(name, heading)) page.Add(heading, string.Join('\n', rules));
             else page.RemoveSections(other => other == heading);
         }
 
@@ -56,20 +54,23 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
 
     private void RemoveParts(MarkdownText page, string name)
     {
-        var hints = _suite.Rules.Except(_suite.KeptRules).Select(rule => rule.Hints).ToHashSet();
-        page.RemoveSections(heading =>
-            IsOfDroppedPart(heading) || (name == Rule.HintsFile && hints.Contains(Handout.AnchorOf(heading)!) && !IsLinked(name, heading)));
+        var droppedAnchors = _suite.Rules.Except(_suite.KeptRules).Select(rule => rule.Hints).ToHashSet();
+        page.RemoveSections(heading => IsOfDroppedPart(heading) || IsOnlyForDroppedRules(heading));
         page.RemoveTables(line => _suite.DroppedParts.Any(part => RuleTables.NameIn(line) == part));
         page.RemoveCode(line => IsDropped(PartOfCode().Match(line)));
         page.RemoveSentences(sentence => IsDropped(AboutPart().Match(sentence)));
 
+        bool IsOnlyForDroppedRules(string heading) =>
+            name == Rule.HintsFile && droppedAnchors.Contains(Handout.AnchorOf(heading)!) && !CanFailureLinkTo(name, heading);
+
         bool IsDropped(Match match) => _suite.DroppedParts.Contains(match.Groups["part"].Value);
     }
 
+    // A page's hints are its <details> blocks.
     private void RemoveHints(MarkdownText page, string name)
     {
         string before = page.ToString();
-        page.RemoveFolds(heading => IsLinked(name, heading));
+        page.RemoveFolds(heading => CanFailureLinkTo(name, heading));
         if (page.ToString() == before) return;
         page.RemoveSentences(AboutHints().IsMatch);
         if (page.ToString().Contains("hints", StringComparison.OrdinalIgnoreCase)) AddNote(page, "This course leaves out the hints.");
@@ -86,22 +87,25 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
     private IEnumerable<Rule> RulesOf(string name, string heading) =>
         _suite.KeptRules.Where(rule => name == Rule.HintsFile && rule.Hints == Handout.AnchorOf(heading));
 
-    // A check can name another section than its rule does.
-    private bool IsLinked(string name, string heading) => RulesOf(name, heading).Any() || built.Sources
+    // A failure links to the section of its rule, unless its check names another: then the suite's source has that anchor in quotes.
+    // The files that declare the rules are skipped, because they also have the anchors of dropped rules.
+    private bool CanFailureLinkTo(string name, string heading) => RulesOf(name, heading).Any() || built.Sources
         .Where(file => Path.GetFileName(file.Path) is not ("Rules.cs" or Lab.FileName))
         .Any(file => file.Text().Contains($"\"{Handout.AnchorOf(heading)}\"", StringComparison.Ordinal));
 
+    // A line of code for one part: "./lab grade raft --part C", or "public long Total();  // part C". "--part C,D" is for several.
     [GeneratedRegex(
         @"--part (?<part>[A-Z])(?![\w,])|[;}] +// part (?<part>[A-Z])$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex PartOfCode();
 
+    // A sentence that begins with one part: "In part C, ..." or "The optional part C ...", but not "Part C and D ...".
     [GeneratedRegex(
         @"^\(?(In\s+part|Part|The\s+optional\s+part)\s+(?<part>[A-Z])(?!\w|,?\s+(and|or|to)\s)",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AboutPart();
 
-    // Not every sentence with the word is meant, because protocols have hints, too.
+    // A sentence about the folded hints, such as "Then unfold the hints." The word alone is not enough, because protocols have hints, too.
     [GeneratedRegex(
         @"\b(un)?fold.*\bhints\b|\bhints\b.*\b(un)?fold|^If\s+the\s+hints\b|^\(?The\s+hints\s+of\b",
         RegexOptions.ExplicitCapture | RegexOptions.Singleline,

@@ -54,6 +54,7 @@ internal sealed partial class MarkdownText
     {
         while (_lines.FindIndex(line => (line.IsCode || line.IsIndented) && isUnwanted(line.Text)) is >= 0 and var at)
         {
+            // A class with one member takes four lines of a code block: its header, "{", the member and "}".
             bool isOnlyMember = _lines[..at] is [.., { IsCode: true }, _, { Text: "{" }] && _lines.ElementAtOrDefault(at + 1)?.Text == "}";
             if (isOnlyMember) RemoveClass(at - 2, at + 2);
             else _lines.RemoveAt(at);
@@ -66,18 +67,12 @@ internal sealed partial class MarkdownText
     {
         while (_lines.FindIndex(line => line.Count(FoldBegin()) > 0) is >= 0 and var begin)
         {
-            int end = begin, depth = 0;
-            do depth += _lines[end].Count(FoldBegin()) - _lines[end].Count(FoldEnd());
-            while (++end < _lines.Count && depth > 0);
-            string before = _lines[begin].Text[..FoldBegin().Match(_lines[begin].Text).Index];
-            string after = depth > 0 ? "" : FoldEnd().Split(_lines[end - 1].Text)[^1];
-            var kept = _lines[begin..end].Where(line => line.Level > 0 && isKept(line.Text)).Select(line => line.Text)
-                .Prepend(before.TrimEnd()).Append(after.TrimStart()).Where(text => text.Length > 0).ToList();
+            var (end, isClosed) = EndOfFold(begin);
+            var kept = KeptOfFold(_lines[begin..end], isClosed, isKept);
             Remove(begin, end);
-            _lines.InsertRange(Math.Min(begin, _lines.Count), kept.SelectMany(text => (Line[])[new(text), new("")]));
-            if (kept.Count == 0 && Paragraphs().LastOrDefault(one => one.End <= begin) is { End: > 0 } lead
-                && _lines[lead.End..Math.Min(begin, _lines.Count)].TrueForAll(line => line.IsBlank))
-                Change(lead, text => Without(text, sentence => sentence.EndsWith(':')));
+            int gap = Math.Min(begin, _lines.Count);
+            if (kept.Count == 0) RemoveLeadIn(gap);
+            else _lines.InsertRange(gap, kept.SelectMany(text => (Line[])[new(text), new("")]));
         }
     }
 
@@ -109,16 +104,52 @@ internal sealed partial class MarkdownText
     {
         // The pieces are sentences and the spaces between them, in turn.
         string[] pieces = SentenceEnd().Split(paragraph);
-        string kept = "", space = " ";
+        string kept = "";
+        // The last line break since the last kept sentence. It outlasts removed sentences, so that no two lines are joined.
+        string? lineBreak = null;
         for (int i = 0; i < pieces.Length; i += 2)
         {
-            if (i > 0 && pieces[i - 1].Contains('\n')) space = pieces[i - 1];
-            bool isNeeded = pieces[i].Count('(') != pieces[i].Count(')') || (i + 2 < pieces.Length && Pronoun().IsMatch(pieces[i + 2]));
-            if (isUnwanted(pieces[i]) && !isNeeded) continue;
-            (kept, space) = (kept.Length == 0 ? pieces[i] : kept + (i > 0 && space == " " ? pieces[i - 1] : space) + pieces[i], " ");
+            string sentence = pieces[i];
+            string space = i > 0 ? pieces[i - 1] : "";
+            if (space.Contains('\n')) lineBreak = space;
+            bool hasLoneBracket = sentence.Count('(') != sentence.Count(')');
+            bool isReferredTo = i + 2 < pieces.Length && Pronoun().IsMatch(pieces[i + 2]);
+            if (isUnwanted(sentence) && !hasLoneBracket && !isReferredTo) continue;
+            kept = kept.Length == 0 ? sentence : kept + (lineBreak ?? space) + sentence;
+            lineBreak = null;
         }
 
         return kept;
+    }
+
+    // The text before the opening tag, the headings that must stay, and the text after the closing tag.
+    private static List<string> KeptOfFold(List<Line> fold, bool isClosed, Func<string, bool> isKept)
+    {
+        string before = fold[0].Text[..FoldBegin().Match(fold[0].Text).Index];
+        string after = isClosed ? FoldEnd().Split(fold[^1].Text)[^1] : "";
+        var headings = fold.Where(line => line.Level > 0 && isKept(line.Text)).Select(line => line.Text);
+        return [.. headings.Prepend(before.TrimEnd()).Append(after.TrimStart()).Where(text => text.Length > 0)];
+    }
+
+    // Folds can be nested. One that is never closed ends with the page.
+    private (int End, bool IsClosed) EndOfFold(int begin)
+    {
+        int depth = 0;
+        for (int at = begin; at < _lines.Count; at++)
+        {
+            depth += _lines[at].Count(FoldBegin()) - _lines[at].Count(FoldEnd());
+            if (depth <= 0) return (at + 1, true);
+        }
+
+        return (_lines.Count, false);
+    }
+
+    // Removes a sentence such as "Here are some hints:" from the paragraph right above a removed fold.
+    private void RemoveLeadIn(int gap)
+    {
+        if (Paragraphs().LastOrDefault(paragraph => paragraph.End <= gap) is not { End: > 0 } above) return;
+        if (_lines[above.End..gap].TrueForAll(line => line.IsBlank))
+            Change(above, text => Without(text, sentence => sentence.EndsWith(':')));
     }
 
     private int EndOf(int heading) =>
@@ -164,27 +195,32 @@ internal sealed partial class MarkdownText
         _lines.RemoveRange(begin, end - begin + (isBetweenBlanks ? 1 : 0));
     }
 
+    // The line that opens or closes a code block, such as ```csharp or ~~~.
     [GeneratedRegex(@"^\s*(?<mark>```+(?!.*`)|~~~+)", Options, Timeout)]
     private static partial Regex Fence();
 
     [GeneratedRegex("""<a (id|name)="(?<id>[^"]+)">""", Options, Timeout)]
     private static partial Regex Anchor();
 
+    // A tag after a backtick is quoted code, and no fold.
     [GeneratedRegex(@"(?<!`)<details\b[^>]*>", Options | RegexOptions.IgnoreCase, Timeout)]
     private static partial Regex FoldBegin();
 
     [GeneratedRegex("(?<!`)</details>", Options | RegexOptions.IgnoreCase, Timeout)]
     private static partial Regex FoldEnd();
 
+    // The mark of a list's item: "- ", "* " or "1. ".
     [GeneratedRegex(@"^ *([-*]|[0-9]+\.) +", Options, Timeout)]
     private static partial Regex Item();
 
+    // The space in "ends. Next" or "ends.) `Next`", but not in "e.g. this", nor after the "1." that begins an item.
     [GeneratedRegex(@"(?<=[.!?][)*]*)(?<!^ *[0-9]+\.)(?<space>\s+)(?=[A-Z\[(`*<])", Options, Timeout)]
     private static partial Regex SentenceEnd();
 
     [GeneratedRegex(@"^(Its?|They|Their|That|This|These)\b", Options, Timeout)]
     private static partial Regex Pronoun();
 
+    // A row of a table, a comment, or a tag of a fold.
     [GeneratedRegex(@"^\s*(\||<!--|</?(details|summary)\b)", Options, Timeout)]
     private static partial Regex Markup();
 

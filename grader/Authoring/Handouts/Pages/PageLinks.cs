@@ -23,8 +23,6 @@ internal static partial class PageLinks
     /// <summary>Returns a page without its links to sections and pages that were cut.</summary>
     /// <remarks>Such a link is removed from a list of contents, and so is a sentence that begins with it. Elsewhere it becomes plain
     /// text.</remarks>
-    /// <param name="path">The page's path.</param>
-    /// <param name="text">The page's text.</param>
     /// <param name="cut">The paths of these pages, and the sections as <c>PATH#ANCHOR</c>.</param>
     public static string WithoutCut(string path, string text, IReadOnlySet<string> cut)
     {
