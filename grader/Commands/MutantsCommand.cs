@@ -164,9 +164,9 @@ internal sealed class MutantsCommand(CommandContext context)
     private IReadOnlyList<Mutant> Choose(ParseResult parsed, MutantBank bank, bool isWritten)
     {
         if (parsed.GetValue(_generated)) return GeneratedMutants.Of(bank.Reference);
-        if (parsed.GetValue(_variants)) return bank.Variants();
+        if (parsed.GetValue(_variants)) return bank.VariantsOfAllKinds();
         if (PathOf(parsed, _mutant) is not { } nameOrFile) return bank.All();
-        return [isWritten && MutantBank.IsSubmission(nameOrFile) ? bank.Submission(nameOrFile) : bank.Find(nameOrFile)];
+        return [isWritten && MutantBank.IsSubmission(nameOrFile) ? bank.LoadAttackOrVariant(nameOrFile) : bank.Find(nameOrFile)];
     }
 
     private static bool IsStubOfDroppedPart(Mutant mutant, Suite suite) =>

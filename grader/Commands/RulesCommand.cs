@@ -33,9 +33,9 @@ internal sealed class RulesCommand(CommandContext context)
                 $"{lab} has no rule '{unknown}'; {Nearest.Hint(unknown, rules.Select(rule => rule.Id), "the README lists them")}");
         var tables = new RuleTables(Path.Combine(Catalog.LabsFolder, lab), built.Suite);
         if (parsed.GetValue(_write)) tables.Write();
-        var chain = new RuleChain(Catalog, built, parsed.GetValue(_seed));
-        foreach (string warning in chain.Warnings) Context.Error.WriteLine($"Warning: {warning}");
-        List<string> problems = [.. tables.Problems(), .. chain.Problems(), .. LooseChecks.InHidden(built)];
+        var evidence = new RuleEvidence(Catalog, built, parsed.GetValue(_seed));
+        foreach (string warning in evidence.Warnings) Context.Error.WriteLine($"Warning: {warning}");
+        List<string> problems = [.. tables.Problems(), .. evidence.Problems(), .. LooseChecks.InHidden(built)];
         problems.AddRange(UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel));
         foreach (string line in DroppedParts.Describe(Catalog, built.Suite)) Context.Print(line);
         problems.ForEach(Context.Print);
@@ -46,7 +46,7 @@ internal sealed class RulesCommand(CommandContext context)
             Context.Print($"  Only a staged scenario checks {rule.Id}: {rule.OnlyStaged}");
         var threads = new TrialThreads(Inputs.JobsIn(parsed, _jobs), Context);
         bool areFound = (!parsed.GetValue(_search) && chosen.Length == 0)
-            || chain.Run(rule => chosen.Length == 0 || chosen.Contains(rule.Id), parsed.GetValue(_trials) ?? TrialsMax, threads);
+            || evidence.Run(rule => chosen.Length == 0 || chosen.Contains(rule.Id), parsed.GetValue(_trials) ?? TrialsMax, threads);
         return problems.Count == 0 && areFound ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 }

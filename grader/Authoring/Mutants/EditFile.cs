@@ -36,7 +36,6 @@ internal sealed class EditFile
     public IReadOnlyList<SourceEdit> Edits => _edits;
 
     /// <summary>Reads a file.</summary>
-    /// <param name="path">The file.</param>
     /// <param name="required">The required keys of the header.</param>
     /// <exception cref="InputException">The file can't be read, or is malformed; the message names the line.</exception>
     public static EditFile Read(UserPath path, params IEnumerable<string> required) =>
@@ -64,7 +63,6 @@ internal sealed class EditFile
     ];
 
     /// <summary>Applies the edits to a solution.</summary>
-    /// <param name="solution">The solution.</param>
     /// <param name="lab">The lab's name, which is the top folder of all paths.</param>
     /// <exception cref="InputException">An edit does not match the solution.</exception>
     public IReadOnlyList<SourceFile> Change(IReadOnlyList<SourceFile> solution, string lab)

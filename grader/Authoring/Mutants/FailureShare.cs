@@ -5,7 +5,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>The least share of a scenario's trials that a blunt mutant must fail.</summary>
 /// <remarks>Such a mutant fails whenever one move of a search runs. If it dies only rarely, the move's result is not checked.</remarks>
 /// <param name="Percent">The share, above 0 and up to 100.</param>
-/// <param name="Scenario">The scenario's name.</param>
 internal sealed record FailureShare(decimal Percent, string Scenario)
 {
     /// <summary>Reads a text such as <c>4% of Search_in_restarts</c>.</summary>

@@ -4,8 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Generates mutants of a solution.</summary>
-/// <remarks><see cref="MutationWalker"/> lists the changes.</remarks>
+/// <summary>Makes mutants of a solution from the changes that <see cref="MutationWalker"/> lists.</summary>
 internal static class GeneratedMutants
 {
     /// <summary>Generates all mutants, in the order of files and positions.</summary>

@@ -22,10 +22,7 @@ internal static class KillFile
 
     /// <summary>Writes the matrix.</summary>
     /// <remarks>Equal matrices give the same bytes.</remarks>
-    /// <param name="stream">The stream to write to.</param>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="baseSeed">The seed from which all trial seeds were derived.</param>
-    /// <param name="matrix">The matrix.</param>
     /// <param name="isComplete">Whether all mutants got all trials. If not, the file says only whether a mutant died, and how.</param>
     public static void Write(Stream stream, string lab, ulong baseSeed, KillMatrix matrix, bool isComplete)
     {

@@ -14,7 +14,7 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
     public IReadOnlyList<MutantResult> Survivors => [.. Results.Where(result => !result.IsDead)];
 
     /// <summary>The scenarios that detected no mutant.</summary>
-    public IReadOnlyList<Scenario> Idle => [.. Scenarios.Where(scenario => !Results.Any(result => IsKilledBy(result, scenario)))];
+    public IReadOnlyList<Scenario> Idle => [.. Scenarios.Where(scenario => !Results.Any(result => result.IsKilledBy(scenario)))];
 
     /// <summary>Calculates the probability that a grading with the usual trials detects a mutant.</summary>
     /// <remarks>It is based on the lower 95 % bounds of the measured failure rates.</remarks>
@@ -51,6 +51,4 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
         int tolerated = Tolerated(scenario, result, scenario.Trials);
         return FailureRate.ChanceOfAtMost(tolerated, scenario.Trials, FailureRate.LowerBound(test.Failed, test.Trials));
     }
-
-    private static bool IsKilledBy(MutantResult result, Scenario scenario) => result.Killers.Any(test => test.Name == scenario.Name);
 }

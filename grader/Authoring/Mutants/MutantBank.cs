@@ -6,7 +6,17 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The mutants of a lab, as edits of its reference solution.</summary>
+/// <summary>The mutants of a lab, as edits of its reference solution, and its other test solutions.</summary>
+/// <remarks>
+/// <para>In the folder of the reference solution:</para>
+/// <list type="bullet">
+/// <item><c>mutants/*.mutant</c> is the bank: bugs that must cost points.</item>
+/// <item><c>advice/*.mutant</c> are bugs that only get advice.</item>
+/// <item><c>variants</c> has right solutions, and <c>vacuous</c> has those that must get no points. Each is a <c>*.variant</c> file with
+/// edits, or a folder with a whole solution.</item>
+/// <item><c>stubs/*.variant</c> are solutions that omit something; see <see cref="Stub"/>.</item>
+/// </list>
+/// </remarks>
 internal sealed class MutantBank
 {
     private const string Extension = ".mutant";
@@ -45,31 +55,30 @@ internal sealed class MutantBank
         return new MutantBank(catalog, lab, solution);
     }
 
-    /// <summary>Reads all mutants, sorted by name.</summary>
+    /// <summary>Reads all mutants of the bank, sorted by name. Those in <c>advice</c> are not among them.</summary>
     /// <exception cref="InputException">The bank is empty, or a mutant is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> All()
     {
         string[] paths = Files(Folder, Extension);
         return paths.Length > 0
-            ? [.. paths.Select(path => Load(path))]
+            ? [.. paths.Select(path => LoadMutant(path))]
             : throw new InputException($"{Folder} contains no *{Extension} file");
     }
 
-    /// <summary>Reads all mutants, and those of rules that only give advice. These keep their points, so they are not in the bank, but in
-    /// the folder <c>advice</c>.</summary>
+    /// <summary>Reads the mutants of the bank, and those in <c>advice</c>.</summary>
     /// <exception cref="InputException">A mutant is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> WithAdvice() =>
-        [.. Files(Folder, Extension).Concat(Files(Path.Combine(_solution, "advice"), Extension)).Select(path => Load(path))];
+        [.. Files(Folder, Extension).Concat(Files(Path.Combine(_solution, "advice"), Extension)).Select(path => LoadMutant(path))];
 
     /// <summary>Reads all variants, vacuous solutions and stubs.</summary>
     /// <exception cref="InputException">There are none, or one is malformed or does not match the reference.</exception>
-    public IReadOnlyList<Mutant> Variants()
+    public IReadOnlyList<Mutant> VariantsOfAllKinds()
     {
         string folder = Path.Combine(_solution, "variants");
         IReadOnlyList<Mutant> variants =
         [
-            .. In(folder),
-            .. In(Path.Combine(_solution, "vacuous")).Select(vacuous => vacuous with { IsVacuous = true }),
+            .. VariantsIn(folder),
+            .. VariantsIn(Path.Combine(_solution, "vacuous")).Select(vacuous => vacuous with { IsVacuous = true }),
             .. Files(Path.Combine(_solution, StubsFolder), VariantExtension).Select(path => LoadStub(path)),
         ];
         return variants.Count > 0
@@ -79,15 +88,15 @@ internal sealed class MutantBank
 
     /// <summary>Reads the variants, if there are any, without the vacuous solutions and stubs.</summary>
     /// <exception cref="InputException">One is malformed or does not match the reference.</exception>
-    public IEnumerable<Mutant> CorrectVariants() => In(Path.Combine(_solution, "variants"));
+    public IEnumerable<Mutant> CorrectVariants() => VariantsIn(Path.Combine(_solution, "variants"));
 
     /// <summary>Reads an attack or a variant.</summary>
     /// <remarks>Unlike a mutant, it is graded like a student's submission, with all checks.</remarks>
     /// <exception cref="InputException">The file is malformed or does not match the reference.</exception>
-    public Mutant Submission(UserPath path)
+    public Mutant LoadAttackOrVariant(UserPath path)
     {
-        if (IsAttack(path)) return Edited(path, EditFile.Read(path, "title", "must"), AttackKeys);
-        return Edited(path, EditFile.Read(path, "title"), IsStub(path) ? StubKeys : VariantKeys);
+        if (IsAttack(path)) return ApplyEdits(path, EditFile.Read(path, "title", "must"), AttackKeys);
+        return ApplyEdits(path, EditFile.Read(path, "title"), IsStub(path) ? StubKeys : VariantKeys);
     }
 
     /// <summary>Finds a mutant by its name in the bank, or reads a mutant or a stub from any file.</summary>
@@ -95,7 +104,7 @@ internal sealed class MutantBank
     public Mutant Find(UserPath nameOrFile)
     {
         string inBank = Path.Combine(Folder, nameOrFile.Shown + Extension);
-        if (!nameOrFile.Shown.Contains('/') && File.Exists(inBank)) return Load(inBank);
+        if (!nameOrFile.Shown.Contains('/') && File.Exists(inBank)) return LoadMutant(inBank);
         if (IsStub(nameOrFile)) return LoadStub(nameOrFile);
         if (IsSubmission(nameOrFile))
         {
@@ -103,7 +112,7 @@ internal sealed class MutantBank
             throw new InputException($"{nameOrFile} is {kind}: create a submission from it with --write DIR, and grade that");
         }
 
-        if (File.Exists(nameOrFile)) return Load(nameOrFile);
+        if (File.Exists(nameOrFile)) return LoadMutant(nameOrFile);
         string hint = Nearest.Hint(
             nameOrFile.Shown, Files(Folder, Extension).Select(path => Path.GetFileNameWithoutExtension(path)), $"the mutants are in {Folder}");
         throw new InputException($"there is no mutant or file '{nameOrFile}'; {hint}");
@@ -121,26 +130,27 @@ internal sealed class MutantBank
     private Mutant LoadStub(UserPath path)
     {
         var edits = EditFile.Read(path, "title", "part");
-        return Edited(path, edits, StubKeys) with { Stub = Stub.Of(edits) };
+        return ApplyEdits(path, edits, StubKeys) with { Stub = Stub.Of(edits) };
     }
 
-    private Mutant Edited(UserPath path, EditFile edits, string[] keys)
+    // The edits apply to the reference, unless the line 'base:' names a folder with another solution.
+    private Mutant ApplyEdits(UserPath path, EditFile edits, string[] keys)
     {
         string? name = edits.Header.GetValueOrDefault("base");
-        string? other = name is null ? null : Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, name));
-        if (other is not null && !Directory.Exists(other))
+        string? baseFolder = name is null ? null : Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, name));
+        if (baseFolder is not null && !Directory.Exists(baseFolder))
             throw new InputException($"{path}: there is no folder '{name}' beside this file; correct or remove the line 'base:'");
-        var files = edits.Change(other is null ? Reference : Whole(other).Files, _lab.Name);
+        var files = edits.Change(baseFolder is null ? Reference : LoadFolder(baseFolder).Files, _lab.Name);
         return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], "", [], files)
         {
             Warnings = edits.UnknownKeys(keys),
         };
     }
 
-    private IEnumerable<Mutant> In(string folder) =>
-        Files(folder, VariantExtension).Select(path => Submission(path)).Concat(Folders(folder).Select(Whole));
+    private IEnumerable<Mutant> VariantsIn(string folder) =>
+        Files(folder, VariantExtension).Select(path => LoadAttackOrVariant(path)).Concat(Folders(folder).Select(LoadFolder));
 
-    private Mutant Whole(string folder) =>
+    private Mutant LoadFolder(string folder) =>
         new(Path.GetFileName(folder), "", "", [], new SubmissionLocator(_catalog, _lab).Read(folder).Files);
 
     private static string[] Files(string folder, string extension) => Grader.Folders.FilesIn(folder, "*" + extension);
@@ -149,7 +159,7 @@ internal sealed class MutantBank
         ? [.. Directory.EnumerateDirectories(folder).Order(StringComparer.Ordinal)]
         : [];
 
-    private Mutant Load(UserPath path)
+    private Mutant LoadMutant(UserPath path)
     {
         var file = EditFile.Read(path, "title", "rule", "expect");
         var header = file.Header;

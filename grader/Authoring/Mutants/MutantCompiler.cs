@@ -7,8 +7,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>Compiles the mutants of a lab in parallel, in this process.</summary>
 /// <remarks>Mutants are the instructors' own code, so they need no sandboxed compiler. They are checked for forbidden code only if the
 /// rules for students apply.</remarks>
-/// <param name="suite">The lab's suite.</param>
-/// <param name="catalog">The repository.</param>
 /// <param name="hasRules">Whether the rules for students apply.</param>
 /// <param name="models">The lower labs that the suite's models replace.</param>
 internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool hasRules, IReadOnlyList<string>? models = null)
@@ -16,9 +14,7 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     private readonly IReadOnlyList<CompiledSubmission> _below = LoadedSubmission.CompileBelow(suite, catalog, models);
 
     /// <summary>Compiles mutants that must all compile.</summary>
-    /// <param name="mutants">The mutants.</param>
     /// <param name="kind">The word for one of them in a message.</param>
-    /// <param name="cancel">Cancels the work.</param>
     /// <exception cref="InputException">One does not compile, or breaks a rule.</exception>
     public CompiledMutant[] All(IReadOnlyList<Mutant> mutants, string kind, CancellationToken cancel) =>
         [.. Try(mutants, cancel).Select(one => one.Compiled ?? throw new InputException($"{kind} {one.Name}: {one.Error}"))];
@@ -70,8 +66,6 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
 }
 
 /// <summary>A mutant that is ready to run.</summary>
-/// <param name="Mutant">The mutant.</param>
-/// <param name="Submission">The compiled mutant.</param>
 /// <param name="ShownIn">A scenario that shows the bug, which is that of its share if it has one; null if none is known.</param>
 internal sealed record CompiledMutant(Mutant Mutant, LoadedSubmission Submission, Scenario? ShownIn)
 {

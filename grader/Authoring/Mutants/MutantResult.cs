@@ -3,8 +3,10 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The result of running a suite on a mutant.</summary>
-/// <param name="Mutant">The mutant.</param>
+/// <summary>The result of running a suite on a mutant, or on another solution of the bank.</summary>
+/// <remarks>A mutant must fail somewhere: see <see cref="IsDead"/> and the members up to <see cref="FailsInExpectedKind"/>. The properties
+/// after these are for the other solutions: a variant must pass every scenario, a vacuous solution must lose every one, and a stub must
+/// meet its <see cref="Demands"/>.</remarks>
 /// <param name="Tests">The results of the scenarios, as in a grade.</param>
 /// <param name="Times">The wall-clock time of each scenario, on one processor.</param>
 internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tests, IReadOnlyList<TimeSpan> Times)
@@ -21,28 +23,13 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// <summary>What the suite must do with a stub; null for other solutions.</summary>
     public StubDemands? Demands { get; init; }
 
-    /// <summary>The number of trials that must fail to reach the mutant's share, by the scenario's name.</summary>
+    /// <summary>The number of trials that must fail to reach the mutant's minimum failure rate, by the scenario's name.</summary>
     public IReadOnlyDictionary<string, int> FailuresMin { get; init; } = new Dictionary<string, int>();
 
     /// <summary>Whether the suite detected the bug, so that the mutant failed a scenario. A missing optional part doesn't count.</summary>
     public bool IsDead => Killers.Count > 0;
 
-    /// <summary>The scenarios that give points to a vacuous solution, or to a stub that must lose them.</summary>
-    public IReadOnlyList<TestResult> Unearned => [.. Tests.Where(test => MustLose(test) && test.Verdict == TestVerdict.Passed)];
-
-    /// <summary>The scenarios in which right code didn't pass a trial. It may lack optional parts.</summary>
-    public IReadOnlyList<TestResult> Unfair => [.. Tests.Where(test => MustPass(test) && test.Passed < test.Trials && !test.IsLeftOut)];
-
-    /// <summary>The scenarios that judge a variant, a vacuous solution or a stub wrongly.</summary>
-    public IReadOnlyList<TestResult> Unexpected => [.. Unearned, .. Unfair];
-
-    /// <summary>Whether a stub works apart from its subject; null for other solutions.</summary>
-    public StubProof? Proof => Demands is null ? null : StubProof.Of(Demands, Tests);
-
-    /// <summary>Whether a variant, a vacuous solution or a stub has the results that it should have.</summary>
-    public bool IsJudgedRight => Unexpected.Count == 0 && Proof?.Defect is null;
-
-    /// <summary>The scenario in which a blunt mutant fails less often than its share; null if there is none.</summary>
+    /// <summary>The scenario in which a mutant fails less often than its line <c>share:</c> demands; null if there is none.</summary>
     public TestResult? TooRare => Tests.FirstOrDefault(test => test.Failed < FailuresMin.GetValueOrDefault(test.Name));
 
     /// <summary>The scenarios that detected the bug, sorted by failures, the most first.</summary>
@@ -74,10 +61,32 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
             .Select(kind => kind.Key),
     ];
 
-    /// <summary>Whether it failed in a way that its file expects.</summary>
-    public bool IsAsExpected => Mutant.Expect.Count == 0 || Kinds.Any(Mutant.Expect.Contains);
+    /// <summary>Whether it failed with one of the kinds after <c>expect:</c> in its file, or the file names none.</summary>
+    public bool FailsInExpectedKind => Mutant.Expect.Count == 0 || Kinds.Any(Mutant.Expect.Contains);
+
+    /// <summary>The scenarios that give points to a vacuous solution, or to a stub that must lose them.</summary>
+    public IReadOnlyList<TestResult> Unearned => [.. Tests.Where(test => MustLose(test) && test.Verdict == TestVerdict.Passed)];
+
+    /// <summary>The scenarios in which right code didn't pass a trial. It may lack optional parts.</summary>
+    public IReadOnlyList<TestResult> Unfair => [.. Tests.Where(test => MustPass(test) && test.Passed < test.Trials && !test.IsLeftOut)];
+
+    /// <summary>The scenarios that judge a variant, a vacuous solution or a stub wrongly.</summary>
+    public IReadOnlyList<TestResult> Misjudged => [.. Unearned, .. Unfair];
+
+    /// <summary>Whether a stub works apart from the feature that it omits; null for other solutions.</summary>
+    public StubProof? Proof => Demands is null ? null : StubProof.Of(Demands, Tests);
+
+    /// <summary>Whether a variant, a vacuous solution or a stub has the results that it should have.</summary>
+    public bool IsJudgedRight => Misjudged.Count == 0 && Proof?.Defect is null;
+
+    public bool IsKilledBy(Scenario scenario) => Killers.Any(test => test.Name == scenario.Name);
 
     private bool MustLose(TestResult test) => Mutant.IsVacuous || Demands?.MustLose.Contains(test.Name) == true;
 
-    private bool MustPass(TestResult test) => !Mutant.IsVacuous && Demands?.MustPass.Contains(test.Name) != false;
+    private bool MustPass(TestResult test)
+    {
+        if (Mutant.IsVacuous) return false;
+        bool isVariant = Demands is null;
+        return isVariant || Demands!.MustPass.Contains(test.Name);
+    }
 }

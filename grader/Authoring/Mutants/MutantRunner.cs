@@ -6,18 +6,15 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Runs a suite on several mutants at a time.</summary>
 /// <remarks>The mutants share workers, because starting one takes as long as many trials.</remarks>
-/// <param name="lab">The lab.</param>
 /// <param name="plan">The trials of each mutant.</param>
 /// <param name="jobs">The number of trials that run at the same time.</param>
 /// <param name="limits">The limits at which the grader kills a trial.</param>
 internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLimits limits)
 {
     /// <summary>Runs the suite on all mutants.</summary>
-    /// <param name="mutants">The compiled mutants.</param>
     /// <param name="reference">The reference solution, which must pass the trials that kill mutants; null for variants.</param>
     /// <param name="tried">Called for each finished trial, from any thread.</param>
     /// <param name="finished">Called for each finished mutant, in any order and from any thread.</param>
-    /// <param name="cancel">Cancels the run.</param>
     /// <returns>The results, in the order of the mutants.</returns>
     public MutantResult[] Run(
         IReadOnlyList<CompiledMutant> mutants,
@@ -27,20 +24,20 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         CancellationToken cancel)
     {
         // If there are fewer mutants than processors, the scenarios of each are divided, so that no processor is idle.
-        int shares = mutants.Count < jobs && plan.Best is null ? jobs : 1;
-        var open = mutants.Select(mutant => new MutantTrials(plan, mutant, shares)).ToArray();
+        int shards = mutants.Count < jobs && plan.Best is null ? jobs : 1;
+        var open = mutants.Select(mutant => new MutantTrials(plan, mutant, shards)).ToArray();
         // A mutant that runs until it dies usually needs only a few trials.
         int trials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
         using var pool = new WorkerPool(jobs, limits, ExpectedWork.IsLong(lab, trials));
         var results = new MutantResult[mutants.Count];
         var referenceRuns = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
-        Threads.ForEach(Enumerable.Range(0, mutants.Count * shares), jobs, Work, cancel);
+        Threads.ForEach(Enumerable.Range(0, mutants.Count * shards), jobs, Work, cancel);
         return results;
 
         void Work(int number, int workerIndex, CancellationToken stop)
         {
-            var (mutant, share) = Math.DivRem(number, shares);
-            var result = open[mutant].Run(share, (job, request) => pool.RunWithRetry(workerIndex, job, request, stop), tried);
+            var (mutant, shard) = Math.DivRem(number, shards);
+            var result = open[mutant].Run(shard, (job, request) => pool.RunWithRetry(workerIndex, job, request, stop), tried);
             if (result is null) return;
             results[mutant] = result with { ReferenceFailures = ReferenceFailures(result, workerIndex, stop) };
             finished(mutant, results[mutant]);

@@ -7,7 +7,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Prints a kill matrix: first the progress, then the matrix and the surviving mutants.</summary>
-/// <param name="console">The console to print on.</param>
 /// <param name="areVariants">Whether the solutions are variants, vacuous solutions and stubs.</param>
 /// <param name="isQuiet">Whether to print only the summary, and what is wrong or was not checked.</param>
 internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool isQuiet)
@@ -94,13 +93,11 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     }
 
     /// <summary>Prints the surviving mutants and the summary.</summary>
-    /// <param name="matrix">The matrix.</param>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="time">The duration of the run.</param>
     public void PrintSummary(KillMatrix matrix, string lab, TimeSpan time)
     {
         foreach (var result in matrix.Survivors) PrintDetail($"survives: {result.Mutant.Name}{Colon(result.Mutant.Title)}");
-        foreach (var result in matrix.Results.Where(result => result.IsDead && !result.IsAsExpected))
+        foreach (var result in matrix.Results.Where(result => result.IsDead && !result.FailsInExpectedKind))
             PrintDetail($"dies differently: {result.Mutant.Name} was expected to fail on {string.Join(" or ", result.Mutant.Expect)}, but failed on {string.Join(", ", result.Kinds)}");
         foreach (var result in matrix.Results) PrintShare(result);
         PrintReferenceFailures(matrix);
@@ -192,7 +189,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     private void PrintScenario(KillMatrix matrix, int index)
     {
         string name = matrix.Scenarios[index].Name;
-        int kills = matrix.Results.Count(result => result.Killers.Any(test => test.Name == name));
+        int kills = matrix.Results.Count(result => result.IsKilledBy(matrix.Scenarios[index]));
         int best = matrix.Results.Count(result => result.Killers is [var first, ..] && first.Name == name);
         int needed = matrix.TrialsNeeded(matrix.Scenarios[index]);
         string part = matrix.Scenarios[index].Part;
@@ -249,8 +246,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         if (result.Mutant.IsVacuous) return $"passes in {Count(result.Unearned.Count, "scenario")}";
         if (result.Proof?.Defect is not null) return "is broken";
-        if (result.Mutant.Stub is not null && result.Unexpected.Count == 0) return "loses its points";
-        if (result.Mutant.Stub is not null) return $"is judged wrongly in {Count(result.Unexpected.Count, "scenario")}";
+        if (result.Mutant.Stub is not null && result.Misjudged.Count == 0) return "loses its points";
+        if (result.Mutant.Stub is not null) return $"is judged wrongly in {Count(result.Misjudged.Count, "scenario")}";
         if (areVariants) return $"fails in {Count(result.Unfair.Count, "scenario")}";
         if (result.Killers is not [var best, ..]) return "SURVIVES";
         string others = result.Killers.Count == 1 ? "" : $", and in {Count(result.Killers.Count - 1, "other scenario")}";

@@ -103,7 +103,7 @@ internal sealed class MutationWalker
             Replace(node, number > 2 ? "0" : (number + 1).ToString(CultureInfo.InvariantCulture));
     }
 
-    // A negated comparison would be the same mutation as the opposite operator.
+    // Negating a condition with ==, != or ! would be the same mutation as changing that operator.
     private static bool IsNegatedByOperator(ExpressionSyntax condition) =>
         condition.Kind() is SyntaxKind.EqualsExpression or SyntaxKind.NotEqualsExpression or SyntaxKind.LogicalNotExpression;
 

@@ -3,10 +3,11 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The header of a solution that leaves out a subject of one part, and is right otherwise.</summary>
+/// <summary>The header of a solution that omits one part, or a feature of it, and is right otherwise.</summary>
+/// <remarks>With only <c>part: C</c>, it must lose all scenarios of C, and pass those of A and B. <c>passes: x</c> exempts the scenario x
+/// of C. With <c>fails: y</c> instead, it must lose only y. <c>breaks: r</c> demands that it fails by the rule r.</remarks>
 /// <param name="File">The solution's file, for error messages.</param>
-/// <param name="Part">The part's name.</param>
-/// <param name="Fails">The scenarios that promise the subject, as names or patterns; empty if the subject is the whole part.</param>
+/// <param name="Fails">The scenarios that promise the feature, as names or patterns; empty if the whole part is omitted.</param>
 /// <param name="Passes">The scenarios that a stub of the whole part may pass.</param>
 internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fails, IReadOnlyList<string> Passes)
 {
@@ -39,10 +40,11 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
         var lost = Fails.Count > 0 ? Named(Fails, ofPart) : AllButPassed(ofPart);
         var earlierParts = parts.TakeWhile(part => part != Part).ToHashSet(StringComparer.Ordinal);
         var earlier = suite.Scenarios.Where(scenario => earlierParts.Contains(scenario.Part));
-        // After 'passes:', a stub only may pass a scenario, so the earlier parts are the better evidence.
-        bool needsOther = Breaks.Count == 0 && (Fails.Count > 0 || earlierParts.Count == 0);
-        var others = needsOther ? ofPart.Except(lost) : [];
-        return new StubDemands(MustLose: NamesOf(lost), MustPass: NamesOf(earlier), Others: NamesOf(others), Breaks);
+        // Something must show that the stub works. A broken rule does, and so do the earlier parts for a stub of a whole part. In all other
+        // cases, it should pass one of the remaining scenarios of its own part.
+        bool isProvedByEarlierParts = Fails.Count == 0 && earlierParts.Count > 0;
+        var others = Breaks.Count == 0 && !isProvedByEarlierParts ? ofPart.Except(lost) : [];
+        return new StubDemands(MustLose: NamesOf(lost), MustPass: NamesOf(earlier), OthersOfPart: NamesOf(others), Breaks);
     }
 
     private List<Scenario> AllButPassed(Scenario[] ofPart)
@@ -85,11 +87,11 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
 /// <summary>What a suite must do with a stub. Scenarios in none of the sets don't run.</summary>
 /// <param name="MustLose">The names of the scenarios that must give it no points.</param>
 /// <param name="MustPass">The names of the earlier parts' scenarios, whose first trials it must pass.</param>
-/// <param name="Others">The names of other scenarios of its part. Passing the first trial of one shows that it works.</param>
+/// <param name="OthersOfPart">The names of other scenarios of its part. Passing the first trial of one shows that it works.</param>
 /// <param name="Breaks">The ids of rules, one of which it must break; empty for any.</param>
 internal sealed record StubDemands(
-    IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass, IReadOnlySet<string> Others, IReadOnlyList<string> Breaks)
+    IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass, IReadOnlySet<string> OthersOfPart, IReadOnlyList<string> Breaks)
 {
-    /// <summary>Whether a scenario can show that the stub works apart from its subject.</summary>
-    public bool HasScenarioToPass => MustPass.Count > 0 || Others.Count > 0;
+    /// <summary>Whether a scenario can show that the stub works apart from what it omits.</summary>
+    public bool HasScenarioToPass => MustPass.Count > 0 || OthersOfPart.Count > 0;
 }

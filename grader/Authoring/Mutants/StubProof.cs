@@ -4,13 +4,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Whether a run shows that a stub works apart from its subject. A broken solution would lose its points, too.</summary>
+/// <summary>Whether a run shows that a stub works apart from what it omits. A broken solution would lose its points, too.</summary>
+/// <remarks>
+/// <para>There are three outcomes: a <see cref="Defect"/> is an error, a <see cref="Gap"/> is a warning, and with neither it is
+/// proved.</para>
+/// <para>The evidence is the first of these that its <see cref="StubDemands"/> have: another scenario of its part, which it passes; the
+/// earlier parts; or a failure by a rule after <c>breaks:</c>. If the needed scenarios were not chosen for the run, that is a gap.</para>
+/// </remarks>
 internal sealed record StubProof
 {
     private const string Unjudged = "it fails before any rule can judge it";
     private const string NameTheRule = "name the rule that it breaks after 'breaks:'";
 
-    private static readonly StubProof Shown = new();
+    private static readonly StubProof Proved = new();
 
     private static readonly string[] KindsOfRules =
         [.. new[] { FailureKind.Safety, FailureKind.Liveness, FailureKind.Budget }.Select(FailureReport.Word)];
@@ -28,40 +34,38 @@ internal sealed record StubProof
     public static StubProof Of(StubDemands stub, IReadOnlyList<TestResult> tests)
     {
         var lost = tests.Where(test => stub.MustLose.Contains(test.Name) && test.Verdict != TestVerdict.Passed).ToList();
-        var byRules = ByRules(stub, lost);
-        if (byRules.Defect is not null)
+        // A defect in the lost scenarios counts in any case. Otherwise, scenarios that the stub passes are the better evidence.
+        var byRules = ByBrokenRules(stub, lost);
+        if (byRules.Defect is not null || !stub.HasScenarioToPass)
             return byRules;
 
-        if (stub.Others.Count > 0)
-            return ByOthers(stub, [.. tests.Where(test => stub.Others.Contains(test.Name))], lost);
+        if (stub.OthersOfPart.Count > 0)
+            return ByOthersOfPart(stub, [.. tests.Where(test => stub.OthersOfPart.Contains(test.Name))], lost);
 
-        if (stub.MustPass.Count == 0)
-            return byRules;
-
-        // Its failures there count as those of right code.
+        // It is enough that an earlier part ran, because MutantResult.Unfair reports a failure there.
         bool hasEarlier = tests.Any(test => stub.MustPass.Contains(test.Name));
-        return hasEarlier ? Shown : new() { Gap = "no scenario of an earlier part was chosen" };
+        return hasEarlier ? Proved : new() { Gap = "no scenario of an earlier part was chosen" };
     }
 
-    private static StubProof ByOthers(StubDemands stub, List<TestResult> others, List<TestResult> lost)
+    private static StubProof ByOthersOfPart(StubDemands stub, List<TestResult> others, List<TestResult> lost)
     {
         if (others.Exists(test => test.Passed > 0))
-            return Shown;
+            return Proved;
 
-        if (others.Count < stub.Others.Count)
+        if (others.Count < stub.OthersOfPart.Count)
             return new() { Gap = "no scenario that it passes was chosen" };
 
-        // Every scenario of the part may need the subject, so a stub that fails them all by rules may still work.
+        // Every scenario of the part may need the omitted feature, so a stub that fails them all by rules may still work.
         return FailsWithoutRule([.. lost, .. others])
             ? new() { Defect = Unjudged, Tests = others }
             : new() { Gap = $"it passes no other scenario of its part; {NameTheRule}" };
     }
 
-    private static StubProof ByRules(StubDemands stub, List<TestResult> lost)
+    private static StubProof ByBrokenRules(StubDemands stub, List<TestResult> lost)
     {
         var failures = lost.SelectMany(test => test.Failures).ToList();
         if (failures.Exists(failure => stub.Breaks.Contains(failure.Rule)))
-            return Shown;
+            return Proved;
 
         if (FailsWithoutRule(lost) && !stub.HasScenarioToPass)
             return new() { Defect = Unjudged, Tests = lost };
@@ -74,6 +78,7 @@ internal sealed record StubProof
             : new() { Defect = $"it never fails by the rule {string.Join(" or ", stub.Breaks)}", Tests = lost };
     }
 
+    // Whether it fails, but only in ways that no rule judges, such as by an exception.
     private static bool FailsWithoutRule(List<TestResult> tests)
     {
         var failures = tests.SelectMany(test => test.Failures).ToList();

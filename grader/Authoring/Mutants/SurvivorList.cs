@@ -3,7 +3,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>A list of generated mutants that are known to survive, with the reasons.</summary>
 /// <remarks>The file is in the lab's bank. It has the name of a generated mutant on one line, and the reason on the next, indented. Lines
 /// that begin with # are comments.</remarks>
-/// <param name="FileName">The file's name.</param>
 /// <param name="Judgment">What these mutants are, for a message.</param>
 internal sealed record SurvivorList(string FileName, string Judgment)
 {

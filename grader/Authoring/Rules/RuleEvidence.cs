@@ -4,10 +4,8 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Shows that each rule is really checked: a mutant breaks it, and a search finds that mutant by this rule.</summary>
-/// <param name="catalog">The repository.</param>
-/// <param name="suite">The lab's suite.</param>
 /// <param name="baseSeed">The base seed of the trials; null for that of a grade.</param>
-internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? baseSeed = null)
+internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? baseSeed = null)
 {
     private const int ScenariosNamedMax = 4;
 
@@ -22,8 +20,9 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
     public IEnumerable<string> Problems()
     {
         string[] ids = [.. suite.Suite.Rules.Select(rule => rule.Id)];
-        foreach (string id in Rules.Where(rule => rule.GeneralHints is null).Select(rule => rule.Id)
-            .Except(_mutants.SelectMany(mutant => mutant.Breaks)))
+        // A rule with general hints belongs to the framework, which checks it. So it needs no mutant in the lab.
+        var ownRules = Rules.Where(rule => rule.GeneralHints is null);
+        foreach (string id in ownRules.Select(rule => rule.Id).Except(_mutants.SelectMany(mutant => mutant.Breaks)))
             yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";
         foreach (var mutant in _mutants)
         {
@@ -35,10 +34,10 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
     /// <summary>Looks for a failure by each rule in the mutants that break it, and prints the results.</summary>
     /// <param name="isChosen">Selects the rules.</param>
     /// <param name="trialsMax">The largest number of trials of each scenario; it never has more than in a grade.</param>
-    /// <param name="threads">The threads.</param>
     /// <returns>Whether each mutant was found by its rules.</returns>
     public bool Run(Func<Rule, bool> isChosen, int trialsMax, TrialThreads threads)
     {
+        // Mutants are the author's code, so the bans for students don't apply.
         var compiler = new MutantCompiler(suite, catalog, hasRules: false);
         var work = _mutants.Select(
             mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
@@ -56,15 +55,23 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
         return lines.TrueForAll(line => line.IsFound);
     }
 
+    // Searches must find the mutant, unless only staged scenarios can check the rule. Of these, take the one that the mutant's file names,
+    // or else those of the rule's part, because those of other parts would only take time.
+    private List<Scenario> ScenariosFor(Rule rule, Mutant mutant, Subject subject)
+    {
+        bool needsSearch = rule.OnlyStaged is null;
+        var usable = suite.Suite.Scenarios
+            .Where(scenario => scenario.IsSearch == needsSearch && !OptionalPart.IsMissing(scenario, subject)).ToList();
+        var named = usable.FindAll(scenario => scenario.Name == mutant.ShownIn);
+        if (named.Count == 1) return named;
+        var ofPart = usable.FindAll(scenario => scenario.Part == rule.Table);
+        return ofPart.Count > 0 ? ofPart : usable;
+    }
+
     private (bool IsFound, string Line) Find(Rule rule, Mutant mutant, Subject subject, int trialsMax)
     {
-        var usable = suite.Suite.Scenarios
-            .Where(scenario => scenario.IsSearch == rule.OnlyStaged is null && !OptionalPart.IsMissing(scenario, subject)).ToList();
-        // The searches of other parts would only take time.
-        var scenarios = usable.FindAll(scenario => scenario.Name == mutant.ShownIn) is [_] shown ? shown
-            : usable.FindAll(scenario => scenario.Part == rule.Table) is [_, ..] ofPart ? ofPart
-            : usable;
-        var others = new SortedSet<string>(StringComparer.Ordinal);
+        var scenarios = ScenariosFor(rule, mutant, subject);
+        var brokenInstead = new SortedSet<string>(StringComparer.Ordinal);
         for (int trial = 0; trial < trialsMax && scenarios.Exists(scenario => trial < scenario.Trials); trial++)
         {
             foreach (var scenario in scenarios.Where(scenario => trial < scenario.Trials))
@@ -73,14 +80,14 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
                 var run = TrialRunner.Run(scenario, subject, seed, new TrialOptions { Probing = Probing.Never }).Run;
                 if ((run.Failure?.Violation ?? run.Advice) is not { } broken) continue;
                 if (broken.Rule == rule.Id) return (true, $"  {rule.Id}: {mutant.Name} breaks it in trial {trial + 1} of {scenario.Name}");
-                others.Add(broken.Rule ?? $"{FailureReport.Word(run.Failure!.Kind)} without a rule");
+                brokenInstead.Add(broken.Rule ?? $"{FailureReport.Word(run.Failure!.Kind)} without a rule");
             }
         }
 
         string tried = scenarios.Count > ScenariosNamedMax
             ? $"{scenarios.Count} scenarios"
             : string.Join(", ", scenarios.Select(one => one.Name));
-        string instead = others.Count == 0 ? "it passes" : $"it breaks only {string.Join(", ", others)}";
+        string instead = brokenInstead.Count == 0 ? "it passes" : $"it breaks only {string.Join(", ", brokenInstead)}";
         return (false, $"  {rule.Id}: NOT FOUND in {mutant.Name}; {instead} in {tried}");
     }
 }

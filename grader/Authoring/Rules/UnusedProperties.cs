@@ -6,9 +6,7 @@ namespace Labs.Grader.Authoring;
 internal static class UnusedProperties
 {
     /// <summary>Runs the trials of a grade until each property has applied, and returns a sentence for each that never has.</summary>
-    /// <param name="suite">The lab's suite.</param>
     /// <param name="load">Loads a correct solution. It is called only if the suite has properties.</param>
-    /// <param name="cancel">Ends the work.</param>
     public static List<string> In(Suite suite, Func<Subject> load, CancellationToken cancel)
     {
         List<string> unused = [.. suite.KeptRules.Where(rule => rule.IsProperty).Select(rule => rule.Id)];

@@ -6,13 +6,11 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Creates a new lab with a declaration that works, including contract, skeleton, solution and handout.</summary>
-/// <param name="catalog">The repository.</param>
 internal sealed partial class Scaffold(LabCatalog catalog)
 {
     private const string Extension = ".template";
 
     /// <summary>Writes the files, and adds the lab to all lists of labs.</summary>
-    /// <param name="name">The lab's name.</param>
     /// <param name="kind">The folder of the template, <c>service</c> or <c>protocol</c>. Both use the same project files.</param>
     /// <returns>The new and changed files, relative to the repository's root.</returns>
     /// <exception cref="InputException">The lab already exists, or a file can't be written.</exception>

@@ -6,8 +6,6 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Shrinks a failing run of each mutant of a lab, and repeats the smallest run on the reference solution.</summary>
 /// <remarks>If that fails too, the run is a phantom: it blames a submission for a bug that it doesn't have.</remarks>
-/// <param name="catalog">The repository.</param>
-/// <param name="suite">The lab's suite.</param>
 /// <param name="attemptsMax">The largest number of smaller runs to try for each mutant.</param>
 internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int attemptsMax)
 {
@@ -20,7 +18,6 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
 
     /// <summary>Searches, and prints each phantom, even if the search is canceled.</summary>
     /// <param name="every">Selects only every n-th mutant; 1 selects all.</param>
-    /// <param name="threads">The threads for the search.</param>
     /// <returns>Whether there is no phantom.</returns>
     public bool Run(int every, TrialThreads threads)
     {

@@ -7,8 +7,6 @@ namespace Labs.Grader.Authoring;
 internal static class TrustedSolution
 {
     /// <summary>Compiles and loads a solution, with the reference solutions of the lower labs that it lacks.</summary>
-    /// <param name="catalog">The repository.</param>
-    /// <param name="suite">The lab's suite.</param>
     /// <param name="folder">The solution's folder; null for the reference solution.</param>
     /// <param name="models">The lower labs that the suite's models replace.</param>
     /// <exception cref="InputException">The solution is missing, does not compile, or breaks a rule.</exception>

@@ -13,7 +13,7 @@ public sealed class LabRulesTests
     {
         Assert.That(lab.Suite.Rules, Is.Not.Empty);
         Assert.That(new RuleTables(Path.Combine(Catalog.LabsFolder, lab.Name), lab.Suite).Problems(), Is.Empty);
-        Assert.That(new RuleChain(Catalog, Catalog.Open(lab.Name)).Problems(), Is.Empty);
+        Assert.That(new RuleEvidence(Catalog, Catalog.Open(lab.Name)).Problems(), Is.Empty);
     }
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]

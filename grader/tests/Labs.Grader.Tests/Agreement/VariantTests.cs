@@ -21,7 +21,7 @@ public sealed class VariantTests
     public void Variants_and_a_sample_of_the_stubs_get_the_right_points(BuiltLab lab)
     {
         var bank = MutantBank.Open(Catalog, lab.Lab);
-        var stubs = MutantSample.Of([.. bank.Variants().Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
+        var stubs = MutantSample.Of([.. bank.VariantsOfAllKinds().Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
         var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
 
         var solutions = compiler.All([.. bank.CorrectVariants(), .. stubs], "solution", CancellationToken.None);
@@ -41,7 +41,7 @@ public sealed class VariantTests
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void No_scenario_gives_points_to_a_vacuous_solution(BuiltLab lab)
     {
-        var vacuous = MutantBank.Open(Catalog, lab.Lab).Variants().Where(one => one.IsVacuous);
+        var vacuous = MutantBank.Open(Catalog, lab.Lab).VariantsOfAllKinds().Where(one => one.IsVacuous);
         var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
         var solutions = compiler.All([.. vacuous], "solution", CancellationToken.None);
 
@@ -55,7 +55,7 @@ public sealed class VariantTests
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void All_edits_apply_and_each_part_has_a_stub_that_can_show_that_it_works(BuiltLab lab)
     {
-        var all = MutantBank.Open(Catalog, lab.Lab).Variants();
+        var all = MutantBank.Open(Catalog, lab.Lab).VariantsOfAllKinds();
 
         var stubs = all.Select(solution => solution.Stub).OfType<Stub>().ToList();
 
@@ -126,13 +126,13 @@ public sealed class VariantTests
         // A search may need hundreds of trials to find what a stub lacks.
         var staged = lost.FindAll(scenario => !scenario.IsSearch);
         var earlier = lab.Suite.Scenarios.Where(scenario => stub.MustPass.Contains(scenario.Name));
-        var others = lab.Suite.Scenarios.Where(scenario => stub.Others.Contains(scenario.Name));
+        var others = lab.Suite.Scenarios.Where(scenario => stub.OthersOfPart.Contains(scenario.Name));
         return [.. InTurn(earlier, 0, TurnsMin), .. others, .. staged.Count == 0 ? lost : staged];
     }
 
     private static IEnumerable<string> Problems(MutantResult result)
     {
-        var unexpected = result.Unexpected.Select(
+        var unexpected = result.Misjudged.Select(
             test => $"{test.Name}: {test.Verdict} {string.Concat(test.Failures.Select(failure => failure.Reason))}");
         string?[] problems = [.. unexpected, result.Proof?.Defect, result.Proof?.Gap];
         return problems.OfType<string>().Select(problem => $"{result.Mutant.Name}: {problem}");
@@ -143,7 +143,7 @@ public sealed class VariantTests
     {
         var plan = new MutantPlan([.. scenarios], Seeds.OfLab(lab.Name), trials, StopsAtDeath: false, Best: null);
         var executor = new TrialExecutor(solution.Submission.Job);
-        return new MutantTrials(plan, solution, shares: 1).Run(share: 0, (_, request) => ResultOf(executor.Answer(request)), () => { })!;
+        return new MutantTrials(plan, solution, shards: 1).Run(shard: 0, (_, request) => ResultOf(executor.Answer(request)), () => { })!;
 
         static TrialResult ResultOf(TrialReport report) => report.Result ?? throw new AssertionException($"{report}");
     }
