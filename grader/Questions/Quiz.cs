@@ -123,7 +123,7 @@ internal sealed class Quiz
     // These questions fill the first page, and replace missing questions about bugs. The kinds take turns.
     private List<Question> AskAboutRuns(List<Question> aboutBugs)
     {
-        var nodes = new NodeQuestions(_runner, _runs, _random);
+        var nodes = new NodeQuestions(_runner, _runs, _random) { SkipsLookUps = true };
         var reads = new ReadQuestions(_runner, _runs, _random);
         var kinds = new Queue<QuestionKind>([QuestionKind.Read, QuestionKind.Restart, QuestionKind.Reply]);
         List<Question> questions = [];

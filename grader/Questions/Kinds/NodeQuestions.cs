@@ -22,6 +22,9 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private readonly HashSet<string> _askedShapes = [];
     private readonly HashSet<Run> _used = [];
 
+    /// <summary>Whether to leave out the replies that only repeat what an earlier row has stored. They are too easy for a quiz.</summary>
+    public bool SkipsLookUps { get; init; }
+
     private StudentCode Code => runner.Code;
 
     /// <summary>Makes a question; returns null if the runs offer none.</summary>
@@ -103,8 +106,9 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private Question? AskForReply(Candidate candidate, NodeHistory history)
     {
         var reply = candidate.Answer;
-        // A look-up is too easy, and the answer key must name the line that replies.
-        if (history.IsLookUp || reply.Source is null) return null;
+        if (SkipsLookUps && history.IsLookUp) return null;
+        // The answer key must name the line that replies.
+        if (reply.Source is null) return null;
         if (Draft(candidate, history, QuestionKind.Reply) is not { } draft) return null;
         int request = LastRowWith(draft.Rows, happened => happened.Event == EventKind.Receive && happened.Call == reply.Call);
         if (request == 0) return null;
