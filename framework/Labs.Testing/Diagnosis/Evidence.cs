@@ -15,7 +15,8 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The node's address; empty for a fact about several nodes, whose text has its own subject.</summary>
     public string Node { get; init; } = Event.IsAtNode() ? Event.Node : "";
 
-    /// <summary>A clause that follows the text, such as <c>; so do servers 1 and 2</c>. Unlike the text, it can survive a merge.</summary>
+    /// <summary>A clause that follows the text, such as <c>; so do servers 1 and 2</c>. It stays even if a merge replaces the
+    /// text.</summary>
     public string Sequel { get; init; } = "";
 
     /// <summary>More about the same fact. Each text begins a new line.</summary>
@@ -54,7 +55,8 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether it is known to be among the failure's causes. Only <see cref="Ranking"/> decides that.</summary>
     public bool IsCause { get; init; }
 
-    // What the row is about. RowMerge makes one row of the facts with the same Step, and one of those with the same Node, At and Input.
+    // What the row is about. RowMerge makes one row of the facts with the same Step. Facts that have an Input or are about a
+    // whole turn share a row if they have the same Node, At and Input.
 
     /// <summary>The moment of the one step that the text tells of, such as the execution of a command; otherwise null.</summary>
     public int? Step { get; init; }
@@ -69,7 +71,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether it only says that the node's code has run.</summary>
     public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, Step: null, Lines.Count: 0 };
 
-    /// <summary>The <see cref="FieldHistory">paths</see> of the fields that it names. A merged row tells of each path only once.</summary>
+    /// <summary>The <see cref="FieldHistory">paths</see> of the fields that it names. A merge uses them to leave out repetitions.</summary>
     public IReadOnlyList<int> Paths { get; init; } = [];
 
     // How a report lays the row out.
@@ -84,7 +86,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// rows of that middle have the same summary. It is null for other rows.</summary>
     public Evidence? CountedIn { get; init; }
 
-    /// <summary>For a row that stands for several calls, the rows that a verbose report has in its place; otherwise null.</summary>
+    /// <summary>For a row in a list of calls, the unfolded rows that a verbose report has in its place; otherwise null.</summary>
     public IEnumerable<Evidence>? InFull { get; init; }
 
     /// <summary>Returns the same fact with one more detail.</summary>

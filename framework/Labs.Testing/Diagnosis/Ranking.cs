@@ -7,7 +7,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A cause has a kind that can explain this shape, lies in the failure's causal past, and is not a <see cref="Bystander"/>. For
 /// example, after a wrong result, the <see cref="Loss"/> of its key comes before the line that has made the <see cref="Result"/>.</para>
-/// <para>The order and the causes are decided separately. The <i>candidates</i> come first, even those that are no causes.</para>
+/// <para>The order and the causes are decided separately. The supporting facts of these kinds, the <i>candidates</i>, come first,
+/// even those that are no causes.</para>
 /// <para>A report marks the lead with <c>&gt;</c>. To let a new kind of row get that mark, give it its own <see cref="FactKind"/>, and add
 /// that to the list of each shape of failure that it can explain. Then run the benchmark <c>marks</c>. If the row points at the bug in
 /// fewer than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>

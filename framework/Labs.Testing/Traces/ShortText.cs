@@ -64,7 +64,7 @@ internal static partial class ShortText
         return text[..start] + list + text[RecordText.EndOfList(text, start)..];
     }
 
-    // Three regexes also match a whole quoted text, so that nothing inside one is changed. This removes any other match.
+    // MemberType and ItemType also match a whole quoted text, so that nothing inside one is changed. This removes any other match.
     private static string KeepQuoted(Match match) => match.Groups["quoted"].Value;
 
     private static string WithoutQuotes(Match match)

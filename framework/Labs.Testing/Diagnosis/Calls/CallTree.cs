@@ -27,7 +27,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
     public Predicate<TracedCall> IsFollowed { get; init; } = _ => false;
 
     /// <summary>Returns the rows of some actions, the latest first, and then the rows of their handlers and of the writes that they read.
-    /// Of equally relevant rows, <see cref="RowLimit"/> leaves out the last ones first.</summary>
+    /// Of the background rows, <see cref="RowLimit"/> leaves out the last ones first.</summary>
     /// <param name="depth">The number of handlers between the operation and these actions.</param>
     public List<Evidence> Rows(List<OperationAction> actions, int depth = 0)
     {
@@ -120,7 +120,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
     private static Evidence AtDepth(Evidence row, int depth) =>
         depth == 0 ? row : row with { Text = $"in its handler, {row.Text}", Depth = depth, Kind = FactKind.Circumstance };
 
-    // What the handlers have done is background, unless the handler of the last call that arrived has itself done something.
+    // What the handlers have done is background, except in the last fold, if the last call that arrived there has led to an action.
     private IEnumerable<Evidence> HandlerRows(List<OperationAction> actions, int depth, bool isLast)
     {
         if (depth > HandlerDepthMax)

@@ -60,7 +60,8 @@ internal sealed class KeyFinder
         return store is null ? [] : [RowOf(store, history)];
     }
 
-    // What became of the value that a marked transaction has written.
+    // What became of the value that a marked transaction has written: a loss of the key after the transaction has returned, the change
+    // that has dropped the value, and the one that has stored it. Other operations have no rows.
     private IEnumerable<Evidence> FateOfMarkedWrite(TracedOperation transaction, KeyTrail history)
     {
         if (MarkedValueOf(transaction) is not { } value)
@@ -69,7 +70,8 @@ internal sealed class KeyFinder
         if (history.LastLoss() is { } loss && TracedEvents.AreInSameGroup(loss.Node, server) && loss.Step.Event > transaction.End?.Id)
             yield return RowOf(loss, history) with { Kind = FactKind.Loss };
 
-        // The first trail leaves out restarts, which can drop the value, too. The second has all changes, but only of one server.
+        // The first trail leaves out the restarts of state machines, which can drop the value, too. The second has them, but it has
+        // only one server's changes.
         var trail = new WriteTrail(_fields, history.OncePerCommand(), transaction.Begin, value);
         var withRestarts = new WriteTrail(_fields, history.Changes.FindAll(change => change.Node == server), transaction.Begin, value);
         // A server that drops a value may only obey a wrong decision, so this is not known to be the bug.
@@ -159,6 +161,7 @@ internal sealed class KeyFinder
     }
 
     // The running nodes of the groups that have these tables, which clients don't. The server that answered comes first.
+    // Any other is left out if its state machine has restarted, and has not changed the key since.
     private IEnumerable<string> ServersToCompare(List<string> running, List<int> entries, KeyTrail history)
     {
         string first = history.AnswererOrLastWriter;

@@ -22,7 +22,8 @@ internal sealed class DecisionFinder(FailureScene scene)
         return Explain(answer.Event, "for that reply", _ => true);
     }
 
-    /// <summary>Explains the result of the failure's work, if that has called another group, and is no task and has not thrown.</summary>
+    /// <summary>Explains the result of work that has called another group. It skips a worker's task, and a failure by an
+    /// exception.</summary>
     public IEnumerable<Evidence> FindForCaller()
     {
         if (scene.Followed is not { } work || scene.WorkerTask is not null || scene.Throw is not null)

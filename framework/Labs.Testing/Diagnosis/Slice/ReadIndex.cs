@@ -31,7 +31,7 @@ internal sealed class ReadIndex(FailureScene scene)
         return turn.Moments is [.., int last] ? UpToStep(last, turn) : ReadsOf(turn, _ => true);
     }
 
-    /// <summary>Lists what a turn had read at the end of one of its steps, the nearest read first.</summary>
+    /// <summary>Lists what a turn had read by the end of one of its steps, the nearest read first.</summary>
     public List<FieldRead> UpToStep(int moment, Turn turn) => ReadsOf(turn, batch => batch.AfterStep < moment);
 
     /// <summary>Returns the value that a change has replaced, as if its turn had read it.</summary>

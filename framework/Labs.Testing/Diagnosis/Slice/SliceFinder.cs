@@ -137,8 +137,8 @@ internal sealed class SliceFinder(FailureScene scene)
         }
     }
 
-    // Such code shows what an earlier turn has decided. Two cases don't count. A store that has never held the key was last changed for
-    // another key. And of several calls, any may be the wrong one.
+    // A turn that answers without changing anything only shows what an earlier turn has decided. Two cases don't count. A store that has
+    // never held the key was last changed for another key. And of several calls, any may be the wrong one.
     private bool OnlyAnswersQuestion(TraceEvent answer)
     {
         var operation = scene.Operation!;

@@ -17,7 +17,8 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
 
     public CallClues CallClues => field ??= new CallClues(run, words, this, lagging);
 
-    /// <summary>Tells an activity's longest wait; or else the calls that it still makes; or else that it has become idle.</summary>
+    /// <summary>Tells the longest of an activity's <see cref="LongWaits"/>; or else the calls that it still makes; or else that it has
+    /// become idle. Returns nothing if this object has followed the activity before.</summary>
     /// <param name="begin">The event from which to follow the activity.</param>
     /// <param name="until">The event after which it no longer matters; null for the end of the run.</param>
     public IEnumerable<Evidence> Follow(string prefix, TraceEvent begin, TraceEvent? until = null)
@@ -31,7 +32,8 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
         var calls = allCalls.Any(run.OverlapsStall) ? Array.FindAll(allCalls, run.OverlapsStall) : allCalls;
         if (LongWaits(begin, until).OrderBy(run.LengthOf).LastOrDefault() is { } longest)
             return Wait(prefix, longest, begin, calls);
-        // Any call counts if the activity is followed only up to an event. Otherwise, its last call must be open or have ended late.
+        // Any call counts if the activity is followed only up to an event. Otherwise, its last call must be open, or have ended in the
+        // second half of the stall.
         bool isCalling = calls is [.., var last] && (until is not null || last.End is null || run.InSecondHalf(last.End));
         return isCalling ? CallClues.OngoingCalls(prefix, calls) : Idle(prefix, begin, events, calls);
     }
@@ -94,7 +96,9 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
         return earlier.Length == 0 ? null : [.. PastCalls(prefix, earlier), new(words.Waits(delay), delay)];
     }
 
-    // "waits from now on for Task.WhenAll", and then the calls that it waits for. If none of them is slow, the first other reason counts.
+    // "waits from now on for Task.WhenAll", and then the calls that it waits for. A call is slow if it has no answer, or has taken at
+    // least half of the wait. If none is slow, the first of these counts: a later exception, an obstacle on the node, a call of the
+    // contract, the calls during the wait, the awaited calls, or the work that was handed over.
     private Evidence[] WaitForTask(Evidence row, TraceEvent begin, TracedCall[] calls)
     {
         var wait = row.Event;

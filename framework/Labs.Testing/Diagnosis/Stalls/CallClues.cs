@@ -29,11 +29,13 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         // A handler that holds up its reply is what the caller waits for, whatever the other calls return.
         return sent.Concat(inTargets.FirstOrDefault(LeadsIntoHandler) ?? inTargets.SelectMany(rows => rows));
 
-        // A plain answer is a single row that is no wait. One with further rows about a leader's null counts as leading into the handler.
+        // A plain answer, like a target that is cut off, is a single row that is no wait. Several rows tell of a slow handler, or of a
+        // leader's null.
         static bool LeadsIntoHandler(Evidence[] rows) => rows.Length > 1 || rows is [{ Event.Event: EventKind.Waits }];
     }
 
     /// <summary>Tells exactly these calls of a node, and follows the slow ones.</summary>
+    /// <param name="slow">At least one of the calls. The last one decides the kind of all rows of calls.</param>
     public IEnumerable<Evidence> ExactCalls(TracedCall[] calls, TracedCall[] slow) => calls.GroupBy(call => call.Send.Type)
         .Select(ofType => _tree.Row(ofType) with { Kind = _choice.KindOf(slow[^1]) })
         .Concat(InTarget(slow));
@@ -124,6 +126,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     private Evidence[]? CutOffTarget(TracedCall call)
     {
         string[] beyondCut = [.. run.GroupOf(call.Target).Where(other => run.IsRunning(other) && !run.AreConnected(call.Target, other))];
+        // The caller is outside the group, and has asked a server in a minority, although a majority exists beyond the cut.
         bool isOutvoted = !call.IsWithinGroup && run.IsInMinority(call.Target) && beyondCut.Any(other => !run.IsInMinority(other));
         bool hasLostCaller = run.IsRunning(call.Caller) && !run.AreConnected(call.Caller, call.Target);
         if (call.Reply is not null || !(isOutvoted || hasLostCaller))

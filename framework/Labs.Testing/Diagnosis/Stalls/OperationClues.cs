@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>Tells the calls of an operation that doesn't return, and then the wait, handler or refusal that holds it up.</summary>
 /// <remarks>For example: "begins its operation on "k", which doesn't return in time", "sends Put(Number=7) to server 0, 39 times in all",
-/// "answers the last Put with PutReply(Done=false)". The last row counts as nearest to the cause, so the order matters.</remarks>
+/// "answers the last Put with PutReply(Done=false)". The order matters, because the last wait counts as nearest to the cause.</remarks>
 internal sealed class OperationClues(StalledRun run, Wording words)
 {
     private const int ExchangesMax = 2;

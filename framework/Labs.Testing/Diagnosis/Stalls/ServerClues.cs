@@ -4,7 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>Begins at the <i>lagging</i> servers, which lack what the scenario waits for, and finds who should have brought it.</summary>
 /// <remarks>A server gets what it lacks from its leader. Without a leader, it asks for it, or another server tells it. The strategies are
-/// tried in that order. One that doesn't apply returns null; one that applies ends the search, even if it has no row.</remarks>
+/// tried in that order, after those for repeated elections and for an obstacle in a model's code. One that doesn't apply returns null; one
+/// that applies ends the search, even if it has no row.</remarks>
 internal sealed class ServerClues(StalledRun run, Wording words, string[] lagging)
 {
     private readonly SenderClues _senders = new(run, words, lagging);

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// stall from 2 s to 10 s, a wait of 1 s is long, and a node that has sent nothing since 6 s has fallen silent.</remarks>
 internal sealed class StalledRun
 {
-    /// <summary>A wait is long if this many of its length fill the time that is looked at.</summary>
+    /// <summary>A wait is long if it lasts for at least the time that is looked at, divided by this number.</summary>
     public const int LongWaitDivisor = 8;
 
     private readonly HashSet<string> _groupsWithPeers;

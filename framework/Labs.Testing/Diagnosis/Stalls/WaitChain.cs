@@ -37,6 +37,7 @@ internal sealed class WaitChain
 
         string[] namesOfKey = operation?.Begin.Type is { } key ? [key, $"\"{key}\""] : [];
         State = new AwaitedState(run, finalValues, _words, awaited?.State ?? namesOfKey, awaited?.Nodes?.ElementAtOrDefault(0));
+        // A clue is a wait unless it has been given another kind.
         Links = [.. Follow().Select(link => link.Kind == FactKind.Other ? link with { Kind = FactKind.Wait } : link)];
     }
 
