@@ -5,7 +5,7 @@ namespace Labs.MapReduceLab.Tests;
 /// <para>The suite can't read a solution's messages, so it counts them. A task is certainly reported if its worker has written it, has got
 /// a reply to each request since, and has turned to something else. A worker that asks after that must not get the task.</para>
 /// <para>For example, worker 1 renames the files of map 0 at 1.0 s, sends a request, gets a reply, and begins map 1 at 1.1 s. So the
-/// coordinator has known since 1.1 s at the latest that map 0 is done. Worker 2 is busy until 1.2 s, and then begins map 0. It can't have
+/// coordinator has known since 1.1 s at the latest that map 0 is done. Worker 2 is busy until 1.2 s, asks, and begins map 0. It can't have
 /// asked before 1.2 s, so that breaks the rule.</para>
 /// <para>Once any worker does several things at once, the counts say nothing. This check then stays off for the rest of the trial, and only
 /// the totals of some scenarios check the rule.</para>
@@ -51,7 +51,8 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
         if (worker.Task == task && worker.WrittenAt is null)
             return;
 
-        // The worker has got a reply since its last work, and waits for no other. So it has reported that work, and asked for this.
+        // The worker has got a reply since its last work, and waits for no other. So it has asked for this task since. It has also
+        // reported that work, unless it has missed a reply.
         if (worker.AnsweredRequests.Count > 0 && worker.WaitsSince is null && !_hasSeenConcurrency)
         {
             NoteReport(worker);

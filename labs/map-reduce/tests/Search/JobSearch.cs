@@ -28,11 +28,11 @@ internal sealed class JobSearch : PlanSearch
     private bool _isBusyJob;
     private bool _hasManyKeys;
 
-    // How many more attempts at a task will crash, and whether they crash when they write, or else when they begin.
+    // How many more attempts at a task will crash, and whether they crash when they write, or else when they call the application.
     private int _failuresLeft;
     private bool _failsAtWrite;
 
-    // Counts the points down, also below 0. At exactly 0, a worker that seemed dead comes back.
+    // Set when a task is repeated, and counted down at later points, also below 0. At exactly 0, a worker that seemed dead may come back.
     private int _pointsUntilReturn;
 
     public JobSearch(JobCluster cluster, Harm harms)
@@ -71,6 +71,7 @@ internal sealed class JobSearch : PlanSearch
         DefineEndings();
     }
 
+    // A special input is named first, and the last step lets the job run. DrawAt adds most faults during these steps.
     protected override void Draw()
     {
         _inputStep?.Invoke();
@@ -108,7 +109,7 @@ internal sealed class JobSearch : PlanSearch
         if (--_pointsUntilReturn != 0)
             return;
 
-        // The earlier worker returns: it resumes, or its held message arrives. If there is no such worker, this one may be paused.
+        // A worker that seemed dead returns: a paused one resumes, or else a held message arrives. Otherwise, this worker may be paused.
         if (Faults.InForce.FirstOrDefault(fault => fault.Harm == Harm.Pause).Node is { } paused)
         {
             Faults.Recover(paused);
@@ -192,6 +193,7 @@ internal sealed class JobSearch : PlanSearch
         return _cluster.UntilAsync(rule.Plus(timeouts * Pace.TaskTimeout), what, "IsDone", () => _cluster.IsDone);
     }
 
+    // Plans a series of attempts that crash. DrawAt crashes them.
     private void DrawFailingAttempts()
     {
         _failuresLeft = Dice.Chance(Odds.ManyFailedAttempts) ? Odds.FailedAttemptsMax : Dice.Pick(Odds.FailedAttempts);
@@ -248,6 +250,7 @@ internal sealed class JobSearch : PlanSearch
         return job;
     }
 
+    // Returns null for the usual input.
     private JobInput? DrawInput(IReadOnlyList<JobInput> large, JobInput busy, Harm harms)
     {
         var dice = new Dice(World.RandomFor("kind of input"));
@@ -263,20 +266,22 @@ internal sealed class JobSearch : PlanSearch
         return dice.Chance(middling) ? JobInput.Middling : null;
     }
 
+    // Draws the usual job: its size, the texts of its files, and the times of its tasks. With HasStart, an exhaustive search runs, whose
+    // job must be small and plain.
     private JobPlan DrawJob(Dice dice, bool hasSlowTasks)
     {
         var (files, reduces) = HasStart ? (1, 2)
             : dice.Chance(Odds.TwelveTasks) ? dice.Pick(Odds.TwelveFilesOrReduces)
             : (dice.Pick(Odds.Files), dice.Pick(Odds.Reduces));
         var job = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.Pick(Odds.Words));
-        bool isOdd = !HasStart && dice.Chance(Odds.OddFiles);
+        bool hasOddFiles = !HasStart && dice.Chance(Odds.OddFiles);
         bool isSlow = !HasStart && hasSlowTasks && dice.Chance(Odds.SlowJob);
         string first = job.Inputs.Values.First();
-        var inputs = job.Inputs.ToDictionary(input => input.Key, input => isOdd ? dice.OneOf("", first, input.Value) : input.Value);
+        var inputs = job.Inputs.ToDictionary(input => input.Key, input => hasOddFiles ? dice.OneOf("", first, input.Value) : input.Value);
         if (!HasStart && dice.Chance(hasSlowTasks ? Odds.FrequentWordWithFaults : Odds.FrequentWordWithoutFaults))
             inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", Odds.FrequentWordCount));
-        bool isEven = !HasStart && dice.Chance(Odds.EqualMaps);
-        var times = inputs.Keys.ToDictionary(file => file, _ => isEven ? Odds.EqualMapTime
+        bool hasEqualMaps = !HasStart && dice.Chance(Odds.EqualMaps);
+        var times = inputs.Keys.ToDictionary(file => file, _ => hasEqualMaps ? Odds.EqualMapTime
             : isSlow && dice.Chance(Odds.SlowMap) ? dice.Between(Odds.SlowMapTime.Min, Odds.SlowMapTime.Max)
             : dice.Between(Odds.MapTimeMin, dice.Pick(Odds.MapMillisecondsMax).Milliseconds()));
         bool hasSlowKeys = isSlow && files <= Odds.FilesWithSlowKeysMax;
@@ -284,7 +289,8 @@ internal sealed class JobSearch : PlanSearch
         return job with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
     }
 
-    // Two workers that get no replies could pass a task back and forth forever.
+    // Whether a fault is allowed. One worker must stay free of faults that last forever, apart from those of single messages. And at most
+    // one cut may last forever, because two workers that get no replies could pass a task back and forth forever.
     private bool LeavesAWorker(Harm harm, SimulatedNode node, TimeSpan duration)
     {
         if (duration != SearchFaults.Forever || (harm & Harm.Messages) != Harm.None)

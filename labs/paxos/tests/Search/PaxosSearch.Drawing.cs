@@ -3,14 +3,19 @@ namespace Labs.PaxosLab.Tests;
 /// <content>Draws plans. Proposers take turns, phase by phase, each time with other servers. As soon as one server knows a decision, the
 /// others try to decide something else.
 /// <para>A step runs as soon as it is drawn, so each choice sees the state that the earlier steps have left. The order of the calls to
-/// <c>Dice</c> decides the trials, so a change of it needs a release mark.</para></content>
+/// <c>Dice</c> decides the trials, so a change of it needs a release mark.</para>
+/// <para>Messages are held until a step delivers them. The steps are defined in PaxosSearch.cs. <c>_tell</c> delivers a server's latest
+/// requests to some others, and <c>_ask</c> also delivers their replies. <c>_propose</c> and <c>_timeOut</c> let a server begin or retry,
+/// and reach some others. <c>_sequence</c> is null if the servers decide only one instance.</para></content>
 internal sealed partial class PaxosSearch
 {
     private readonly HashSet<(PaxosServer Server, int Life, int Instance)> _started = [];
+
+    // How many requests each server had sent when its last phase was delivered. If it has sent more, it has a new phase.
     private readonly Dictionary<PaxosServer, long> _callsAtLastPhase = [];
     private readonly List<int> _instances = [0];
 
-    // The instance that all moves and choices below are about.
+    // The current instance. The moves and choices below are about it, unless they name another.
     private int _instance;
     private int _lastValueNumber;
 
@@ -112,7 +117,7 @@ internal sealed partial class PaxosSearch
         return true;
     }
 
-    // A server waits for replies of some type, and gets only those to an earlier request of that type.
+    // A server waits for replies of some type, and gets only those to an earlier request of that type. Returns whether this has happened.
     private bool DeliverOutdatedReplies(PaxosServer server)
     {
         var latest = Messages.All.LastOrDefault(message => !message.IsReply && message.From == server.Node);
@@ -186,7 +191,8 @@ internal sealed partial class PaxosSearch
     // One server proposes in two instances at once, and their messages arrive in any order.
     private void ProposeTwice(PaxosServer server)
     {
-        var (first, group) = (Messages.All.Count, Nodes(server, [.. Dice.Shuffled(_cluster.Except(server)).Take(_cluster.Majority - 1)]));
+        var (firstMessage, group) =
+            (Messages.All.Count, Nodes(server, [.. Dice.Shuffled(_cluster.Except(server)).Take(_cluster.Majority - 1)]));
         var earlier = _instance;
         ProposeOrRetry(server, []);
         _instances.Add(_instance = _instances.Max() + 1);
@@ -200,7 +206,7 @@ internal sealed partial class PaxosSearch
         _instance = later;
 
         List<SearchMessage> Held() =>
-            [.. Messages.All.Skip(first).Where(one => one.IsHeld && group.Contains(one.From) && group.Contains(one.To))];
+            [.. Messages.All.Skip(firstMessage).Where(one => one.IsHeld && group.Contains(one.From) && group.Contains(one.To))];
     }
 
     private void ProposeOrRetry(PaxosServer server, IReadOnlyList<PaxosServer> others)
@@ -227,6 +233,7 @@ internal sealed partial class PaxosSearch
 
     // ---- Undoing a decision --------------------------------------------------------------------------------------------------
 
+    // Disturbs the servers that don't know the decision, and then lets them propose. They must not decide another value.
     private void TryToUndoDecision()
     {
         (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);

@@ -4,7 +4,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <remarks>
 /// <para>A replaced primary may answer anything that it had. So most checks use only answers from a <see cref="Tenure"/>: a time in which
 /// no other server can have believed that it is the primary.</para>
-/// <para>For example, the observer learns of a new primary at 5 s. Its tenure begins once the view and the network have been calm for
+/// <para>When the observer learns of a new primary, its tenure begins once there has been no fault and no newer view for
 /// <see cref="Pace.Death"/>, and is extended each time the observer sees it again. After <see cref="CatchUp"/> without faults, the backup
 /// must have all writes but those of the last <see cref="Durations.Lag"/>. A failover may lose only later writes.</para>
 /// </remarks>

@@ -10,7 +10,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 internal sealed class ServiceEndings(
     Service service, ViewObserver views, AsynchronousWatch? asynchronous, Func<Task> operations, Func<Task> readAll)
 {
-    // The get of the ending ServeAsync, which may still be under way.
+    // The get that ServeAsync has begun, which may still be under way.
     private Task _getOfEnding = Task.CompletedTask;
     private bool _checksFaults;
 
@@ -157,8 +157,8 @@ internal sealed class ServiceEndings(
         while (!task.IsCompleted && !MayHaveStopped() && (away is null || away != Primary));
     }
 
-    // A view names only an address. If its primary has restarted, the view may mean the earlier life, whose data are gone. The view
-    // service must then wait forever, so no answer can be demanded.
+    // A view names its primary's life by a random number, which this check can't match to an incarnation. So if that server has restarted,
+    // the view may mean an earlier life, whose data are gone. The view service may then have to wait forever.
     private bool MayHaveStopped() => Primary is { Incarnation: > 1 };
 
     private void Check()

@@ -65,7 +65,7 @@ internal sealed class LeaseSearch : PlanSearch
                 continue;
 
             // others[0] will be the target of a transfer, or the first server to miss the leader. An earlier target comes first, because it
-            // may keep a privilege. But a server whose requests are still held from an earlier round goes behind its equals.
+            // may keep a privilege. Among the earlier targets, and among the rest, a server with held requests comes last.
             var (term, others) = (leader.Term, Dice.Shuffled(_cluster.Except(leader)).ToArray());
             others = [.. others.OrderBy(one => !_transferTargets.Contains(one)).ThenBy(HasHeldRequests)];
             bool isTransfer = _hasTransfers && Dice.Chance(round < Rounds - 1 ? LeaseOdds.Transfer : LeaseOdds.TransferInTheLastRound);
@@ -76,7 +76,7 @@ internal sealed class LeaseSearch : PlanSearch
             Wait(LeaseOdds.MillisecondsBeforeReadMax);
             _read(leader);
 
-            // 3. It loses its followers. If its requests are held, they can arrive in a later round, under another leader.
+            // 3. It loses its followers, or hands over. If its requests are held, they can arrive in a later round, under another leader.
             bool hasSlowReplies = SlowRepliesAndStartRival(leader, others, isTransfer);
             if (!isTransfer && round < Rounds - 1 && !_all.Any(HasHeldRequests) && Dice.Chance(LeaseOdds.HoldRequests))
                 _leaderWhoseRequestsAreHeld = leader;
@@ -91,7 +91,7 @@ internal sealed class LeaseSearch : PlanSearch
             _commitAfterTerm(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());
             _read(leader);
 
-            // 5. All faults end, except that held requests stay held.
+            // 5. The servers recover, except one whose only faults are held requests: these stay held. The clocks keep their drift.
             _leaderWhoseRequestsAreHeld = null;
             foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node && fault.Harm != Harm.Hold)))
                 Faults.Recover(server.Node);

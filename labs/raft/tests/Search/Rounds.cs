@@ -2,15 +2,20 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Draws a plan as a few rounds. Each round lets a decision rest on the witness, disturbs the witness, and then challenges
 /// the decision.</summary>
-/// <remarks><see cref="Sides"/> splits the servers into two sides, and the <i>witness</i>. Neither side has a majority without the witness,
-/// so only what the witness remembers keeps the sides from contradicting each other. In a <i>turn</i>, the active side tries to win an
-/// election and to lead. Each round assigns new sides and draws a new style, and is of one of six kinds, which the methods below describe.
-/// The order of the calls to <c>Dice</c> decides the trials, so a change of it needs a release mark.</remarks>
+/// <remarks>
+/// <para><see cref="Sides"/> splits the servers into two sides and the <i>witness</i>. Of five servers in the order 0 to 4, server 0 is the
+/// witness, 1 and 2 are the active side, and 3 and 4 wait. Neither side has a majority without the witness, so only what the witness
+/// remembers keeps them from contradicting each other. With an even number of servers, the sides share one more server.</para>
+/// <para>In a <i>turn</i>, the active side tries to win an election and to lead. Each round assigns new sides and draws a new style. It is
+/// of one of six kinds: <see cref="OpenElections"/>, or one of five methods below. A step's list of servers names those that it reaches, so
+/// <c>Steps.TimeOut(leader, [])</c> sends requests that stay held.</para>
+/// <para>The order of the calls to <c>Dice</c> decides the trials, so a change of it needs a release mark.</para>
+/// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
     private readonly Turns _turns = new(drawing, disturbances);
 
-    // Whether this trial should still get its one long log. The first round that has a use for it makes it.
+    // Whether this trial should still get its one long log. LengthenLog makes it, and clears this flag.
     private bool _wantsLongLog;
 
     public void Draw()
@@ -111,6 +116,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             return;
         }
 
+        // One list for each type of request, such as entries or snapshots.
         var missed = Dice.Shuffled(LeaveBehind(leader, isLast).GroupBy(request => request.Type, (_, requests) => requests.ToList()));
         if (missed.Length > 1 && Dice.Chance(Time.HasShortWaits ? Odds.Lagging.AllTypesAtOnceIfItWaits : Odds.Lagging.AllTypesAtOnce))
         {
@@ -197,7 +203,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Messages.Deliver(request);
         }
 
-        // A successor wins without these two, and replaces the entries.
+        // A successor wins without the former leader and its ally, and replaces the entries.
         if (!_turns.Win(leader, Cluster.Except([leader, former, .. allies])))
             return;
         if (Dice.Chance(Odds.Comeback.SuccessorProposes))
@@ -289,6 +295,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         Drawing.Scale.DrawFill(Odds.Trial.LongLogMax);
     }
 
+    // The leader gets commands whose requests stay held. The trial's long log may come first.
     private void ProposeToNobody(RaftServer leader, int commands)
     {
         if (_wantsLongLog && Dice.Chance(Odds.Trial.LongLogNow))

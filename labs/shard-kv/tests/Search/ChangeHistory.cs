@@ -42,8 +42,8 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         !Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Join(group));
 
     /// <summary>Whether a group may be shut down: it has never joined, or its leave has returned, and it is not about to join.</summary>
-    /// <remarks>Another group's change that is under way may still need this group, unless its own last finished change was a
-    /// leave.</remarks>
+    /// <remarks>While any change is under way, it is not enough that the group is outside. The group's last finished change must then be a
+    /// leave, or it must have none.</remarks>
     public bool HasLeft(Group group) => IsOutside(group) && !_waitingForRecovery.Contains(new Change.Join(group)) && (UnderWay == 0
         || _attempts.FindLast(attempt => attempt.EndedAt != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
 

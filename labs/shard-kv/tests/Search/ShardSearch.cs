@@ -17,14 +17,14 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private IReadOnlyList<Action> _actions = [];
     private IReadOnlyList<Action> _actionsMeanwhile = [];
     private IReadOnlyList<Action<SearchMessage>> _interruptions = [];
-    private (int Interrupt, int Race, int Equal, int Check, int Old) _percent;
-    private Action? _firstMeanwhile;
+    private (int Interrupt, int Race, int EqualValue, int CheckedKeys, int OldRequests) _percent;
+    private Action? _firstActionMeanwhile;
     private bool _isInterleaving;
     private bool _hasEnlarged;
     private int _actionsLeft;
     private int _outagesLeft;
     private int _transactionsMeanwhile;
-    private int _values;
+    private int _lastValueNumber;
 
     protected override void Draw()
     {
@@ -67,10 +67,10 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return;
         }
 
-        bool isOfGroup = Callee(message) != Cluster.Store;
-        if (isOfGroup && !message.IsReply)
+        bool isCallOfGroup = Callee(message) != Cluster.Store;
+        if (isCallOfGroup && !message.IsReply)
             operation.Requests.Add(message);
-        if ((isOfGroup || operation.Caller is Controller) && message.IsReply == operation.CountsReplies && --operation.Countdown == 0)
+        if ((isCallOfGroup || operation.Caller is Controller) && message.IsReply == operation.CountsReplies && --operation.Countdown == 0)
         {
             operation.IsInterrupted = true;
             (_isInterleaving ? PauseCaller : Dice.Pick(_interruptions))(message);
@@ -114,9 +114,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         _percent = (
             Interrupt: Dice.Pick(Odds.Interruptions),
             Race: Dice.Pick(Odds.Races),
-            Equal: Dice.Pick(Odds.EqualValues),
-            Check: Dice.Pick(Odds.CheckedKeys),
-            Old: Dice.Pick(Odds.OldRequestsMeanwhile));
+            EqualValue: Dice.Pick(Odds.EqualValues),
+            CheckedKeys: Dice.Pick(Odds.CheckedKeys),
+            OldRequests: Dice.Pick(Odds.OldRequestsMeanwhile));
         Action get = () => Continue(BeginGet()), change = () => Continue(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
         List<Action> actions = [Write, .. Dice.SomeOf(get, Write, DeliverOld, ReadAll)];
         List<Action> meanwhile = [get, Write, EndAnyFault, .. Dice.SomeOf(get, Write, Write, DeliverOld, change, change, ReadAll)];
@@ -135,7 +135,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         _transactionsMeanwhile = Dice.Chance(_odds.ManyTransactions) ? Dice.Pick(Odds.TransactionsMeanwhile) : 0;
         // A lock that a move has lost shows only if a rival follows the move.
         var first = Has.Transactions ? Dice.OneOf(Write, change + Write, null) : Dice.OneOf(Write, change, null);
-        (_actions, _actionsMeanwhile, _firstMeanwhile) = (actions, meanwhile, first);
+        (_actions, _actionsMeanwhile, _firstActionMeanwhile) = (actions, meanwhile, first);
         _interruptions = DrawInterruptions();
     }
 
@@ -148,12 +148,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         if (!Has.Transactions || Dice.Chance(Odds.PlainPut(isMeanwhile: _interrupted.Count > 0)))
             return Begin(Clients, Dice.Pick(Odds.RequestsOfPut), client => PutStep(client, DrawPut(Dice.Pick(_keys), isCheck: false)));
+        // A mirrored rival writes the keys that an interrupted transaction only checks, and checks those that it writes.
         var mirrored = _interrupted.FirstOrDefault(other => other.Puts.Any(put => put.Value is null));
         if (mirrored is not null && Dice.Chance(Odds.MirroredRival))
             return BeginTransaction(mirrored.Puts.Select(put => DrawPut(put.Key, isCheck: put.Value is not null)));
         int count = Dice.Pick(_interrupted.Count > 0 ? Odds.KeysOfTransactionMeanwhile : Odds.KeysOfTransaction);
         string[] keys = [.. Dice.Shuffled(_keys).Take(count)];
-        int checks = !Dice.Chance(_percent.Check) ? 0
+        int checks = !Dice.Chance(_percent.CheckedKeys) ? 0
             : Dice.Chance(Odds.OnlyChecks) ? keys.Length
             : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
         return BeginTransaction(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
@@ -169,7 +170,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private PlannedPut DrawPut(string key, bool isCheck) => new(
         key,
-        isCheck ? null : Dice.Chance(_percent.Equal) ? Dice.OneOf("x", UnusualText()) : $"v{++_values}",
+        isCheck ? null : Dice.Chance(_percent.EqualValue) ? Dice.OneOf("x", UnusualText()) : $"v{++_lastValueNumber}",
         Dice.Chance(_odds.WrongVersion) ? Dice.OneOf(PlannedPut.Old, PlannedPut.Old, PlannedPut.TooHigh) : 0);
 
     private DrawnOperation? BeginChange()
@@ -187,6 +188,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     }
 
     /// <summary>Begins an operation of any caller that is ready, and may plan to interrupt it at a request or a reply.</summary>
+    /// <remarks>The interruption is at one of the first <paramref name="requests"/>. Returns null if no caller is ready.</remarks>
     private DrawnOperation? Begin<T>(IReadOnlyList<T> callers, int requests, Action<T> step)
         where T : NodeHandle
     {
@@ -195,15 +197,15 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         var caller = Dice.Pick(ready);
         // An operation of the other kind is the more interesting one to meet half-way.
         int waiting = _interrupted.Count(other => other.Caller is T);
-        bool isAimedAt = requests > 0 && Dice.Chance(Odds.InterruptBeside(_percent.Interrupt, waiting));
-        int countdown = _isInterleaving ? 1 : isAimedAt ? Dice.Between(1, requests) : 0;
+        bool willBeInterrupted = requests > 0 && Dice.Chance(Odds.InterruptBeside(_percent.Interrupt, waiting));
+        int countdown = _isInterleaving ? 1 : willBeInterrupted ? Dice.Between(1, requests) : 0;
         var operation = new DrawnOperation(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
         _drawn.Add(operation);
         step(caller);
         return operation;
     }
 
-    /// <summary>Lets an operation go on until it ends, is blocked, or is interrupted.</summary>
+    /// <summary>Lets an operation go on until it ends, is blocked, or is interrupted. If none could begin, ends a fault.</summary>
     private void Continue(DrawnOperation? operation)
     {
         if (operation is not { Caller: var caller })
@@ -230,10 +232,10 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private void ActMeanwhile()
     {
-        if (Dice.Chance(_percent.Old))
+        if (Dice.Chance(_percent.OldRequests))
             DeliverOld();
         if (Dice.Chance(Odds.UsualFirstMove) && _actionsLeft-- > -Odds.ExtraMovesMax)
-            _firstMeanwhile?.Invoke();
+            _firstActionMeanwhile?.Invoke();
         for (int left = Dice.Pick(Odds.MovesMeanwhile); left > 0 && _actionsLeft-- > -Odds.ExtraMovesMax; left--)
             Dice.Pick(_actionsMeanwhile)();
         if (_transactionsMeanwhile > 0 && _interrupted.TryPeek(out var waiting) && waiting is { Caller: Client, Requests.Count: > 1 })
@@ -248,7 +250,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     // While an operation is interrupted, many transactions or configurations pass.
     private DrawnOperation? BeginRepeated() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
-        ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_values}"))]))
+        ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_lastValueNumber}"))]))
         : Begin(Controllers, 0, controller => MoveOnStep(controller, Shards.Of(Dice.Pick(_keys))));
 
     // Repeats an operation that has just begun, or lets a long time pass.
@@ -279,7 +281,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         int left = _transactionsMeanwhile;
         for (_transactionsMeanwhile = 0; left > 0 && Clients.FirstOrDefault(IsReady) is { } client; left--)
         {
-            var puts = Dice.Shuffled(_keys).Select(key => new PlannedPut(key, $"v{++_values}")).ToList();
+            var puts = Dice.Shuffled(_keys).Select(key => new PlannedPut(key, $"v{++_lastValueNumber}")).ToList();
             Begin([client], 0, one => PutAllStep(one, puts));
             if (IsAtWork(client))
                 AwaitStep(Odds.LongWait, client);
@@ -486,7 +488,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         /// <summary>Its puts, if it is a transaction.</summary>
         public IReadOnlyList<PlannedPut> Puts { get; set; } = [];
 
-        /// <summary>The number of its requests, or replies, until it is interrupted.</summary>
+        /// <summary>The number of its requests, or replies, until it is interrupted; 0 or less if it won't be.</summary>
         public int Countdown { get; set; }
 
         public bool CountsReplies { get; set; }
