@@ -120,9 +120,12 @@ internal static partial class Ellipsis
         public bool IsCutAnywhere => closer is "" or "\"";
 
         /// <summary>What follows a cut here. The outermost brackets always end in dots, so that no cut record looks complete.</summary>
+        /// <remarks>In <c>Put { Keys = [1, 2, ...], ... }</c>, it is all that follows <c>2, </c>.</remarks>
         public string Ending => field ??= $"...{closer}{outer?.AfterInnerCut}";
 
+        private bool IsOutermostPair => outer is { Outer: null };
+
         // The closers from this scope outwards, after a cut in a scope within it.
-        private string AfterInnerCut => outer is { Outer: null } ? $", ...{closer}" : closer + outer?.AfterInnerCut;
+        private string AfterInnerCut => IsOutermostPair ? $", ...{closer}" : closer + outer?.AfterInnerCut;
     }
 }

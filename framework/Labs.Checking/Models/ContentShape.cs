@@ -37,6 +37,7 @@ internal sealed class ContentShape
         Type = type;
         Name = type.Name.Split('`')[0];
         _supertypes = [.. ClassesOf(type), .. type.GetInterfaces().OrderBy(candidate => candidate.ToString(), StringComparer.Ordinal)];
+        // Each of these uses the ones above it.
         Kind = FindKind();
         Item = FindItemType();
         _subclassRule = FindSubclassRule();
@@ -73,21 +74,24 @@ internal sealed class ContentShape
 
     public static bool IsSubmission(Assembly assembly) => AssemblyLoadContext.GetLoadContext(assembly)?.Name == SubmissionContext;
 
-    /// <summary>Returns the shape of candidate of the type's values. A student's subclass counts as the lab's class that it
-    /// extends.</summary>
+    /// <summary>Returns the shape with which a value of this declared type is written.</summary>
+    /// <remarks>Only an open type gives way to the value's class. A student's subclass counts as the lab's class that it
+    /// extends, if there is one.</remarks>
     public ContentShape CaseOf(object value)
     {
         if (!IsOpen || value.GetType() == Type) return this;
-        var known = ClassesOf(value.GetType()).Last(candidate => !IsSubmission(candidate.Assembly));
-        return Of(known == typeof(object) || !known.IsAssignableTo(Type) ? value.GetType() : known);
+        var labClass = ClassesOf(value.GetType()).Last(candidate => !IsSubmission(candidate.Assembly));
+        return Of(labClass == typeof(object) || !labClass.IsAssignableTo(Type) ? value.GetType() : labClass);
     }
 
+    // Lists the base classes, beginning with the topmost, and then the type itself.
     private static IEnumerable<Type> ClassesOf(Type? type) => type is null ? [] : ClassesOf(type.BaseType).Append(type);
 
     private static Type DefinitionOf(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     private static int[] LengthsOf(Array array) => [.. Enumerable.Range(0, array.Rank).Select(array.GetLength)];
 
+    // Ignores type arguments: typeof(ISet<>) finds ISet<int>.
     private Type? FindSupertype(params Type[] definitions) =>
         Array.Find(_supertypes, candidate => definitions.Contains(DefinitionOf(candidate)));
 
@@ -152,13 +156,14 @@ internal sealed class ContentShape
         return fields is [var only] && HoldsOnlyItems(only) ? [] : fields;
     }
 
-    // Whether a collection with this single field only wraps another candidate, like a class Bag : IEnumerable<int> around a List<int>.
+    // Whether a collection with this single field only wraps another one, like a class Bag : IEnumerable<int> around a List<int>.
+    // If the field's class extends a collection, that holds the items, and the field is further content.
     private bool HoldsOnlyItems(FieldInfo field) => field.FieldType.IsAssignableTo(FindSupertype(typeof(IEnumerable<>)))
         && !field.DeclaringType!.BaseType!.IsAssignableTo(typeof(IEnumerable));
 
     private enum SubclassRule
     {
-        /// <summary>The value counts as candidate of the declared type, which is sealed or a collection of the library.</summary>
+        /// <summary>The value counts as one of the declared type, which is sealed or a collection of the library.</summary>
         DeclaredType,
 
         /// <summary>The same, and the abstract properties count, too. Anybody may implement the type, as with a list's interface.</summary>

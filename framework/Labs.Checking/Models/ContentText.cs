@@ -102,6 +102,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     private static string TextOfSimple(object value) => value switch
     {
         bool truth => truth ? "true" : "false",
+        // This also matches -0, which equals 0.
         0d or 0f => "0",
         decimal number => number.ToString("G29", CultureInfo.InvariantCulture),
         _ => ((IFormattable)value).ToString(value is DateTime or DateTimeOffset or TimeOnly ? "O" : null, CultureInfo.InvariantCulture),
@@ -120,6 +121,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         });
     }
 
+    // A pair, and a collection without further members, stand alone. Others get parentheses, and all but tuples their type's name.
     private void WriteAs(ContentShape shape, object value, int depth)
     {
         if (value is Delegate or Type or Task) _hasMetDelegateOrCycle = true;
@@ -134,6 +136,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         }
     }
 
+    // Writes the items first, and then the members, as in the inside of Page([1, 2], "next").
     private void WriteParts(ContentShape shape, object value, int depth)
     {
         if (shape.Item is not null) WriteItems(shape, value, depth);
@@ -148,6 +151,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
 
     private void WriteItems(ContentShape shape, object value, int depth)
     {
+        // A Memory is the only collection that can't be enumerated.
         var items = value as IEnumerable ?? (IEnumerable)shape.Type.GetMethod(nameof(Memory<>.ToArray))!.Invoke(value, null)!;
         if (shape.Kind == ContentKind.Set || (shape.Kind == ContentKind.Sorted && IsAscending(items)))
         {
@@ -170,6 +174,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     /// <summary>Appends items in the order of their texts.</summary>
     public static void WriteSet(StringBuilder text, IEnumerable items, Action<object?> write)
     {
+        // Each item is written to the end of the text, and taken out again until all can be sorted.
         var (start, texts) = (text.Length, new List<string>());
         foreach (object? item in items)
         {

@@ -48,14 +48,15 @@ internal sealed class SessionReplay
         return null;
     }
 
+    // Enters a put in _stamped or _uncertain, and checks its stamp if it has one.
     private SessionAnomaly? Register(SessionPut put)
     {
         var operation = put.Operation;
         if (operation.IsUncertain)
         {
-            if (!_uncertain.TryGetValue((operation.Key, operation.Value), out var equal))
-                _uncertain.Add((operation.Key, operation.Value), equal = []);
-            equal.Add(put);
+            if (!_uncertain.TryGetValue((operation.Key, operation.Value), out var putsOfValue))
+                _uncertain.Add((operation.Key, operation.Value), putsOfValue = []);
+            putsOfValue.Add(put);
             return null;
         }
 
@@ -112,6 +113,7 @@ internal sealed class SessionReplay
             ? Dishonest("the stamp of a put is not higher than one that its session had seen", seen.Operation, put)
             : null;
 
+    // If the get shows a put and is no anomaly, that put is in _stamped afterwards, which Replay relies on.
     private SessionAnomaly? CheckGet(Operation get)
     {
         var session = _sessions[get.Client];
@@ -135,13 +137,13 @@ internal sealed class SessionReplay
     /// <returns>That put; null if there is none.</returns>
     private SessionPut? StampUncertainPut(Operation get)
     {
-        if (!_uncertain.TryGetValue((get.Key, get.Value), out var equal)) return null;
-        var put = equal.Find(candidate => candidate.Operation.Call <= get.Return);
+        if (!_uncertain.TryGetValue((get.Key, get.Value), out var putsOfValue)) return null;
+        var put = putsOfValue.Find(candidate => candidate.Operation.Call <= get.Return);
         if (put is null) return null;
         // If there are several equal puts, it is unknown which one was done, and so what its session had seen.
-        if (equal.Count > 1) put = new SessionPut(put.Operation);
+        if (putsOfValue.Count > 1) put = new SessionPut(put.Operation);
         // A single put was done only once, so it has no other stamp.
-        else equal.Clear();
+        else putsOfValue.Clear();
         _stamped.Add((get.Key, get.Version), put);
         return put;
     }
@@ -162,6 +164,7 @@ internal sealed class SessionReplay
         return newest;
     }
 
+    // Names the guarantee that a stale get breaks, by the way in which the reader had come to see the newer stamp.
     private static SessionAnomaly TooOld(Session reader, SeenOperation seen, Operation get)
     {
         var (session, count, newer) = seen;

@@ -7,7 +7,7 @@ namespace Labs.Checking.Search;
 /// "ac" and "b", then the state "a" is the first two values with the length 1.</remarks>
 internal sealed class KvAutomaton : Automaton
 {
-    // State 0 is for all other texts. Then come the whole values (see StateOf), and then the shorter beginnings, as they are reached.
+    // State 0 is for all other texts. Then come the whole values (see StateOfValue), and then the shorter beginnings, as they are reached.
     private const int OtherText = 0;
 
     // Above these sizes, a shortcut would cost too much, so the search goes without it.
@@ -30,12 +30,13 @@ internal sealed class KvAutomaton : Automaton
     {
         ClassOf = new int[operations.Count];
         _values = NumberValuesOfGets(operations, ClassOf);
+        // The default is the state OtherText: an empty range, so it leads to no value.
         _states = [default, .. PrefixesOfWholeValues(_values)];
         Initial = After(EmptyPrefix, "");
         UnobservedState = OtherText;
 
         // The gets must be numbered first, so that the class of a get is the index of its value.
-        for (int value = 0; value < _values.Length; value++) Number(StepClass.Read(StateOf(value)));
+        for (int value = 0; value < _values.Length; value++) Number(StepClass.Read(StateOfValue(value)));
         for (int i = 0; i < operations.Count; i++)
         {
             if (!operations[i].IsRead) ClassOf[i] = Number(ClassOfWrite(operations[i]));
@@ -78,7 +79,7 @@ internal sealed class KvAutomaton : Automaton
     /// <inheritdoc/>
     protected override int Compute(int state, int detail) => state == OtherText ? OtherText : After(_states[state], _appends[detail]);
 
-    private static int StateOf(int value) => value + 1;
+    private static int StateOfValue(int value) => value + 1;
 
     /// <summary>Returns the distinct values in order, and writes the index of each get's value into <paramref name="classOf"/>.</summary>
     private static string[] NumberValuesOfGets(IReadOnlyList<Operation> operations, int[] classOf)
@@ -115,16 +116,17 @@ internal sealed class KvAutomaton : Automaton
     /// <summary>Returns the state of each value: the range of the value and the following ones that begin with it.</summary>
     private static Prefix[] PrefixesOfWholeValues(string[] sorted)
     {
-        var exact = new Prefix[sorted.Length];
+        var prefixes = new Prefix[sorted.Length];
+        // The values whose ranges have not ended yet. Each is a beginning of the one above it.
         var open = new Stack<int>();
         for (int i = 0; i <= sorted.Length; i++)
         {
             while (open.TryPeek(out int first) && (i == sorted.Length || !sorted[i].StartsWith(sorted[first], StringComparison.Ordinal)))
-                exact[first] = new Prefix(open.Pop(), i, sorted[first].Length);
+                prefixes[first] = new Prefix(open.Pop(), i, sorted[first].Length);
             open.Push(i);
         }
 
-        return exact;
+        return prefixes;
     }
 
     private StepClass ClassOfWrite(Operation operation)
@@ -143,8 +145,9 @@ internal sealed class KvAutomaton : Automaton
     private bool[] FindUnobservedAppends()
     {
         bool[] isUnobserved = new bool[_appends.Count];
-        var longest = Enumerable.Range(0, _values.Length).Where(value => _states[StateOf(value)].End == value + 1);
+        var longest = Enumerable.Range(0, _values.Length).Where(value => _states[StateOfValue(value)].End == value + 1);
         if (longest.Sum(value => (long)_values[value].Length) * isUnobserved.Length > SearchedLettersMax) return isUnobserved;
+        // A match across the separator only makes an append count as observed, which is always safe.
         string all = string.Join('\uFFFF', longest.Select(value => _values[value]));
         for (int i = 0; i < isUnobserved.Length; i++) isUnobserved[i] = !all.Contains(_appends[i], StringComparison.Ordinal);
         return isUnobserved;
@@ -164,8 +167,8 @@ internal sealed class KvAutomaton : Automaton
         int length = prefix.Length + text.Length;
         int first = FindBound(prefix, text, skipsMatches: false);
         if (first == prefix.End || string.CompareOrdinal(_values[first], prefix.Length, text, 0, text.Length) != 0) return OtherText;
-        if (_values[first].Length == length) return StateOf(first);
-        return State(new Prefix(first, FindBound(prefix with { First = first }, text, skipsMatches: true), length));
+        if (_values[first].Length == length) return StateOfValue(first);
+        return StateOfPartial(new Prefix(first, FindBound(prefix with { First = first }, text, skipsMatches: true), length));
     }
 
     /// <summary>Finds the first value of a range whose text after the beginning is not less than the given text.</summary>
@@ -185,7 +188,7 @@ internal sealed class KvAutomaton : Automaton
         return low;
     }
 
-    private int State(Prefix prefix)
+    private int StateOfPartial(Prefix prefix)
     {
         if (_partialStates.TryGetValue(prefix, out int number)) return number;
         _partialStates.Add(prefix, number = _states.Count);

@@ -110,6 +110,7 @@ internal sealed class LinearizationSearch : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _seen.Dispose();
 
+    // The depth-first loop. A method that tries a step and returns false has left the last entered configuration in place.
     private bool Descend()
     {
         TryEnter();
@@ -161,6 +162,7 @@ internal sealed class LinearizationSearch : IDisposable
             if (TryUnobservedWrites()) return true;
         }
 
+        // The last phase, Drop, has a single step.
         if (frame.Phase == SearchPhase.Exhausted) return false;
         frame.Phase = SearchPhase.Exhausted;
         return TryDropDue();
@@ -203,7 +205,7 @@ internal sealed class LinearizationSearch : IDisposable
     // Twins are equal operations that can be swapped in any legal order. So it is enough to try the first one first.
     private bool WaitsForTwin(int operation) => _problem.Twin[operation] is >= 0 and int twin && !_isDone[twin];
 
-    // An optional operation like this can as well be dropped.
+    // An optional operation that keeps the state, or that no read will see, can as well be dropped.
     private bool HelpsNoRead(int classId, int next) => next == _now.State || _problem.Automaton.IsUnobservedWrite(classId);
 
     // Unobserved writes are a step of their own, too, because there may be no blind write to put them before.
@@ -270,6 +272,7 @@ internal sealed class LinearizationSearch : IDisposable
         }
     }
 
+    // No operation can come before one that had returned before its call. Of the remaining ones, Due returns first.
     private bool CanBeNext(int operation) => _problem.Call[operation] <= _problem.Return[Due];
 
     private int StateAfter(int operation)
@@ -303,6 +306,7 @@ internal sealed class LinearizationSearch : IDisposable
     /// <summary>Enters the present configuration, unless it was entered before.</summary>
     private bool TryEnter()
     {
+        // The frontier gets the upper half, plus 1 because the set reserves 0. The state and the bit share the lower half.
         ulong unreadBit = _now.HasUnreadOptionalWrite ? 1UL : 0;
         _configuration[0] = ((ulong)(uint)(_now.Frontier + 1) << 32) | ((ulong)(uint)_now.State << 1) | unreadBit;
         if (!_seen.Add(_configuration)) return false;

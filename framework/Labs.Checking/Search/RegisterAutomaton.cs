@@ -18,7 +18,7 @@ internal sealed class RegisterAutomaton : Automaton
         DemandCount = _values.Count;
         _states = [.. Enumerable.Range(0, _values.Count)];
         // A refused compare-and-set is legal with every value except the expected one. So the state for all other values allows more than
-        // that one, and can't be the bottom.
+        // that one, and can't be the UnobservedState.
         bool hasRefusals = operations.Any(IsRefused);
         UnobservedState = hasRefusals ? -1 : _values.Count;
         ClassOf = [.. operations.Select(operation => Number(Class(operation)))];

@@ -7,8 +7,7 @@ internal static class SuggestedFix
     private const string GroupId = "System.Linq.IGrouping`2";
     private const string SeveralKinds = "to send one of several kinds, derive them from an abstract record";
 
-    /// <summary>Returns the end of a sentence that begins with the member's name: <c>is a DateTime, which can't be serialized; send ...
-    /// instead</c>.</summary>
+    /// <summary>Returns what follows a refused type's name in a message: <c>, which can't be serialized; send ... instead</c>.</summary>
     public static string For(TypeView type) =>
         Reason(type) is var reason && reason[0] == ';' ? $", which can't be serialized{reason}" : reason;
 
