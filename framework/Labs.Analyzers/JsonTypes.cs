@@ -60,7 +60,7 @@ internal static class JsonTypes
             or ("System.Text.Json", "JsonElement" or "JsonDocument")
             or ("System.Text.Json.Nodes", "JsonNode" or "JsonObject" or "JsonArray" or "JsonValue");
 
-    // Types that System.Text.Json writes as a list of their elements.
+    // Collections, tuples and the like of the base library, which are plain data if their type arguments are.
     private static bool IsCollection(INamedTypeSymbol type) => type.IsGenericType && NamespaceOf(type) switch
     {
         "System" => type.Name is "Nullable" or "ValueTuple" or "Tuple" or "Memory" or "ReadOnlyMemory",

@@ -77,7 +77,7 @@ public sealed record StudentReport(LabResult Result)
     }
 
     /// <summary>The bugs that the student may see, in order.</summary>
-    internal IEnumerable<FailureGroup> Bugs => (Order ?? ByCause()).Where(bug => !IsConcealed(bug.Test));
+    internal IEnumerable<FailureGroup> Bugs => (Order ?? GroupFailuresByCause()).Where(bug => !IsConcealed(bug.Test));
 
     // Advice may quote a trial, so a concealed scenario gives none.
     private IEnumerable<TestResult> UnconcealedTests => Result.Shown.Tests.Where(test => !IsConcealed(test));
@@ -177,7 +177,7 @@ public sealed record StudentReport(LabResult Result)
     internal IReadOnlyList<FailureText> BugTexts() => [.. Bugs.Select((bug, index) => new FailureText(this, bug) { IsFirst = index == 0 })];
 
     /// <summary>Returns one failure of each kind in a scenario, as lines. The one with a timeline comes first.</summary>
-    internal IEnumerable<string> FailureLines(TestResult test) => OfEachKind(test)
+    internal IEnumerable<string> FailureLines(TestResult test) => OneFailureOfEachKind(test)
         .Select(failure => new FailureText(this, test, failure))
         .SelectMany(text => text.Whole().Concat(text.CommandLines()));
 
@@ -195,17 +195,20 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Returns the kind and the reason of a failure in one line.</summary>
     internal string ReasonLine(TestResult test, TrialFailure failure) => SafeLine(WordsOf(test, failure).Reason);
 
+    /// <summary>Makes a line about a failure safe to print. It may be longer than other lines.</summary>
     internal static string SafeLine(string text) => PlainText.Line(text, LineMax);
 
     private string Replay(string scenario, ulong seed) => PlainText.Line(
         ReplayCommand.For("replay", Result.Lab, scenario, seed, Result.Framework)
         + string.Concat(Result.Models.Select(lab => $" --with-model {lab}")));
 
-    private static IEnumerable<TrialFailure> OfEachKind(TestResult test) =>
+    // A failure with evidence is preferred, because only it has a timeline.
+    private static IEnumerable<TrialFailure> OneFailureOfEachKind(TestResult test) =>
         test.Failures.OrderBy(failure => failure.Evidence is null).DistinctBy(failure => failure.Kind);
 
-    private IEnumerable<FailureGroup> ByCause() => Tests
-        .SelectMany(OfEachKind, (test, failure) => (Test: test, Failure: failure))
+    // Failures that a scenario has tolerated come last.
+    private IEnumerable<FailureGroup> GroupFailuresByCause() => Tests
+        .SelectMany(OneFailureOfEachKind, (test, failure) => (Test: test, Failure: failure))
         .OrderBy(found => IsPassed(found.Test))
         .GroupBy(found => CauseOf(found.Failure), (_, alike) => FailureGroup.Of(alike));
 

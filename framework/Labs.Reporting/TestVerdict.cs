@@ -10,6 +10,6 @@ public enum TestVerdict
     /// <summary>A trial failed.</summary>
     Failed,
 
-    /// <summary>No trial failed, but one could not be decided.</summary>
+    /// <summary>The scenario has not failed, but its trials are not enough to pass it, as when too many were not checked.</summary>
     Inconclusive,
 }

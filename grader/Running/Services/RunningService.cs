@@ -171,6 +171,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         NodeProcess[] killed;
         lock (_monitor.Gate)
         {
+            // Coordinators have the highest numbers, so Max finds one.
             if (servers.Any(IsCoordinator))
                 throw new InputException($"{Name(servers.Max())} can't be killed, because the service depends on it; pause it or cut its connections");
             killed = [.. servers.Select(ProcessOf)];
@@ -296,10 +297,10 @@ internal sealed class RunningService : IRealServers, IDisposable
             }
 
             Clients.Start();
-            if (!_monitor.WaitUntil(() => Failure is not null || All(process => process.IsReady), TimeLimits.ServerStart, cancel))
+            if (!_monitor.WaitUntil(() => Failure is not null || AllProcesses(process => process.IsReady), TimeLimits.ServerStart, cancel))
             {
                 string late = $"the servers did not start within {TimeLimits.ServerStart.TotalSeconds} s";
-                throw All(process => process.HasStarted)
+                throw AllProcesses(process => process.HasStarted)
                     ? new InputException(late)
                     : new GraderException($"{late}. This is not the submission's fault; the machine may be overloaded");
             }
@@ -309,7 +310,7 @@ internal sealed class RunningService : IRealServers, IDisposable
             _monitor.HasStarted = true;
         }
 
-        bool All(Func<NodeProcess, bool> state) =>
+        bool AllProcesses(Func<NodeProcess, bool> state) =>
             _everStarted.Select(server => _processes[server]).Append(Clients.Process).All(process => process is not null && state(process));
     }
 
@@ -321,6 +322,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         _processes[server] = new NodeProcess(job, (process, report) => Received(server, process, report));
     }
 
+    // Runs on the process's own thread of reports. A null report means that the process has ended.
     private void Received(int server, NodeProcess process, NodeReport? report)
     {
         lock (_monitor.Gate)
@@ -345,9 +347,11 @@ internal sealed class RunningService : IRealServers, IDisposable
 
     private void TakeStatus(int server, NodeProcess process, ServerStatus status)
     {
-        // A leader's status also changes with its members.
-        if (status.IsLeader && (status.Text != process.Status?.Text || !process.Status.IsLeader))
+        // A leader's status also changes with its members, which is not worth a line unless its text changes.
+        bool isNewLeaderText = status.IsLeader && (status.Text != process.Status?.Text || !process.Status.IsLeader);
+        if (isNewLeaderText)
             _printLeader($"{Name(server)} {PlainText.Line(status.Text)}");
+        // A deposed leader may not know it yet, so only the highest term counts.
         if (status.IsLeader && status.Term >= (_lastLeader?.Term ?? 0)) _lastLeader = status;
         process.Status = status;
     }
