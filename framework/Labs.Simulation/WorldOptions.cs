@@ -51,7 +51,7 @@ public sealed record WorldOptions
     public int LogLineLimit { get; init; } = 100_000;
 
     /// <summary>The largest number of events that a trace keeps.</summary>
-    /// <remarks>If there are more, the first ones are dropped.</remarks>
+    /// <remarks>If there are more, a long series of repeated messages is dropped, or else the oldest events.</remarks>
     public int TraceLimit { get; init; } = 200_000;
 
     /// <summary>The assemblies whose objects' fields a traced run records, that of the tested lab first.</summary>

@@ -8,8 +8,8 @@ namespace Labs.Simulation;
 /// <para>The result is a tree, such as <c>Server</c> with the part <c>_log</c>, which has the parts <c>[0]</c> and <c>[1]</c>. The reader
 /// runs no code of the submission: no getter, <c>ToString</c>, <c>Equals</c>, comparer or enumerator.</para>
 /// <para>If a value is unchanged, return its previous <see cref="FieldValue"/> itself, because comparisons skip what is the same object.
-/// Each kind of value has its own test for that: a frozen object is the same object, a scalar is equal, a buffer has the same bytes, a leaf
-/// has the same text, and a composite has the same parts.</para>
+/// Each kind of value has its own test for that: a <i>frozen</i> (immutable) object is the same object, a scalar is equal, a buffer has the
+/// same bytes, a leaf has the same text, and a composite has the same parts.</para>
 /// </remarks>
 internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, ClockReadings clock)
 {
@@ -17,10 +17,14 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
     // The objects from the main object down to the one that is being read.
     private readonly HashSet<object> _ancestors = new(ReferenceEqualityComparer.Instance);
+
+    // The objects that are not the student's, but may wrap a main object. Each is searched only once.
     private readonly HashSet<object> _searchedWrappers = new(ReferenceEqualityComparer.Instance);
 
-    // The keys are scalars, whose equality is that of the base library.
+    // A cache of the names for keys and indexes. They are scalars, whose equality is that of the base library.
     private readonly Dictionary<object, string> _itemNames = [];
+
+    // The number of values that may still be read below the current main object.
     private int _valuesLeft;
 
     /// <summary>The work of the last reading on long texts and long collections, for <see cref="FieldLimits.Cost"/>.</summary>
@@ -158,15 +162,15 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     private void AddFields(PartList parts, Place place, object owner, TypeLayout layout)
     {
         bool isTuple = !layout.IsOwn && owner is ITuple and ValueType;
-        var items = isTuple && place.TupleNames is { } names ? layouts.ItemsOf(owner.GetType(), names) : null;
+        var tupleItems = isTuple && place.TupleNames is { } names ? layouts.ItemsOf(owner.GetType(), names) : null;
         for (int i = 0; i < layout.Fields.Length; i++)
         {
             var field = layout.Fields[i];
             object? value = field.Read(owner);
             FindMainObjects(value);
-            string name = items?[i].Name ?? field.Name;
+            string name = tupleItems?[i].Name ?? field.Name;
             if (IsState(value))
-                AddPart(parts, name, value, items?[i].InnerNames ?? field.TupleNames);
+                AddPart(parts, name, value, tupleItems?[i].InnerNames ?? field.TupleNames);
             else if (parts.Before(name) is not null)
                 AddUnreadObject(parts, name);
         }
@@ -200,7 +204,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         }
     }
 
-    // A field that only connects two objects would be one more line without a value.
+    // A field that refers to a main object, or to a foreign one such as a timer, would be one more line without a value.
     private bool IsState(object? value)
     {
         if (value is null)
@@ -211,15 +215,15 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
     private void AddItems(PartList parts, Place place, CollectionItems read, CollectionKind kind)
     {
-        InstanceField[]? pair = null;
+        InstanceField[]? keyAndValue = null;
         int added = 0;
         for (; added < read.Items.Count && _valuesLeft > 0; added++)
         {
             object? item = read.Items[added];
             if (kind == CollectionKind.Dictionary)
             {
-                pair ??= layouts.Of(item!).Fields;
-                AddPart(parts, ItemName(pair[0].Read(item!)), pair[1].Read(item!), place.TupleNames);
+                keyAndValue ??= layouts.Of(item!).Fields;
+                AddPart(parts, ItemName(keyAndValue[0].Read(item!)), keyAndValue[1].Read(item!), place.TupleNames);
             }
             else if (kind is CollectionKind.Set or CollectionKind.Heap)
             {

@@ -37,6 +37,7 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
     private TraceEvent? StartingEvent(RecordedStep recorded, TraceEvent? first)
     {
         var step = recorded.Step;
+        // The node has handed an entry of its log to the suite, which has then called the student's state machine.
         bool isEntryOfLog = first?.Event == EventKind.Call && step is { Applied: > 0, Method: not null };
         bool isCalledByFirst = !step.IsStart && (IsInput(first) || isEntryOfLog);
         if (isCalledByFirst)
@@ -45,13 +46,15 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
         return FindAtNode(recorded.Cause, step) ?? first;
     }
 
-    // One small method usually makes all saves, and a wait for a lock comes before the work, so their own lines say little.
+    // Returns the first line that has acted. A wait is skipped, because one for a lock comes before the work. A save gives its caller's
+    // line, because one small method usually makes all saves.
     private static SourceLine? LineAmong(List<TraceEvent> happened)
     {
         var first = happened.Find(candidate => candidate.Source is not null && candidate.Event != EventKind.Waits);
         return first?.Event == EventKind.Save ? first.Caller ?? first.Source : first?.Source;
     }
 
+    // An input calls the node's code: it is a request that arrives, or a call of a contract's method.
     private static bool IsInput(TraceEvent? happened) => happened?.Event is EventKind.Receive or EventKind.Enter;
 
     // The node's events in the step's turn, from the last one that has called its code.
@@ -77,10 +80,12 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
         int finalNumber = finalNumbers.GetValueOrDefault(numberInRun);
         if (finalNumber == Trace.NoEvent)
             return null;
+        // Final numbers count up along the list without holes.
         var happened = events.ElementAtOrDefault(finalNumber - events[0].Id);
         return happened?.Node == step.Node && happened.At == step.At ? happened : null;
     }
 
+    // Returns the event after the last one that preceded the step's end. If that one was dropped, the step's time decides.
     private int FinalNumberAfter(RecordedStep recorded)
     {
         while (_firstNotEarlier < events.Count - 1 && events[_firstNotEarlier].At < recorded.Step.At)

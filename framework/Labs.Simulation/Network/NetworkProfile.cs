@@ -66,7 +66,7 @@ public sealed record NetworkProfile
     public static NetworkProfile Labrpc { get; } = new();
 
     /// <summary>The unreliable network of labrpc.</summary>
-    /// <remarks>Requests take up to 26 ms, and one request in ten and one reply in ten are lost.</remarks>
+    /// <remarks>Requests take less than 27 ms, and one request in ten and one reply in ten are lost.</remarks>
     public static NetworkProfile LabrpcUnreliable { get; } = new()
     {
         RequestDelay = new(TimeSpan.Zero, TimeSpan.FromMilliseconds(27)),

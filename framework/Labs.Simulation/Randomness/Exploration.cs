@@ -2,8 +2,8 @@ namespace Labs.Simulation;
 
 /// <summary>Chooses the order of simultaneous events and the delays of messages.</summary>
 /// <remarks>No single method finds all bugs. Some that random orders show once in a thousand runs appear immediately with a steady network
-/// or a starved node. So the seed also chooses the method. Half of all runs are random and uniform. Whatever the method, a delay must stay
-/// within the range that the scenario has set.</remarks>
+/// or a starved node. So the seed also chooses the method. About half of all runs are random and uniform. Whatever the method, a delay must
+/// stay within the range that the scenario has set.</remarks>
 internal sealed class Exploration
 {
     private const int UnusualPerMille = 150;

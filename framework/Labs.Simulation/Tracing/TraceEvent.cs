@@ -63,10 +63,10 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// called, or in which it began to wait.</remarks>
     public int Cause { get; init; }
 
-    /// <summary>The number of the activity whose code made the event; 0 for a constructor's or a timer's code, and for no code.</summary>
+    /// <summary>The number of the activity whose code made the event; 0 for a constructor's code, and for no code.</summary>
     /// <remarks>An activity begins when a request arrives, when the scenario calls a node, and when a constructor calls
-    /// <c>INode.Start</c>. It includes the code after each await, and the code that it starts. The event that begins a
-    /// client's operation has the activity that performs it.</remarks>
+    /// <c>INode.Start</c>. It includes the code after each await, the code that it starts, and its timers' callbacks. The event that begins
+    /// a client's operation has the activity that performs it.</remarks>
     public int Activity { get; init; }
 
     /// <summary>The number of the node's incarnation, from 1; 0 if the node itself did nothing.</summary>

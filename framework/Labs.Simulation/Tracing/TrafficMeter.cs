@@ -9,8 +9,10 @@ internal sealed class TrafficMeter(Kernel kernel)
 {
     private readonly List<Message> _messages = [];
     private readonly Dictionary<Counter, List<Reading>> _readings = [];
-    private int _checks;
-    private long _checkedAt;
+    private int _checkCount;
+
+    // The time of the last check, and the measurements behind its amount if that was over the budget.
+    private long _lastCheckAt;
     private List<Measurement> _overspent = [];
 
     public void Add(Envelope call, bool isReply, long size, Origin? origin) =>
@@ -24,7 +26,7 @@ internal sealed class TrafficMeter(Kernel kernel)
             return value;
         var counter = new Counter(node, isBytes);
         _readings.TryAdd(counter, [Reading.AtStart]);
-        _readings[counter].Add(new Reading(value, _messages.Count, kernel.Now, kernel.Events, _checks));
+        _readings[counter].Add(new Reading(value, _messages.Count, kernel.Now, kernel.Events, _checkCount));
         return value;
     }
 
@@ -32,8 +34,8 @@ internal sealed class TrafficMeter(Kernel kernel)
     public void Check(long amount, long limit)
     {
         _overspent = amount > limit ? GuessMeasurements(amount) : [];
-        _checkedAt = kernel.Now;
-        _checks++;
+        _lastCheckAt = kernel.Now;
+        _checkCount++;
     }
 
     /// <summary>Returns the messages that explain a failure; null if it is not about messages.</summary>
@@ -46,7 +48,7 @@ internal sealed class TrafficMeter(Kernel kernel)
             return Sum([new Measurement(network, Reading.AtStart, new Reading { Messages = _messages.Count, Time = kernel.Now })]);
         }
 
-        bool isOfLastCheck = failure?.Kind == FailureKind.Budget && _checkedAt == kernel.Now;
+        bool isOfLastCheck = failure?.Kind == FailureKind.Budget && _lastCheckAt == kernel.Now;
         return isOfLastCheck ? Sum(_overspent) : null;
     }
 
@@ -75,7 +77,8 @@ internal sealed class TrafficMeter(Kernel kernel)
         int index = readings.FindLastIndex(reading => end.Value - reading.Value == amount);
         if (index < 0)
             return null;
-        // Long after its measurement, a counter may match by chance, so only the scenario's last two readings count then.
+        // A counter that was last read in an earlier turn may match by chance. Then only its last two readings count, and only if no
+        // check has come since. Index 0 is AtStart, which the scenario has not read.
         bool isLastPair = index > 0 && index == readings.Count - 2;
         bool isPlausible = IsOfThisTurn(end) || (isLastPair && IsSinceLastCheck(end));
         return isPlausible ? readings[index] : null;
@@ -83,8 +86,9 @@ internal sealed class TrafficMeter(Kernel kernel)
 
     private bool IsOfThisTurn(Reading reading) => reading.Turn == kernel.Events;
 
-    private bool IsSinceLastCheck(Reading reading) => reading.ChecksBefore == _checks;
+    private bool IsSinceLastCheck(Reading reading) => reading.ChecksBefore == _checkCount;
 
+    // Adds up the measured messages by sender, type and line; null if there are none.
     private CountedTraffic? Sum(List<Measurement> measurements)
     {
         bool isBytes = measurements.TrueForAll(measurement => measurement.Counter.IsBytes);
@@ -106,6 +110,7 @@ internal sealed class TrafficMeter(Kernel kernel)
 
     private sealed record Message(SimulatedNode Sender, string Request, bool IsReply, SourceLine? Line, SourceLine? Caller, long Size);
 
+    /// <summary>A counter of bytes or of calls, for one sender or, if the node is null, for the whole network.</summary>
     private sealed record Counter(SimulatedNode? Node, bool IsBytes);
 
     /// <summary>A counter's value, with the numbers of messages, turns and budget checks that the run had had when it was read.</summary>

@@ -23,8 +23,13 @@ internal sealed class ExitEvents(ByteResults results)
 
     private enum Callee
     {
+        /// <summary>A contract's method that the submission implements.</summary>
         Submission,
+
+        /// <summary>A contract's method that the suite implements, and the submission has called.</summary>
         Suite,
+
+        /// <summary>The handler of a request.</summary>
         Handler,
     }
 
@@ -45,6 +50,7 @@ internal sealed class ExitEvents(ByteResults results)
             return;
         var task = result as Task ?? Task.FromResult(result);
         var call = new OpenCall(Callee.Submission, method, task, kernel.Now, Activities.Current) { Origin = origin, HasResult = hasResult };
+        // An async method that has not waited has completed its task just before it returns.
         if (call.Task.IsCompleted)
             RecordEnd(node, call, origin ?? _lastCompleted);
         else
@@ -90,7 +96,7 @@ internal sealed class ExitEvents(ByteResults results)
     /// <summary>Records that code continues after an await, perhaps because the suite has answered.</summary>
     public void Resume(Kernel kernel)
     {
-        // An endless loop may await a completed task millions of times.
+        // This polls only once in a turn, because an endless loop may await a completed task millions of times.
         if (!_hasResumedInTurn)
             RecordEnded(kernel);
         _hasResumedInTurn = true;
@@ -136,8 +142,8 @@ internal sealed class ExitEvents(ByteResults results)
         object? result = property?.GetValue(call.Task);
         string? value = call.HasResult && property is { PropertyType.IsVisible: true } ? ValueText.OfData(result) : null;
         // If the method only passes on bytes that another one has returned, the event names that one's line.
-        var source = results.Find(node, result, call.Began);
-        var origin = source?.Origin ?? returnedAt;
+        var passedOn = results.Find(node, result, call.Began);
+        var origin = passedOn?.Origin ?? returnedAt;
         bool isFromSuite = call.Callee == Callee.Suite;
         string owner = isFromSuite ? "the tests' " : "";
         string text = $"{owner}{call.Method} returns {value}".TrimEnd();
@@ -148,7 +154,7 @@ internal sealed class ExitEvents(ByteResults results)
             Type = call.Method,
             Value = value,
             Activity = call.Activity,
-            Wait = new WaitDetail { Lasted = TimeSpan.FromTicks(now - call.Began), What = source?.Method ?? "" },
+            Wait = new WaitDetail { Lasted = TimeSpan.FromTicks(now - call.Began), What = passedOn?.Method ?? "" },
             Source = origin?.Line,
             Caller = origin?.Caller,
         });

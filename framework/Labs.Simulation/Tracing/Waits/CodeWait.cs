@@ -8,6 +8,7 @@ internal sealed record CodeWait(Task? Task, WaitTarget For, int Segment)
     /// <summary>The event that is reserved for the wait. It has no text yet.</summary>
     public required TraceEvent Begin { get; set; }
 
+    /// <summary>For a lock, the caller that held it when the wait began. An ended wait names this one, not the current holder.</summary>
     public LockRequest? HolderAtBegin { get; init; }
 
     /// <summary>The delay or timeout that the activity had started, and not awaited, when the wait began.</summary>
@@ -16,6 +17,7 @@ internal sealed record CodeWait(Task? Task, WaitTarget For, int Segment)
     /// <summary>The length of the wait; null while it is open.</summary>
     public TimeSpan? Lasted { get; set; }
 
+    /// <summary>For a delay that has ended, the result of <see cref="NodeClock.RemarkOnDelay"/>.</summary>
     public string? ClockRemark { get; set; }
 
     public bool IsForDelay => For.Variant == EventVariant.ForDelay;
@@ -59,4 +61,5 @@ internal sealed record WaitTarget(EventVariant Variant, string What)
     public LockRequest? Holder => Queue?.Holder;
 }
 
+/// <summary>A delay or timeout that may end a wait for something else, with the virtual time at which it is due.</summary>
 internal sealed record WaitAlarm(CancelableEvent Event, TimeSpan Due);

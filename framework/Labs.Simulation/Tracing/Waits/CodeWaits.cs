@@ -21,13 +21,15 @@ internal sealed class CodeWaits(Kernel kernel)
     private readonly ConditionalWeakTable<AsyncLock, LockQueue> _locks = [];
     private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<CodeWait>> _openAwaits = [];
     private readonly Dictionary<TimerTrail, (Incarnation Node, CodeWait Wait)> _openTimers = [];
-    private readonly HashSet<int> _awaitingLineNumbers = [];
     private readonly ReportedWaits _reported = new();
+
+    // The numbers of all lines that have ever awaited, in any file. They let Resume return early, without an allocation.
+    private readonly HashSet<int> _awaitingLineNumbers = [];
 
     // The last delay or timeout of each activity, until a line awaits it directly.
     private readonly Dictionary<(Incarnation Node, int Activity), WaitAlarm> _alarms = [];
 
-    // These two are hints for the next mark. They count only within their own segment.
+    // These two are hints for the next mark, which is a call from woven code. They count only within their own segment.
     private CodeWait? _lastAwait;
     private (Task Task, SourceLine Line, int Segment)? _unawaitedPromise;
 
@@ -61,9 +63,9 @@ internal sealed class CodeWaits(Kernel kernel)
             _unawaitedPromise = (task, line, Segment);
     }
 
-    /// <summary>Records that a node's code has returned a task to the framework. If no line awaits anything, the line that has taken a
-    /// task of a <see cref="TaskCompletionSource"/> stands for the wait.</summary>
-    /// <remarks>The two tasks differ if the suite has wrapped the node's task.</remarks>
+    /// <summary>Records that a node's code has returned a task to the framework.</summary>
+    /// <remarks>A method that ends with <c>return reply.Task;</c> has no await, so the line of <see cref="Promise"/> counts as waiting.
+    /// The two tasks aren't compared, because the suite may have wrapped the node's task.</remarks>
     public void Return(Task? task)
     {
         if (task is { IsCompleted: false } && _unawaitedPromise is var (promised, line, segment) && segment == Segment)
@@ -152,12 +154,12 @@ internal sealed class CodeWaits(Kernel kernel)
     }
 
     /// <summary>Records that the running node continues after an await.</summary>
-    public void Resume(string file, int number)
+    public void Resume(string file, int lineNumber)
     {
         // An endless loop may await a completed task millions of times.
-        if (!_awaitingLineNumbers.Contains(number) || Running is not { } node)
+        if (!_awaitingLineNumbers.Contains(lineNumber) || Running is not { } node)
             return;
-        var line = new SourceLine(file, number);
+        var line = new SourceLine(file, lineNumber);
         var place = (node, Activities.Current, line);
         if (!_openAwaits.TryGetValue(place, out var waits))
             return;
@@ -173,7 +175,7 @@ internal sealed class CodeWaits(Kernel kernel)
         End(wait);
     }
 
-    // Returns -1 if no wait at the line can have ended.
+    // Woven code tells only the line, so this guesses which of its waits has ended: usually the newest that can have. -1 if none can.
     private int IndexOfResumed(List<CodeWait> waits)
     {
         int newest = waits.FindLastIndex(wait => wait.Task is null || wait.Task.IsCompleted);

@@ -10,6 +10,7 @@ namespace Labs.Simulation;
 /// </remarks>
 internal sealed class OpenWaits(Kernel kernel)
 {
+    // A stall adds at most so many open calls, and so many events for the waits of the nodes' code.
     private const int CallsMax = 100;
     private const int WaitsMax = 1000;
 
@@ -20,6 +21,8 @@ internal sealed class OpenWaits(Kernel kernel)
 
     // The wait that has run out, and so ends the run; null while there is none.
     private TraceEvent? _overdue;
+
+    // The latest hints, with their times in ticks: which nodes lack something, and a test of whether the task of an open call is late.
     private (long At, WaitDetail? Detail) _lackingHint;
     private (long At, Predicate<Task>? IsLate) _lateHint;
     private bool _hasInserted;
@@ -81,9 +84,9 @@ internal sealed class OpenWaits(Kernel kernel)
         _overdue ??= CurrentWithLacking();
         // A wait for a condition has named its call when it last looked, so here any hint since the wait began counts.
         bool isHintOfWait = _overdue is not null && _lateHint.At >= _overdue.At.Ticks;
-        var isNamed = isHintOfWait ? _lateHint.IsLate : null;
+        var isLateByHint = isHintOfWait ? _lateHint.IsLate : null;
         var waiter = OverdueTask ?? Scenario;
-        _lateHint = (kernel.Now, call => isNamed?.Invoke(call) == true || (waiter is not null && Waiters.WaitsFor(waiter, call)));
+        _lateHint = (kernel.Now, call => isLateByHint?.Invoke(call) == true || (waiter is not null && Waiters.WaitsFor(waiter, call)));
     }
 
     /// <summary>Records which of the scenario's waits has taken too long.</summary>
@@ -93,12 +96,12 @@ internal sealed class OpenWaits(Kernel kernel)
     /// run.</summary>
     public void TimeOut(TraceEvent wait, Exception error) => _waitByTimeout[error] = WithLacking(wait);
 
-    /// <summary>Records the exception that ends the run.</summary>
+    /// <summary>Records the exception that ends the run. If it is that of a wait, this wait becomes the overdue one.</summary>
     public void EndBy(FailureException error) => _overdue = _waitByTimeout.GetValueOrDefault(error) ?? _overdue;
 
     /// <summary>Records which nodes lack what the scenario waits for. It counts only if the wait ends at this instant.</summary>
-    /// <param name="state">The names of the shown values that they lack; null if these nodes are only the ones that are needed, which
-    /// says less.</param>
+    /// <param name="state">The names of the shown values that they lack; null if the caller only knows that these nodes are
+    /// needed. Such a weak hint doesn't replace one of this instant that names nodes.</param>
     public void NoteLacking(IEnumerable<SimulatedNode> nodes, IReadOnlyList<string>? state)
     {
         bool knowsNodes = LackingNow?.Nodes is [_, ..];
