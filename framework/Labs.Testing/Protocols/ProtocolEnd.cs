@@ -3,7 +3,8 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Demands what must hold eventually, and the budgets. It is created when the last fault has ended.</summary>
-/// <remarks>A goal can hold by chance before the servers have settled. So it may break again until its limit, and must then last.
+/// <remarks>A <i>goal</i> is a property that must hold at each server within a time limit. It can hold by chance before the servers have
+/// settled. So it may break again until its limit, and must then last.
 /// Begin with <see cref="SettleAsync"/> or <see cref="OutlastLimitsAsync"/>. <see cref="StayHealthyAsync"/> can only follow them.</remarks>
 /// <param name="cut">A cut that stays, and has its own goals; null if the network works.</param>
 internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cut = null)
@@ -19,9 +20,11 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     private readonly ProtocolProperties _properties = protocol.Properties;
     private readonly IReadOnlyList<Goal> _goals = GoalsOf(protocol, cut);
     private readonly TimeSpan _start = protocol.Cluster.World.Now;
+
+    // The goals that were broken at their last check or have had none, and the last time at which any goal was found broken.
     private readonly HashSet<Goal> _unmet = [];
-    private TimeSpan _lastUnmet = protocol.Cluster.World.Now;
-    private int _checkedEvents;
+    private TimeSpan _lastBreachTime = protocol.Cluster.World.Now;
+    private int _eventsAtLastCheck;
     private bool _isWatching;
 
     /// <summary>Whether the limits count from requests that came late in the cut, and not from its beginning.</summary>
@@ -69,7 +72,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     private static IReadOnlyList<Goal> GoalsOf(ProtocolDeclaration protocol, Reachability? cut) =>
         cut is null ? protocol.Goals : protocol.Properties.CutGoals.ConvertAll(goal => goal.During(cut));
 
-    private async Task DemandGoalsAsync(TimeSpan earliest)
+    private async Task DemandGoalsAsync(TimeSpan earliestEnd)
     {
         using var story = Story;
         // The scenario's own time limit must not end this wait, or a later StayHealthyAsync. So it grows by twice their estimated time.
@@ -79,11 +82,12 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
         var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;
         using var wait = protocol.Cluster.BeginWait(awaited, usualLimit, timedOut: null);
         _unmet.UnionWith(_goals);
-        _world.AddInvariant(_ => CheckAfterChange());
-        await WatchUntilAsync(earliest);
+        _world.AddInvariant(_ => RecheckMetGoalsAfterChange());
+        await WatchUntilAsync(earliestEnd);
     }
 
-    private async Task WatchUntilAsync(TimeSpan earliest)
+    // Polls the goals until the earliest end has come, and no goal has been broken for StableTimeouts.
+    private async Task WatchUntilAsync(TimeSpan earliestEnd)
     {
         _isWatching = true;
         while (!IsOver())
@@ -91,7 +95,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             await protocol.Cluster.PassAsync(protocol.Timeout / PollsPerTimeout);
             foreach (var server in protocol.Servers.Nodes)
                 protocol.Recorder.ReadViews(server);
-            CheckAfterChange();
+            RecheckMetGoalsAfterChange();
             // A check may read more than the logs, so all of them run once more at the end.
             foreach (var goal in _goals.Where(goal => _unmet.Contains(goal) || IsOver()))
                 CheckGoal(goal);
@@ -102,19 +106,20 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
 
         _isWatching = false;
 
-        bool IsOver() => _world.Now >= earliest && _world.Now - _lastUnmet >= StableTimeouts * protocol.Timeout;
+        bool IsOver() => _world.Now >= earliestEnd && _world.Now - _lastBreachTime >= StableTimeouts * protocol.Timeout;
     }
 
     // A goal that holds may break for only an instant. One that doesn't hold yet can wait for the next poll.
-    private void CheckAfterChange()
+    private void RecheckMetGoalsAfterChange()
     {
-        if (!_isWatching || _checkedEvents == protocol.Recorder.Count)
+        if (!_isWatching || _eventsAtLastCheck == protocol.Recorder.Count)
             return;
-        _checkedEvents = protocol.Recorder.Count;
+        _eventsAtLastCheck = protocol.Recorder.Count;
         foreach (var goal in _goals.Where(goal => !_unmet.Contains(goal)))
             CheckGoal(goal);
     }
 
+    // Updates whether a goal is unmet. It throws if the goal is broken after its limit.
     private void CheckGoal(Goal goal)
     {
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
@@ -129,7 +134,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             if (_world.Now - _start >= goal.Rule.Limit + protocol.Cluster.Grace)
                 throw Failure(goal, server, breach);
             _unmet.Add(goal);
-            _lastUnmet = _world.Now;
+            _lastBreachTime = _world.Now;
             return;
         }
 

@@ -27,7 +27,7 @@ public sealed class RandomFaults
     private readonly List<PlannedEnd> _plannedEnds = [];
     private IReadOnlyList<Length> _lengths = [Length.Moment];
 
-    // The link whose messages are held for an ambush (both null if there is none), and the number that it may hold before it gives up.
+    // The link whose messages an ambush holds; both null if there is none. It gives up at the first message after its count is used up.
     private (SimulatedNode? From, SimulatedNode? To) _ambush;
     private int _ambushLeft;
 
@@ -101,8 +101,9 @@ public sealed class RandomFaults
     public void HarmNode(SimulatedNode? node = null)
     {
         node ??= _dice.Pick(_world.Nodes);
-        var harm = _dice.Chance(FaultOdds.HarmOfStyle) && Harms.Where(one => (one & Harm.Messages) == Harm.None).ToList() is [_, ..] usual
-            ? _dice.Pick(usual)
+        var harmsOfStyle = Harms.Where(IsFaultOfNode).ToList();
+        var harm = _dice.Chance(FaultOdds.HarmOfStyle) && harmsOfStyle.Count > 0
+            ? _dice.Pick(harmsOfStyle)
             : _dice.OneOf(Harm.Crash, Harm.Pause, Harm.Cut, Harm.Drift, Harm.Jump);
         const int Most = FaultOdds.DriftPercentMax;
         if (harm == Harm.Drift && _faults.Allows(harm, node))
@@ -110,7 +111,7 @@ public sealed class RandomFaults
         else if (harm == Harm.Jump && _faults.Allows(harm, node))
             _faults.Jump(node, _dice.Pick(FaultOdds.JumpSeconds));
         else if (harm is Harm.Crash or Harm.Pause or Harm.Cut or Harm.Stop)
-            HarmNode(harm, node, null);
+            InjectAtNode(harm, node, message: null);
     }
 
     /// <summary>Holds the messages from one node to another, and lets them arrive right after the next new request of a third
@@ -171,6 +172,8 @@ public sealed class RandomFaults
             _faults.Stop(node, _dice.Chance(FaultOdds.SilentStop));
     }
 
+    private static bool IsFaultOfNode(Harm harm) => (harm & Harm.Messages) == Harm.None;
+
     private static SimulatedNode OtherEnd(SearchMessage message, SimulatedNode node) => message.To == node ? message.From : message.To;
 
     // While the clocks stand still, a node that stays down is like one whose messages are held, so a crash takes only a moment. Another
@@ -203,6 +206,7 @@ public sealed class RandomFaults
         return Math.Max(perMille, PerMillePerPercent * _chainPercent);
     }
 
+    // Gets each message to the ambushed node. Those on the ambush's link are held, until a new request of another node releases them.
     private void AmbushAt(SearchMessage message, bool isIdle)
     {
         if (message.From == _ambush.From)
@@ -215,19 +219,23 @@ public sealed class RandomFaults
             return;
         }
 
-        if (message.IsReply || isIdle || _messages.Held.Where(held => (held.From, held.To) == _ambush).ToList() is not [_, ..] late)
+        if (message.IsReply || isIdle)
+            return;
+        var ambushed = _messages.Held.Where(held => (held.From, held.To) == _ambush).ToList();
+        if (ambushed.Count == 0)
             return;
         _ambush = default;
-        // Other messages that are delivered at a point would overtake its own.
+        // The request must arrive first, but messages that are delivered at its point would overtake it. So it is held and delivered, too.
         _messages.Hold(Timeout);
         if (message.IsHeld)
-            late.Prepend(message).ToList().ForEach(_messages.Deliver);
+            ambushed.Prepend(message).ToList().ForEach(_messages.Deliver);
     }
 
+    // Returns false if the fault doesn't fit the point, or the model forbids it.
     private bool Inject(Harm harm, SearchPoint point)
     {
-        if ((harm & Harm.Messages) == Harm.None)
-            return HarmNode(harm, DrawVictim(point), point.Message);
+        if (IsFaultOfNode(harm))
+            return InjectAtNode(harm, DrawVictim(point), point.Message);
         if (point.Message is not { IsTaken: false } message)
             return false;
         if (harm == Harm.Duplicate && message.IsReply)
@@ -237,8 +245,10 @@ public sealed class RandomFaults
 
         if (harm == Harm.Lose)
             _messages.Lose();
+        else if (harm == Harm.Hold)
+            _messages.Hold(duration);
         else
-            (harm == Harm.Hold ? _messages.Hold : _messages.Duplicate)(duration);
+            _messages.Duplicate(duration);
         if (harm == Harm.Hold && !_time.AreClocksStopped && _dice.Chance(FaultOdds.AmbushAfterHold))
             Ambush(message.From, message.To);
         BeginChain(message.Caller);
@@ -254,16 +264,29 @@ public sealed class RandomFaults
         return point.Message is { } sent && _dice.Chance(FaultOdds.HitsSender) ? sent.From : point.Node;
     }
 
-    private bool HarmNode(Harm harm, SimulatedNode node, SearchMessage? message)
+    private bool InjectAtNode(Harm harm, SimulatedNode node, SearchMessage? message)
     {
         if (DrawDuration(harm, node) is not var (length, duration))
             return false;
+        // Only a cut uses the other node. But to draw it later would change the plan of a seed.
         var other = message is null ? _dice.Pick(_world.Nodes) : OtherEnd(message, node);
         if (harm == Harm.Stop)
             Stop(node);
-        else if (harm != Harm.Cut)
-            (harm == Harm.Crash ? _faults.Crash : _faults.Pause)(node, duration);
-        else if (other == node || _dice.Chance(FaultOdds.CutOfAllLinks))
+        else if (harm == Harm.Cut)
+            DrawCut(node, other, duration);
+        else if (harm == Harm.Crash)
+            _faults.Crash(node, duration);
+        else
+            _faults.Pause(node, duration);
+        BeginChain(node);
+        if (length == Length.UntilPoint)
+            PlanEndAtPoint(() => _faults.InForce.Any(fault => (fault.Harm, fault.Node) == (harm, node)), () => _faults.Recover(node));
+        return true;
+    }
+
+    private void DrawCut(SimulatedNode node, SimulatedNode other, TimeSpan duration)
+    {
+        if (other == node || _dice.Chance(FaultOdds.CutOfAllLinks))
             _faults.CutOff(node, duration);
         else if (_dice.Chance(FaultOdds.CutOfBothDirections))
             _faults.Separate([node], _dice.Chance(FaultOdds.CutFromOneNode) ? [other] : [.. PeersOf(node)], duration);
@@ -271,14 +294,11 @@ public sealed class RandomFaults
             _faults.CutLink(node, other, duration);
         else
             _faults.CutLink(other, node, duration);
-        BeginChain(node);
-        if (length == Length.UntilPoint)
-            PlanEndAtPoint(() => _faults.InForce.Any(fault => (fault.Harm, fault.Node) == (harm, node)), () => _faults.Recover(node));
-        return true;
     }
 
     private IEnumerable<SimulatedNode> PeersOf(SimulatedNode node) => _world.Nodes.Where(one => one != node && one.Group == node.Group);
 
+    // Returns null if the model forbids the fault. One that may not last forever gets a long time instead.
     private (Length Length, TimeSpan Duration)? DrawDuration(Harm harm, SimulatedNode node)
     {
         var length = _dice.Pick(_lengths);

@@ -38,9 +38,9 @@ public sealed class SearchMessages
         HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => RestrictExchange(_ => false));
         HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => RestrictExchange(message => !message.IsReply));
         DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
-            DeliverAll([], message => message.IsReply && message.To == node));
+            DeliverHeld([], message => message.IsReply && message.To == node));
         DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.SetOf(StepWord.OneOf(world.Nodes)), group =>
-            DeliverAll(group, message => IsWithin(group, message)));
+            DeliverHeld(group, message => IsWithin(group, message)));
         _deliver = steps.Passive.Define(
             "deliver {}",
             MessageWord(),
@@ -98,6 +98,7 @@ public sealed class SearchMessages
     public void Exchange(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
     {
         ArgumentNullException.ThrowIfNull(begin);
+        // No time passes at a point, so no exchange begins there. One that is under way goes on.
         if (_run.Point is not null)
         {
             begin();
@@ -105,19 +106,19 @@ public sealed class SearchMessages
             return;
         }
 
-        var (outer, left) = (_joinsExchange, ExchangedMax);
+        var (outerExchange, messagesLeft) = (_joinsExchange, ExchangedMax);
         WasCutShort = false;
         _joinsExchange = Admit;
         begin();
         _time.Settle();
-        _joinsExchange = outer;
+        _joinsExchange = outerExchange;
 
         bool Admit(SearchMessage message)
         {
             if (!IsWithin(group, message) || until?.Invoke() == true)
                 return false;
-            left--;
-            return left >= 0;
+            messagesLeft--;
+            return messagesLeft >= 0;
         }
     }
 
@@ -227,7 +228,8 @@ public sealed class SearchMessages
         }
     }
 
-    private void DeliverAll(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
+    // Delivers the chosen held messages. While the clocks stand still, the messages that they cause arrive only within the group.
+    private void DeliverHeld(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
         Exchange(group, () => _held.FindAll(message => HeldMessages.IsUsable(message) && isChosen(message)).ForEach(DeliverOrDuplicate));
 
     private void DoDeliver(SearchMessage? message)

@@ -5,7 +5,8 @@ namespace Labs.Testing;
 /// <summary>Says when the history of a declared service must stop growing, so that its check can still decide.</summary>
 /// <remarks>
 /// <para>Concurrent changes whose order no result has shown yet, as in a queue, multiply the <i>orders</i> that the check must try. Each
-/// order costs more the larger the state is; that cost is measured in the <i>letters</i> of states that the check would read.</para>
+/// order costs more the larger the state is; that cost is measured in the <i>letters</i> (characters) of the states that the check would
+/// read. For example, three concurrent pushes can leave a queue in six orders.</para>
 /// <para>Counting either is costly. So each call multiplies the last count by the most that it can add, and two estimates decide when to
 /// count again: one for short histories, and one for the long ones that repetitions make.</para>
 /// </remarks>
@@ -20,8 +21,8 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
     // Repetitions stop at this number of letters, and so do the operations of a short history. The check can read 50 million.
     private const long LettersMax = 5_000_000;
 
-    private readonly ShortEstimate _short = new(model, calls);
-    private readonly LongEstimate _long = new(model, calls);
+    private readonly ShortEstimate _shortHistory = new(model, calls);
+    private readonly LongEstimate _longHistory = new(model, calls);
 
     /// <summary>Notes that a call begins.</summary>
     /// <param name="openChanges">The number of changes that have not returned.</param>
@@ -31,28 +32,28 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
         int places = 1 + openChanges;
         int outcomes = role == OperationRole.Update ? 2 : 1;
         int lettersFactor = role == OperationRole.Read ? 1 : places;
-        _short.Orders = Multiply(_short.Orders, places * outcomes);
-        _short.Letters = Multiply(_short.Letters, lettersFactor);
-        _long.Growth = Multiply(_long.Growth, lettersFactor);
+        _shortHistory.Orders = Multiply(_shortHistory.Orders, places * outcomes);
+        _shortHistory.Letters = Multiply(_shortHistory.Letters, lettersFactor);
+        _longHistory.Growth = Multiply(_longHistory.Growth, lettersFactor);
     }
 
     /// <summary>Whether another operation may be drawn. It may count the orders anew.</summary>
     public bool ForOperation()
     {
         if (calls.Count > ShortHistoryMax)
-            return _long.AllowsOperation;
-        _short.RecountIfOverLimit();
-        return !_short.IsFull;
+            return _longHistory.AllowsOperation;
+        _shortHistory.RecountIfOverLimit();
+        return !_shortHistory.IsFull;
     }
 
     /// <summary>Whether a large trial may repeat its last steps once more. Both estimates go on from the letters that it finds.</summary>
     /// <remarks>A saved plan asks this, too, so the answer must not depend on what <see cref="ForOperation"/> has found.</remarks>
     public bool ForRepetition()
     {
-        _long.RecountIfDue();
-        _long.Growth = 1;
-        _short.Letters = _long.CountedLetters;
-        return _long.CountedLetters <= LettersMax;
+        _longHistory.RecountIfDue();
+        _longHistory.Growth = 1;
+        _shortHistory.Letters = _longHistory.CountedLetters;
+        return _longHistory.CountedLetters <= LettersMax;
     }
 
     private static long Multiply(long estimate, int factor) => Math.Min(estimate * factor, int.MaxValue);
@@ -72,6 +73,7 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
             if (IsFull || (Orders <= OrdersMax && Letters <= LettersMax))
                 return;
             var count = SearchCost.Estimate(model, [.. calls.Select(call => call.Entry)], OrdersMax);
+            // The count is null if counting has reached a limit, such as OrdersMax.
             IsFull = count is not { LettersAhead: <= LettersMax };
             (Orders, Letters) = count.GetValueOrDefault();
         }
@@ -82,6 +84,8 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
     {
         private const long CountedOrdersMax = 10_000;
         private const int PercentBetweenCounts = 25;
+
+        // This is above LettersMax, so single operations can still follow repetitions that have stopped there.
         private const long LettersOfOperationsMax = 20_000_000;
 
         private int _callsAtNextCount;

@@ -23,13 +23,15 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private readonly Kernel _kernel = world.Kernel;
     private readonly Incarnation _tester = (Incarnation)world.Tester;
-    private readonly TurnContext _context = new((Incarnation)world.Tester);
-    private readonly HashSet<string> _pointKinds = new(SearchInterceptor.Effects, StringComparer.Ordinal);
+    private readonly TurnContext _testerContext = new((Incarnation)world.Tester);
     private readonly Dictionary<PointName, int> _pointCountsOfStep = [];
-    private readonly HashSet<StepForm> _occurred = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<StepForm> _occurredForms = new(ReferenceEqualityComparer.Instance);
+
+    // The built-in effects, and the kinds of point that a replay has reached. The names in its plan are checked against them.
+    private readonly HashSet<string> _pointKinds = new(SearchInterceptor.Effects, StringComparer.Ordinal);
 
     // The kinds of step that are about other steps, and so are neither repeated nor changed.
-    private readonly HashSet<StepForm> _unrepeated = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<StepForm> _unrepeatedForms = new(ReferenceEqualityComparer.Instance);
 
     // In a replay, the steps at points that belong to the current main step, and have not happened yet.
     private List<ParsedStep> _dueAtPoints = [];
@@ -45,6 +47,8 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     // The number of steps that are running inside each other. At a point, it begins at 0 again.
     private int _depth;
+
+    // The number of main steps and steps at points so far. A drawn step gets its number in the plan from it.
     private int _recordedCount;
     private bool _drawsAtPoints = true;
 
@@ -76,10 +80,10 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     public Queue<StepCall> Recent { get; } = [];
 
     /// <summary>Describes each kind of step, and whether the plan has had one.</summary>
-    public List<StepNote> Notes() => Forms.ConvertAll(form => new StepNote($"{form}", form.Example, _occurred.Contains(form)));
+    public List<StepNote> Notes() => Forms.ConvertAll(form => new StepNote($"{form}", form.Example, _occurredForms.Contains(form)));
 
     /// <summary>Keeps the kinds of step from this index of <see cref="Forms"/> on from being repeated or changed.</summary>
-    public void ExcludeFromRepeats(int firstForm) => _unrepeated.UnionWith(Forms.Skip(firstForm));
+    public void ExcludeFromRepeats(int firstForm) => _unrepeatedForms.UnionWith(Forms.Skip(firstForm));
 
     /// <summary>Gives each repeatable step that is drawn in a scope to a hook, which may draw other steps around it.</summary>
     /// <param name="around">Gets the step, and the action that does it.</param>
@@ -122,7 +126,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     public void Call(StepCall call)
     {
         if (_isListing)
-            _choices!.Add(WithPoint(call));
+            _choices!.Add(TextWithPoint(call));
         else if (IsInStep)
             DoPart(call);
         else if (_around is { } around && IsRepeatable(call))
@@ -136,11 +140,12 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         name with { Ordinal = ++CollectionsMarshal.GetValueRefOrAddDefault(_pointCountsOfStep, name, out _) };
 
     /// <summary>Does the steps at a point, and returns whether there were any.</summary>
+    /// <remarks>They run as the scenario's code, and not as parts of the interrupted step. They may reach further points.</remarks>
     public bool Reach(SearchPoint point)
     {
-        var (outer, depth, before) = (Point, _depth, _recordedCount);
+        var (outerPoint, outerDepth, recordedBefore) = (Point, _depth, _recordedCount);
         (Point, _depth) = (point, 0);
-        var code = _kernel.EventLoop.Enter(_tester, _context);
+        var interruptedCode = _kernel.EventLoop.Enter(_tester, _testerContext);
         try
         {
             CheckCoverage(point);
@@ -155,9 +160,9 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             world.SuiteCode.EndRunBy(error);
         }
 
-        _kernel.EventLoop.Leave(code);
-        (Point, _depth) = (outer, depth);
-        return _recordedCount > before;
+        _kernel.EventLoop.Leave(interruptedCode);
+        (Point, _depth) = (outerPoint, outerDepth);
+        return _recordedCount > recordedBefore;
     }
 
     /// <summary>Does the steps of the schedule.</summary>
@@ -193,7 +198,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private static string AsUnicode(string text) =>
         text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
 
-    private bool IsRepeatable(StepCall call) => Point is null && !_unrepeated.Contains(call.Form);
+    private bool IsRepeatable(StepCall call) => Point is null && !_unrepeatedForms.Contains(call.Form);
 
     private void CheckCoverage(SearchPoint? point)
     {
@@ -204,6 +209,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private void ReplayAt(SearchPoint point)
     {
         _pointKinds.Add(point.What);
+        // An exhaustive search can add a step only at the points that follow the main step's own steps.
         if (_dueAtPoints.Count == 0 && _choices is not null && !point.IsIdle)
         {
             ListChoices(() => listAt(point));
@@ -248,7 +254,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             world.Search = (world.Search ?? new()) with { HasUnreadableStep = true };
         _recordedCount++;
         bool needsText = _kernel.Deviations is not null || _kernel.IsTraced;
-        RecordAndDo(call, _recordedCount, needsText ? WithPoint(call) : null);
+        RecordAndDo(call, _recordedCount, needsText ? TextWithPoint(call) : null);
     }
 
     // The text is null if the run keeps neither its plan nor a trace.
@@ -258,7 +264,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             BeginMainStep(number);
         if (text is not null)
             Record(number, text, call.Form.Role);
-        _occurred.Add(call.Form);
+        _occurredForms.Add(call.Form);
 
         if (call.HasTexts)
             call = call.WithTexts(static (text, _) => AsUnicode(text));
@@ -299,7 +305,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _depth--;
     }
 
-    private string WithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
+    private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
 
     private void Record(int number, string text, StepRole role)
     {

@@ -3,7 +3,9 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Fails a large trial in which the solution keeps working after the faults, but gives no answer.</summary>
-/// <remarks>The waits of a large trial get minutes of virtual time. A loop that polls would reach the cap on work before that.</remarks>
+/// <remarks>The waits of a large trial get minutes of virtual time. A loop that polls would reach the cap on work before that. So
+/// <see cref="WorkCap"/> has this class limit the work between two answers. An answer is an operation that returns, or any other completion
+/// that the kernel counts. <i>Bad links</i> are those that an ending keeps slow or lossy.</remarks>
 internal sealed class AnswerWatch(SearchParts search)
 {
     // The limits between two answers: for the units of WorkMeter, and for the calls and loop iterations of the submission.
@@ -27,11 +29,11 @@ internal sealed class AnswerWatch(SearchParts search)
     private long _workAtNextCheck;
 
     // The counts at the previous check. A change shows that an answer has come.
-    private long _completions;
-    private int _pending;
+    private long _previousCompletions;
+    private int _previousPending;
 
     // The last check at which no answer was due, or one had come. The limits count from there.
-    private Mark _beforeWait;
+    private Counters _beforeWait;
 
     // The first check that found the wait unanswered. The check before it may have been long before the wait.
     private TimeSpan? _unansweredSince;
@@ -63,7 +65,8 @@ internal sealed class AnswerWatch(SearchParts search)
             FailIfOverLimit(work, codeSteps);
     }
 
-    /// <summary>Fails a trial at the host's limit if its faults are over, and its wait would have failed at the usual size.</summary>
+    /// <summary>Fails the trial if its faults are over, and its wait would have failed at the usual size. Call it when the trial is near
+    /// its limit of processor time or memory.</summary>
     /// <param name="work">The trial's work so far.</param>
     public void FailIfOverdue(long work)
     {
@@ -90,9 +93,9 @@ internal sealed class AnswerWatch(SearchParts search)
     {
         int pending = search.Pending();
         bool isWaiting = pending > 0 || _kernel.Progress.WaitingFor is not null || search.Cluster.OpenWait is not null;
-        bool isAnswered = pending < _pending || _kernel.Progress.Completions != _completions;
-        _pending = pending;
-        _completions = _kernel.Progress.Completions;
+        bool isAnswered = pending < _previousPending || _kernel.Progress.Completions != _previousCompletions;
+        _previousPending = pending;
+        _previousCompletions = _kernel.Progress.Completions;
         if (search.Run.HasEnded && isWaiting && !isAnswered)
         {
             _unansweredSince ??= search.World.Now;
@@ -105,7 +108,7 @@ internal sealed class AnswerWatch(SearchParts search)
     private void RestartCount(long work)
     {
         _unansweredSince = null;
-        _beforeWait = new Mark(work, _kernel.Events, search.World.Now, _kernel.WorkLimits.Steps);
+        _beforeWait = new Counters(work, _kernel.Events, search.World.Now, _kernel.WorkLimits.Steps);
     }
 
     private void RepairLinksIfOverLimit(long work, long codeSteps)
@@ -135,9 +138,9 @@ internal sealed class AnswerWatch(SearchParts search)
         search.RepairLinks();
     }
 
-    private void Fail(string work)
+    private void Fail(string workDone)
     {
-        string text = $"{work} while the scenario was waiting for {Awaited}; look for a loop that polls or resends forever";
+        string text = $"{workDone} while the scenario was waiting for {Awaited}; look for a loop that polls or resends forever";
         var timeout = search.Cluster.OpenWait?.TimedOut?.Invoke() as FailureException;
         var violation = timeout?.Violation ?? new Violation("");
         search.World.NoteTimeout(Awaited);
@@ -145,5 +148,5 @@ internal sealed class AnswerWatch(SearchParts search)
         _kernel.Judge.Fail(FailureKind.Liveness, violation with { Text = $"no answer after the faults: {text}" });
     }
 
-    private readonly record struct Mark(long Work, long Events, TimeSpan Time, long CodeSteps);
+    private readonly record struct Counters(long Work, long Events, TimeSpan Time, long CodeSteps);
 }

@@ -63,14 +63,14 @@ internal sealed class LargeSteps
                 "the clocks of {} run for {}, and they reach only each other",
                 StepWord.ListOf(StepWord.OneOf(search.World.Nodes)),
                 StepWord.Time,
-                DoRun);
+                DoRunClocks);
         }
 
         search.Run.ExcludeFromRepeats(first);
 
         // The losses in a row come before the usual handling, so these messages have no points and are not listed.
         var usualHandling = search.Interceptor.MayReachPoint;
-        search.Interceptor.MayReachPoint = message => !TryLose(message) && usualHandling(message);
+        search.Interceptor.MayReachPoint = message => !TryLoseInRow(message) && usualHandling(message);
     }
 
     /// <summary>The difference between the repetitions of a step.</summary>
@@ -85,13 +85,16 @@ internal sealed class LargeSteps
     /// <summary>The step that repeats the last steps. It takes their number, the number of repetitions, and the change.</summary>
     public Action<int, int, Change> Repeat { get; }
 
+    /// <summary>The step, at the point of a message, that loses it and a number of further ones on its link.</summary>
     public Action<int> Lose { get; }
 
+    /// <summary>The step that waits while those losses go on, and then cancels the remaining ones.</summary>
     public Action AwaitLosses { get; }
 
     /// <summary>The step that lengthens each text of the next step, or else only the first, to a number of letters.</summary>
     public Action<bool, int> Lengthen { get; }
 
+    /// <summary>The step that pauses some nodes for a time. While the clocks stand still, only their clocks skip it instead.</summary>
     public Action<TimeSpan, IReadOnlyList<SimulatedNode>> LetTimePass { get; }
 
     /// <summary>The step that lets some stopped clocks run; null if the search's clocks run anyway.</summary>
@@ -123,8 +126,9 @@ internal sealed class LargeSteps
         var calls = _search.Run.Recent.TakeLast(count).ToList();
         _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : AnswerWait, () => _search.Pending() == 0);
         // Operations that pile up would make the history too hard to check.
-        int pending = _search.Pending(), done = 0;
-        for (; done < times && _search.Pending() <= pending; done++)
+        int pendingBefore = _search.Pending();
+        int done = 0;
+        for (; done < times && _search.Pending() <= pendingBefore; done++)
         {
             if (!MayRepeat(done))
             {
@@ -132,28 +136,34 @@ internal sealed class LargeSteps
                 break;
             }
 
-            _repetitions++;
-            string suffix = $"#{_repetitions}";
-            foreach (var call in calls)
-            {
-                if (change == Change.Clients)
-                    Restart(call);
-                call.WithTexts((text, place) => IsNew(place) ? text + suffix : text).Perform();
-                if (_search.Pending() > pending && !_search.Time.AreClocksStopped)
-                    _search.Time.WaitUntil(AnswerWait, () => _search.Pending() <= pending);
-            }
+            RepeatOnce(calls, change, pendingBefore);
         }
 
         _scale.Grow(done * calls.Count);
+    }
+
+    // A new text is the old one with the repetition's number, such as "x#7".
+    private void RepeatOnce(List<StepCall> calls, Change change, int pendingBefore)
+    {
+        _repetitions++;
+        string suffix = $"#{_repetitions}";
+        foreach (var call in calls)
+        {
+            if (change == Change.Clients)
+                RestartClientsOf(call);
+            call.WithTexts((text, place) => IsNew(place) ? text + suffix : text).Perform();
+            if (_search.Pending() > pendingBefore && !_search.Time.AreClocksStopped)
+                _search.Time.WaitUntil(AnswerWait, () => _search.Pending() <= pendingBefore);
+        }
 
         bool IsNew(int place) => change == Change.KeysAndValues || (place == FirstText && change != Change.Nothing);
     }
 
-    // At full size, a history that is too long for the lab's checks leaves the trial unchecked.
+    // A plan at full size ignores the lab's limits. If its history is then too long for the lab's checks, the trial stays unchecked.
     private bool MayRepeat(int done) =>
         _cap.MayGrow && (_search.World.Kernel.Options.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
 
-    private void Restart(StepCall call)
+    private void RestartClientsOf(StepCall call)
     {
         var nodes = call.Values.Select(value => (value as NodeHandle)?.Node ?? value as SimulatedNode);
         foreach (var client in nodes.OfType<SimulatedNode>().Where(node => node.IsClient))
@@ -170,7 +180,7 @@ internal sealed class LargeSteps
         _lossEntry = _search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
     }
 
-    private bool TryLose(SearchMessage message)
+    private bool TryLoseInRow(SearchMessage message)
     {
         if (_losses is not { Left: > 0, First: { } first } || (message.From, message.To) != (first.From, first.To)
             || !_search.Faults.Allows(Harm.Lose, message.Caller))
@@ -238,7 +248,7 @@ internal sealed class LargeSteps
         static bool IsAwake(SimulatedNode node) => node is { IsUp: true, IsPaused: false };
     }
 
-    private void DoRun(IReadOnlyList<SimulatedNode> group, TimeSpan time)
+    private void DoRunClocks(IReadOnlyList<SimulatedNode> group, TimeSpan time)
     {
         if (time > RunWithFaultsMax)
             RunWithoutFaults(Dimensions.Durations, Together);
