@@ -6,20 +6,25 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>The result file of an earlier grading, to compare with a new one.</summary>
-/// <remarks>Its receipt lists what to repeat: the hashes of suite and submission, the framework's version, the seed, and the
-/// trials.</remarks>
+/// <remarks>
+/// <para>Its <i>receipt</i> says what was graded: the lab, the hashes of suite and submission, the release, and the models.</para>
+/// <para>A scenario can have fewer trials than planned for two reasons. It is <i>abandoned</i> after three costly trials
+/// (<see cref="ScenarioProgress"/>). Or, in a student's own grade, it has <i>ended early</i> because its points were lost.</para>
+/// </remarks>
 internal sealed class SavedResult
 {
-    // Fields that may differ in a correct repetition: times, names, the text of exceptions, the evidence, the commit that only a clone has,
-    // and the share with its hidden points and its coverage, because only its scenarios are repeated. The trace hash covers the time
-    // of a failure, which earlier releases didn't store.
+    // The members that may differ in a correct repetition, at any depth of the file.
     private static readonly string[] Ignored =
     [
-        "wallSeconds", "walls", "submission", "replay", "reason", "shard", "shardOf", "commit", "handedInAt", "unwritten", "courseRelease",
-        "hiddenPoints", "coverage", "evidence", "atSeconds",
+        // They depend on when, where and how the grade ran.
+        "wallSeconds", "walls", "submission", "replay", "commit", "handedInAt", "courseRelease",
+        // They only describe a failure. The trace hash covers its time, which earlier releases didn't store.
+        "reason", "unwritten", "evidence", "atSeconds",
+        // Of a shard, only the scenarios are repeated.
+        "shard", "shardOf", "hiddenPoints", "coverage",
     ];
 
-    // A scenario is abandoned after some failures of these kinds, so its number of trials is smaller than planned.
+    // A file's words for the kinds of failure that ScenarioProgress.IsCostly accepts.
     private static readonly string[] Costly = ["busy-loop", "hang", "memory", "worker"];
 
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
@@ -59,20 +64,24 @@ internal sealed class SavedResult
         }
     }
 
-    /// <summary>Returns the number of trials of each scenario; null if each had the number in <c>lab.json</c>.</summary>
+    /// <summary>Infers the first grading's <c>--trials</c>, which a file doesn't store; null if it had the numbers in
+    /// <c>lab.json</c>.</summary>
+    /// <remarks>Only a scenario that ran all its trials shows that number. So ever fewer scenarios are asked, until they agree. For
+    /// example, if two scenarios passed 20 trials each, and a third failed and has 7, the answer is 20, unless the lab gives both
+    /// 20.</remarks>
     /// <exception cref="InputException">The numbers are neither equal nor those of the lab.</exception>
     public int? Trials(IReadOnlyList<Scenario> scenarios)
     {
-        var complete = Result.Tests.Zip(scenarios).Where(pair => pair.Second.Plan is null && !IsAbandoned(pair.First)).ToList();
+        var notAbandoned = Result.Tests.Zip(scenarios).Where(pair => pair.Second.Plan is null && !IsAbandoned(pair.First)).ToList();
         // The file has only the first failures, so a scenario with that many may have been abandoned, too.
-        var certain = complete.Where(pair => pair.First.Failures.Count < TestResult.FailuresMax).ToList();
+        var surelyNotAbandoned = notAbandoned.Where(pair => pair.First.Failures.Count < TestResult.FailuresMax).ToList();
         // In a student's own grade, any scenario that failed may have ended early.
-        var passed = complete.Where(pair => pair.First.Verdict != TestVerdict.Failed).ToList();
-        foreach (var tests in new[] { complete, certain, passed })
+        var notFailed = notAbandoned.Where(pair => pair.First.Verdict != TestVerdict.Failed).ToList();
+        foreach (var tests in new[] { notAbandoned, surelyNotAbandoned, notFailed })
         {
             if (tests.All(pair => StatedTrials(pair.First) == pair.Second.Trials)) return null;
-            int[] run = [.. tests.Select(pair => StatedTrials(pair.First)).Distinct()];
-            if (run is [> 0 and var trials] && complete.TrueForAll(pair => StatedTrials(pair.First) <= trials)) return trials;
+            int[] counts = [.. tests.Select(pair => StatedTrials(pair.First)).Distinct()];
+            if (counts is [> 0 and var trials] && notAbandoned.TrueForAll(pair => StatedTrials(pair.First) <= trials)) return trials;
         }
 
         throw new InputException($"{_path} can't be repeated: its numbers of trials differ from the lab's");
@@ -87,7 +96,8 @@ internal sealed class SavedResult
 
     /// <summary>Lists the differences in the receipt.</summary>
     /// <remarks>If there are any, repeating the trials is pointless.</remarks>
-    public IReadOnlyList<Difference> ReceiptDifferences(LabResult now) => [.. Differences(now).Where(one => Receipt.Contains(one.Member))];
+    public IReadOnlyList<Difference> ReceiptDifferences(LabResult now) =>
+        [.. Differences(now).Where(found => Receipt.Contains(found.Member))];
 
     /// <summary>Lists the differences from another result; none if the grades are the same.</summary>
     public IReadOnlyList<Difference> Differences(LabResult now)
@@ -117,7 +127,8 @@ internal sealed class SavedResult
         return kept.ValueKind == now.ValueKind && JsonElement.DeepEquals(kept, now) ? [] : [$"{at}: {Short(kept)} in the file, {Short(now)} now"];
     }
 
-    // The record adds its counts up, so a forged count would also change the number of trials to repeat.
+    // Reads the member "trials". TestResult.Trials is the sum of the counts, so a forged count would also change the number of trials to
+    // repeat.
     private int StatedTrials(TestResult test) => _root.GetProperty("tests").EnumerateArray()
         .First(stated => stated.GetProperty("name").ValueEquals(test.Name)).GetProperty("trials").GetInt32();
 

@@ -212,7 +212,7 @@ public sealed class VerifyTests
         var stored = Trials("any", passed: 1) with { AdvisedRule = new CheckFinding { Rule = "bad-links", Text = "old words" } };
         var now = stored with { AdvisedRule = new CheckFinding { Rule = rule, Text = "new words" } };
 
-        return ResultCheck.WithMembersOf(stored, now).AdvisedRule == stored.AdvisedRule;
+        return ReleaseDifferences.WithWordsOf(stored, now).AdvisedRule == stored.AdvisedRule;
     }
 
     [TestCase("busy-loop", "1.6.0", ExpectedResult = true)]
@@ -222,7 +222,7 @@ public sealed class VerifyTests
     {
         var stored = Trials("any", failed: 1);
 
-        return ResultCheck.HasLongerLoop(stored with { Failures = [stored.Failures[0] with { Kind = kind }] }, release);
+        return ReleaseDifferences.HasLongerLoop(stored with { Failures = [stored.Failures[0] with { Kind = kind }] }, release);
     }
 
     [TestCase("patient", "1.8.0", ExpectedResult = true)]
@@ -233,7 +233,8 @@ public sealed class VerifyTests
         var stored = Trials("any", failed: 1);
         Rule[] rules = [Rule.Safety("patient", "A", "Any.") with { LoosenedIn = "1.9.0" }, Rule.Safety("strict", "A", "Any.")];
 
-        return ResultCheck.MayBreakLoosenedRule(stored with { Failures = [stored.Failures[0] with { Rule = broken }] }, release, rules);
+        return ReleaseDifferences.MayBreakLoosenedRule(
+            stored with { Failures = [stored.Failures[0] with { Rule = broken }] }, release, rules);
     }
 
     [TestCase(11, "1.9.0", "1.10.0", ExpectedResult = true)]
@@ -244,7 +245,7 @@ public sealed class VerifyTests
     {
         var rule = Rule.Safety("patient", "A", "Any.") with { LoosenedIn = loosenedIn };
 
-        return ResultCheck.MayBreakLoosenedRule(Trials("any", failed: failed), release, [rule]);
+        return ReleaseDifferences.MayBreakLoosenedRule(Trials("any", failed: failed), release, [rule]);
     }
 
     [Test]
