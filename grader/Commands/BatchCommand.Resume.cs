@@ -72,7 +72,7 @@ internal sealed partial class BatchCommand
     {
         var options = OptionsOf(results.Folder);
         string lab = completed.GetRequiredValue(LabArgument);
-        var last = options.ValueOf(LabArgument) == lab ? options.Stored : null;
+        var last = options.ValueOf(LabArgument) == lab ? options.Remembered : null;
         var dropped = new DroppedOptions(results.Folder, last, options.GivenIn(completed), completed.GetValue(_forget) ?? []);
         dropped.Save();
         options.Save(completed);

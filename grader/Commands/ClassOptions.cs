@@ -49,8 +49,6 @@ internal sealed class ClassOptions
     public UserPath? RosterOf(ParseResult parsed, CommandContext context) => context.PathOf(parsed.GetValue(_roster));
 
     /// <summary>Reads the options, and the roster.</summary>
-    /// <param name="parsed">The command line.</param>
-    /// <param name="context">The command's context.</param>
     /// <param name="gradeFile">A platform's grade file, if any. It adds ids to the roster, or is the roster if there is no other.</param>
     /// <param name="labs">The lab, and the others of the course.</param>
     /// <param name="gradeColumn">The name or number of the lab's assignment in the grade file; null to look for the lab's name.</param>
@@ -70,17 +68,8 @@ internal sealed class ClassOptions
         var file = RosterOf(parsed, context);
         if (file is null && (options.Sheet is not null || (options.Columns.Count > 0 && gradeFile is null)))
             throw new InputException($"{(options.Sheet is null ? _columns.Name : _sheet.Name)} needs a roster; add --roster FILE");
-        // The headings are the roster's. But if that has no extensions, an unknown column of a grade file has none either.
-        var columns = options.Columns.Where(column => file is null || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary();
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
-        bool areSame = file is not null && gradeFile is not null && RealPath.AreSame(file, gradeFile);
-        var ofGrades = options with { Columns = columns, Sheet = null, TakesScores = true, IsGradeFileBesideRoster = file is not null };
-        var grades = gradeFile is null || areSame ? null : RosterFile.Read(gradeFile, ofGrades);
-        bool hasExtensions = grades?.Members.Any(member => member.Extensions.Count + member.UnreadExtensions.Count > 0) == true;
-        var ofRoster = options with { TakesScores = areSame, GradeFileHasExtensions = hasExtensions };
-        var roster = file is null ? Roster.None : RosterFile.Read(file, ofRoster);
-        var gradeFileColumns = areSame && options.Sheet is null ? roster.Columns : grades?.Columns;
-        if (grades is not null) roster = roster.With(grades);
+        var (roster, gradeFileColumns) = ReadFiles(file, gradeFile, options);
         return new ImportSettings
         {
             Roster = roster,
@@ -91,6 +80,35 @@ internal sealed class ClassOptions
             Cancel = context.Cancel,
         };
     }
+
+    // There may be a roster, a grade file, both or neither. One file may also be both.
+    private static (Roster Roster, RosterColumns? GradeFileColumns) ReadFiles(
+        UserPath? rosterFile, UserPath? gradeFile, RosterOptions options)
+    {
+        if (gradeFile is null) return (rosterFile is null ? Roster.None : RosterFile.Read(rosterFile, options), null);
+        if (rosterFile is not null && RealPath.AreSame(rosterFile, gradeFile))
+        {
+            var both = RosterFile.Read(rosterFile, options with { TakesScores = true });
+            // A grade file is read without --roster-sheet, so a chosen sheet doesn't tell its columns.
+            return (both, options.Sheet is null ? both.Columns : null);
+        }
+
+        // The grade file comes first, because the roster's reader must know whether it has extensions.
+        var grades = RosterFile.Read(gradeFile, OptionsOfGradeFile(options, hasRoster: rosterFile is not null));
+        bool hasExtensions = grades.Members.Any(member => member.Extensions.Count + member.UnreadExtensions.Count > 0);
+        var ofRoster = options with { GradeFileHasExtensions = hasExtensions };
+        var roster = rosterFile is null ? Roster.None : RosterFile.Read(rosterFile, ofRoster);
+        return (roster.With(grades), grades.Columns);
+    }
+
+    // If there is a roster, --roster-column names its headings. Only switching off the column of extensions applies to both files.
+    private static RosterOptions OptionsOfGradeFile(RosterOptions options, bool hasRoster) => options with
+    {
+        Columns = options.Columns.Where(column => !hasRoster || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary(),
+        Sheet = null,
+        TakesScores = true,
+        IsGradeFileBesideRoster = hasRoster,
+    };
 
     private static Platform PlatformNamed(string name) =>
         Platform.All.FirstOrDefault(platform => platform.Name.Equals(name, StringComparison.OrdinalIgnoreCase))

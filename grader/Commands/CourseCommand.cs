@@ -11,6 +11,10 @@ internal sealed class CourseCommand(CommandContext context)
     : LabsCommand(context, "course", "Adds up the results of several labs, with weights and shared late days.")
 {
     private const string TotalsName = "totals.csv";
+
+    // The default name of the assignment in the grade file that gets the totals.
+    private const string TotalAssignment = "labs";
+
     private const int LateDaysMax = 365;
 
     private readonly Argument<string> _course = new("FILE")
@@ -43,42 +47,46 @@ internal sealed class CourseCommand(CommandContext context)
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
         var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn], paths: [_gradeFile]);
         parsed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []);
-        var (lateDays, export) = (parsed.GetValue(_lateDays), PathOf(parsed, _gradeFile));
+        var (lateDays, gradePath) = (parsed.GetValue(_lateDays), PathOf(parsed, _gradeFile));
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
+
         var labs = CourseFile.Read(course);
-        string[] names = export is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
+        string[] allLabNames = gradePath is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
         // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
-        string[] others = [.. names.Where(name => labs is not [var only] || name != only.Name)];
-        var gradeFile = GradeFile.Read(export, new LabNames("labs", others), parsed.GetValue(_gradeColumn));
-        var gradebook = new CourseGradebook(export is null ? labs : [.. labs.Select(new Excuses(export, names).ApplyTo)], lateDays);
+        string[] protectedLabNames = [.. allLabNames.Where(name => labs is not [var only] || name != only.Name)];
+        var gradeFile = GradeFile.Read(gradePath, new LabNames(TotalAssignment, protectedLabNames), parsed.GetValue(_gradeColumn));
+        var gradebook = new CourseGradebook(
+            gradePath is null ? labs : [.. labs.Select(new Excuses(gradePath, allLabNames).ApplyTo)], lateDays);
         var filled = gradeFile?.Fill(gradebook.Totals);
+
         OutputFile.CreateFolder(folder);
         var totals = folder.Combine(TotalsName);
-        string? before = File.Exists(totals) ? InputFile.ReadText(totals) : null;
+        string? previousTable = File.Exists(totals) ? InputFile.ReadText(totals) : null;
         string table = gradebook.Write();
-        Write(TotalsName, Encoding.UTF8.GetBytes(table));
-        if (filled is not null) Write(filled.Name, filled.Content);
+        UserPath?[] inputs = [course, gradePath];
+        WriteUnlessInput(totals, Encoding.UTF8.GetBytes(table), inputs);
+        if (filled is not null) WriteUnlessInput(folder.Combine(filled.Name), filled.Content, inputs);
         options.Save(parsed);
+
         foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) Context.Print(note);
-        foreach (string change in ClassChanges.Between(before, table, scores: "total")) Context.Print(change);
+        foreach (string change in ClassChanges.Between(previousTable, table, scores: "total")) Context.Print(change);
         foreach (string note in new ResultsFolder(folder).OutdatedGradeFiles(filled)) Context.Print(note);
         foreach (var results in labs.Select(lab => lab.Results).OfType<ResultsFolder>())
         {
             WarnOfChangedSuite(results);
-            Record(results, totals);
+            RegisterTotals(results, totals);
         }
 
         Context.Print($"{totals} has the totals.");
         foreach (string line in RepeatedParts.Warning(gradebook.Repeats, course)) Context.Print(line);
         return ExitStatus.Passed;
+    }
 
-        void Write(string name, byte[] content)
-        {
-            var path = folder.Combine(name);
-            if (new[] { course, export }.OfType<UserPath>().Any(input => RealPath.AreSame(input, path)))
-                throw new InputException($"{path} would be overwritten; choose another folder with --out");
-            OutputFile.Write(path, content);
-        }
+    private static void WriteUnlessInput(UserPath path, byte[] content, UserPath?[] inputs)
+    {
+        if (inputs.OfType<UserPath>().Any(input => RealPath.AreSame(input, path)))
+            throw new InputException($"{path} would be overwritten; choose another folder with --out");
+        OutputFile.Write(path, content);
     }
 
     // This is not an error, because a suite also changes with a comment, or with a new release after the lab's deadline.
@@ -92,7 +100,8 @@ internal sealed class CourseCommand(CommandContext context)
             Context.Print($"The suite or lab.json of {lab} has changed since {results.Folder} was graded. If the change should count, run its 'labs batch' with --regrade.");
     }
 
-    private void Record(ResultsFolder results, UserPath totals)
+    // Notes the totals in a lab's results, so that its next batch can say when they are out of date.
+    private void RegisterTotals(ResultsFolder results, UserPath totals)
     {
         try
         {

@@ -33,7 +33,8 @@ internal sealed class DroppedOptions
         var earlier = last?.Concat(StoredOption.ReadAll(folder, Names, ResultsLayout.Dropped)) ?? [];
         _dropped =
         [
-            .. earlier.Where(option => Names.Contains(option.Name) && !settled.Overlaps([option.Name, KeptOptions.MainOf(option.Name)]))
+            .. earlier.Where(option => Names.Contains(option.Name)
+                    && !settled.Overlaps([option.Name, KeptOptions.PrerequisiteOf(option.Name)]))
                 .DistinctBy(option => (option.Name, option.Value)),
         ];
     }
@@ -47,13 +48,12 @@ internal sealed class DroppedOptions
     }
 
     /// <summary>Returns the lines of the warning; none if no option was dropped.</summary>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="download">The submissions, as the user would type their path.</param>
     /// <param name="hasResults">Whether the folder has results after this run, so that its seeds can't change.</param>
     public IReadOnlyList<string> Warning(string lab, string download, bool hasResults)
     {
         if (_dropped.Length == 0) return [];
-        string[] names = [.. _dropped.Select(option => KeptOptions.MainOf(option.Name)).Distinct()];
+        string[] names = [.. _dropped.Select(option => KeptOptions.PrerequisiteOf(option.Name)).Distinct()];
         string resume = $"labs batch {Quote(_folder.Shown)}";
         string repair = $"To apply what is missing: {resume} {KeptOptions.Show(_dropped)}";
         if (hasResults && names.Contains(Secret))

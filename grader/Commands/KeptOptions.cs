@@ -9,15 +9,14 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Completes a command line with the options that its output folder remembers.</summary>
 /// <remarks>The remembered options are added to the command line, which is then parsed again. So a stored value passes the same checks as a
-/// typed one.</remarks>
-/// <param name="context">The command's context.</param>
-/// <param name="folder">The output folder.</param>
+/// typed one. A command calls <see cref="Complete"/>, or <see cref="TellDropped"/> if it uses the line as it is, and later
+/// <see cref="Save"/>. Of the remembered options, those are <i>kept</i> that the user has neither given again nor switched off.</remarks>
 /// <param name="symbols">The arguments and options that the folder remembers.</param>
 /// <param name="paths">Those of them that always name a file or folder.</param>
 internal sealed class KeptOptions(CommandContext context, UserPath folder, IReadOnlyList<Symbol> symbols, IReadOnlyList<Symbol> paths)
 {
-    // An option is forgotten together with the one that it needs.
-    private static readonly Dictionary<string, string> Needs = new()
+    // An option is forgotten together with the one that it needs. Here and in the stored file, names have no dashes in front.
+    private static readonly Dictionary<string, string> Prerequisites = new()
     {
         ["roster-column"] = "roster",
         ["roster-sheet"] = "roster",
@@ -26,7 +25,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
 
     private static readonly string[] WithoutEffectOnScores = ["feedback", "require-isolation"];
 
-    private readonly StoredOption[] _stored = [.. StoredOption.ReadAll(folder, symbols.Select(NameOf))];
+    private readonly StoredOption[] _remembered = [.. StoredOption.ReadAll(folder, symbols.Select(NameOf))];
 
     /// <summary>The option whose value is a path only if such a file exists; null for none.</summary>
     public Option? TextOrFile { get; init; }
@@ -38,7 +37,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     public bool IsQuiet { get; init; }
 
     /// <summary>The options that the folder remembers, without the arguments.</summary>
-    public IEnumerable<StoredOption> Stored => _stored.Where(option => OptionNames.Contains(option.Name));
+    public IEnumerable<StoredOption> Remembered => _remembered.Where(option => OptionNames.Contains(option.Name));
 
     private IEnumerable<string> OptionNames => symbols.OfType<Option>().Select(NameOf);
 
@@ -47,7 +46,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         "--forget", "OPTION", "Switch off an option that the folder remembers, as in --forget grade-file; can be repeated");
 
     /// <summary>Returns the remembered value of an argument; null if there is none.</summary>
-    public string? ValueOf(Argument argument) => _stored.FirstOrDefault(option => option.Name == argument.Name)?.Value;
+    public string? ValueOf(Argument argument) => _remembered.FirstOrDefault(option => option.Name == argument.Name)?.Value;
 
     /// <summary>Adds the remembered options that are neither given nor switched off, and says which they are.</summary>
     /// <param name="parsed">The command line as the user typed it.</param>
@@ -61,23 +60,26 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         if (forgotten.Except(names).FirstOrDefault() is { } unknown)
             throw new InputException($"--forget {unknown}: a folder remembers no such option; {Nearest.Hint(unknown, names)}");
         StoredOption[] given = [.. ValuesIn(parsed, parsed.CommandResult.Command.Options)];
-        StoredOption[] kept = [.. Stored.Where(option => !IsForgotten(option.Name) && !given.Any(other => other.Name == option.Name))];
-        if (kept.FirstOrDefault(IsMissing) is { } missing)
+        StoredOption[] kept =
+            [.. Remembered.Where(option => !IsForgotten(option.Name) && !given.Any(other => other.Name == option.Name))];
+        if (kept.FirstOrDefault(IsFileGone) is { } missing)
             throw new InputException($"{folder} remembers {Show([missing])}, but that file is gone; name it with --{missing.Name} FILE, or add --forget {missing.Name}");
         var options = given.Concat(kept).Select(option => $"--{option.Name}={option.Value}");
         var completed = parsed.RootCommandResult.Command
             .Parse([parsed.CommandResult.Command.Name, .. arguments, .. options], parsed.Configuration);
         if (completed.Errors is [var error, ..]) throw new InputException($"{folder.Combine(ResultsLayout.Options)}: {error.Message}");
-        Tell(kept, shown => $"Kept from the last run: {shown} (--forget OPTION switches one off).");
-        Tell(Without(given).Except(kept), shown => $"These options of the last run were changed or switched off: {shown}.");
+        PrintIfAny(kept, shown => $"Kept from the last run: {shown} (--forget OPTION switches one off).");
+        PrintIfAny(
+            RememberedButNotIn(given).Except(kept),
+            shown => $"These options of the last run were changed or switched off: {shown}.");
         return completed;
 
-        bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(MainOf(name));
+        bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(PrerequisiteOf(name));
     }
 
     /// <summary>Names the remembered options that a command line lacks, if that line is used as it is.</summary>
-    public void TellDropped(ParseResult parsed) => Tell(
-        Without([.. ValuesIn(parsed, symbols)]),
+    public void TellDropped(ParseResult parsed) => PrintIfAny(
+        RememberedButNotIn([.. ValuesIn(parsed, symbols)]),
         shown => $"This run has only the options that you gave it. These options of the last run don't apply: {shown}.");
 
     /// <summary>Stores the options of a completed command line in the folder.</summary>
@@ -87,7 +89,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     public IReadOnlyList<StoredOption> GivenIn(ParseResult parsed) => [.. ValuesIn(parsed, symbols.OfType<Option>())];
 
     /// <summary>Returns the option without which another one has no meaning; for most options, that is the option itself.</summary>
-    public static string MainOf(string name) => Needs.GetValueOrDefault(name, name);
+    public static string PrerequisiteOf(string name) => Prerequisites.GetValueOrDefault(name, name);
 
     /// <summary>Writes options as a user would type them.</summary>
     public static string Show(IEnumerable<StoredOption> options) =>
@@ -95,31 +97,32 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
 
     private static string NameOf(Symbol symbol) => symbol.Name.TrimStart('-');
 
-    private static IEnumerable<string> WordsOf(SymbolResult result)
+    private static IEnumerable<string> ValuesToStore(SymbolResult result)
     {
-        // The word 'random' would draw another seed in each run.
+        // Only --seed has this type. It is stored as a number, because the word 'random' would draw another seed in each run.
         if (result is OptionResult { Option: Option<ulong?> seed }) return [Seeds.Format(result.GetValue(seed)!.Value)];
         // A path into a lab, such as '.', may name another lab or none when the command is resumed elsewhere.
         if (result is ArgumentResult { Argument: Argument<string> argument, Tokens.Count: 1 }) return [result.GetRequiredValue(argument)];
         return result.Tokens.Select(token => token.Value).DefaultIfEmpty("true");
     }
 
-    private IEnumerable<StoredOption> Without(StoredOption[] given) =>
-        Stored.Where(option => !given.Any(other => other.CellsIn(folder).SequenceEqual(option.CellsIn(folder))));
+    private IEnumerable<StoredOption> RememberedButNotIn(StoredOption[] given) =>
+        Remembered.Where(option => !given.Any(other => other.CellsIn(folder).SequenceEqual(option.CellsIn(folder))));
 
-    private void Tell(IEnumerable<StoredOption> options, Func<string, string> sentence)
+    private void PrintIfAny(IEnumerable<StoredOption> options, Func<string, string> sentence)
     {
         StoredOption[] named = [.. options.Where(option => !IsQuiet || !WithoutEffectOnScores.Contains(option.Name))];
         if (named.Length > 0) context.Print(sentence(Show(named)));
     }
 
-    private bool IsMissing(StoredOption option) => option.Path is { } path && $"--{option.Name}" != Output?.Name && !Path.Exists(path);
+    private bool IsFileGone(StoredOption option) =>
+        option.Path is { } path && $"--{option.Name}" != Output?.Name && !Path.Exists(path);
 
     private IEnumerable<StoredOption> ValuesIn(ParseResult parsed, IEnumerable<Symbol> wanted) =>
         from symbol in wanted
         let result = parsed.GetResult(symbol)
         where result is ArgumentResult or OptionResult { Implicit: false }
-        from value in WordsOf(result)
+        from value in ValuesToStore(result)
         let path = context.PathOf(value)
         let isPath = paths.Contains(symbol) || (symbol == TextOrFile && File.Exists(path))
         select new StoredOption(NameOf(symbol), value, isPath ? path : null);

@@ -16,8 +16,6 @@ namespace Labs.Grader.Commands;
 /// <para>A change must preserve this: a released command or option is never removed or renamed, because instructors' scripts rely on
 /// it.</para>
 /// </remarks>
-/// <param name="context">The command's context.</param>
-/// <param name="name">The command's name.</param>
 /// <param name="description">The sentence for the help.</param>
 internal abstract class LabsCommand(CommandContext context, string name, string description)
 {

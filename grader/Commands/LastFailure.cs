@@ -8,7 +8,6 @@ namespace Labs.Grader.Commands;
 internal static class LastFailure
 {
     /// <summary>Returns the trial that was shown last.</summary>
-    /// <param name="catalog">The repository.</param>
     /// <param name="lab">The lab on the command line; null if there is none.</param>
     /// <exception cref="InputException">No trial was shown, or it belongs to another lab.</exception>
     public static ShownTrial In(LabCatalog catalog, string? lab)

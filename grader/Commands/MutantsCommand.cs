@@ -10,6 +10,8 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs mutants LAB</c>: tests a suite with solutions that have known bugs.</summary>
+/// <remarks>It runs the lab's own mutants, or generated ones, which must all lose points. Or it runs <i>variants</i>, the lab's other
+/// solutions, each of which must get the result that it expects. The type <see cref="Mutant"/> holds all three kinds.</remarks>
 internal sealed class MutantsCommand(CommandContext context)
     : LabsCommand(context, "mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
 {
@@ -91,52 +93,68 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private bool Passes(ParseResult parsed, BuiltSuite suite)
     {
-        bool isGenerated = parsed.GetValue(_generated);
         bool areVariants = parsed.GetValue(_variants) || (PathOf(parsed, _mutant) is { } chosen && MutantBank.IsStub(chosen));
-        string lab = suite.Suite.Lab.Name;
         var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
         var folder = PathOf(parsed, _write);
         var report = new MutantsReport(Screen.Open(Context), areVariants, parsed.GetValue(_quiet));
-        var mutants = Choose(parsed, bank, isWritten: folder is not null);
-        foreach (string warning in mutants.SelectMany(mutant => mutant.Warnings)) Context.Error.WriteLine($"Warning: {warning}");
-        mutants = [.. mutants.Where(mutant => !IsStubOfDroppedPart(mutant, suite.Suite))];
-        if (isGenerated && folder is null) mutants = Sift(bank, mutants, report);
-        if (parsed.GetValue(_expect) is { } expected) mutants = Expecting(mutants, expected);
-        if (parsed.GetValue(_sample) is { } count) mutants = MutantSample.Of(mutants, count, parsed.GetValue(_sampleKey) ?? "");
+        var mutants = Select(parsed, suite.Suite, bank, report, isWritten: folder is not null);
         if (folder is not null)
         {
-            Write(mutants, folder, isGenerated);
+            Write(mutants, folder, areGenerated: parsed.GetValue(_generated));
             return true;
         }
 
-        string kind = areVariants ? "solution" : "mutant";
         var watch = Stopwatch.StartNew();
-        var plan = Plan(parsed, suite.Suite, stopsAtDeath: isGenerated || parsed.GetValue(_untilDead));
+        var plan = Plan(parsed, suite.Suite, stopsAtDeath: parsed.GetValue(_generated) || parsed.GetValue(_untilDead));
         var tested = WithoutUntestedStubs(mutants, suite.Suite, plan, report);
         var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []);
-        if (models.Count > 0) lab += $" on the model of {string.Join(" and ", models)}";
         var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants, models);
-        var compiled = isGenerated ? compiler.Some(tested, Context.Cancel) : compiler.All(tested, kind, Context.Cancel);
-        if (isGenerated) report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
-        var reference = areVariants ? null : compiler.Reference(bank);
-        var matrix = RunAll(parsed, suite.Suite.Lab, plan, compiled, reference, report, kind);
-        if (areVariants)
-        {
-            if (parsed.GetValue(_variants) && parsed.GetValue(_sample) is null) report.PrintPartsWithoutStub(plan.Scenarios, mutants);
-            report.PrintVariants(matrix, lab, watch.Elapsed);
-        }
-        else
-        {
-            if (!plan.StopsAtDeath) report.PrintMatrix(matrix);
-            // Most scenarios never ran if each mutant began with the one that shows its bug.
-            if (!parsed.GetValue(_untilDead)) report.PrintIdle(matrix);
-            report.PrintSummary(matrix, lab, watch.Elapsed);
-        }
-
+        var lab = suite.Suite.Lab;
+        string title = models.Count == 0 ? lab.Name : $"{lab.Name} on the model of {string.Join(" and ", models)}";
+        var matrix = areVariants ? RunVariants() : RunMutants();
         if (PathOf(parsed, _json) is { } file)
-            OutputFile.Write(file, stream => KillFile.Write(stream, suite.Suite.Lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
+            OutputFile.Write(file, stream => KillFile.Write(stream, lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
         if (areVariants) return matrix.Results.All(result => result.IsJudgedRight);
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
+
+        KillMatrix RunVariants()
+        {
+            var found = RunAll(parsed, lab, plan, compiler.All(tested, "solution", Context.Cancel), reference: null, report, "solution");
+            if (parsed.GetValue(_variants) && parsed.GetValue(_sample) is null) report.PrintPartsWithoutStub(plan.Scenarios, mutants);
+            report.PrintVariants(found, title, watch.Elapsed);
+            return found;
+        }
+
+        KillMatrix RunMutants()
+        {
+            var compiled = parsed.GetValue(_generated)
+                ? CompileGenerated(compiler, tested, report)
+                : compiler.All(tested, "mutant", Context.Cancel);
+            var found = RunAll(parsed, lab, plan, compiled, compiler.Reference(bank), report, "mutant");
+            if (!plan.StopsAtDeath) report.PrintMatrix(found);
+            // The scenarios that detected nothing mean little if each mutant began with the one that shows its bug.
+            if (!parsed.GetValue(_untilDead)) report.PrintIdle(found);
+            report.PrintSummary(found, title, watch.Elapsed);
+            return found;
+        }
+    }
+
+    private IReadOnlyList<Mutant> Select(ParseResult parsed, Suite suite, MutantBank bank, MutantsReport report, bool isWritten)
+    {
+        var all = Load(parsed, bank, isWritten);
+        foreach (string warning in all.SelectMany(mutant => mutant.Warnings)) Context.Error.WriteLine($"Warning: {warning}");
+        IReadOnlyList<Mutant> ofKeptParts = [.. all.Where(mutant => !IsStubOfDroppedPart(mutant, suite))];
+        var worthRunning = parsed.GetValue(_generated) && !isWritten ? WithoutKnownSurvivors(bank, ofKeptParts, report) : ofKeptParts;
+        var wanted = parsed.GetValue(_expect) is { } kind ? Expecting(worthRunning, kind) : worthRunning;
+        return parsed.GetValue(_sample) is { } count ? MutantSample.Of(wanted, count, parsed.GetValue(_sampleKey) ?? "") : wanted;
+    }
+
+    // A generated mutant that doesn't compile is left out. For any other, that is an error.
+    private CompiledMutant[] CompileGenerated(MutantCompiler compiler, List<Mutant> mutants, MutantsReport report)
+    {
+        var compiled = compiler.Some(mutants, Context.Cancel);
+        report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
+        return compiled;
     }
 
     private MutantPlan Plan(ParseResult parsed, Suite suite, bool stopsAtDeath) => new(
@@ -155,13 +173,13 @@ internal sealed class MutantsCommand(CommandContext context)
         report.PrintDetail(
             $"{Quantity.Count(compiled.Length, kind)}, {Quantity.Count(plan.Scenarios.Count, "scenario")}, "
             + $"{Quantity.Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");
-        report.Watch(plan.TrialsOfAll * compiled.Length, RunMutants);
+        report.Watch(plan.TrialsOfAll * compiled.Length, RunTrials);
         return new KillMatrix(plan.Scenarios, results);
 
-        void RunMutants() => results = runner.Run(compiled, reference, report.Tried, report.Finished, Context.Cancel);
+        void RunTrials() => results = runner.Run(compiled, reference, report.Tried, report.Finished, Context.Cancel);
     }
 
-    private IReadOnlyList<Mutant> Choose(ParseResult parsed, MutantBank bank, bool isWritten)
+    private IReadOnlyList<Mutant> Load(ParseResult parsed, MutantBank bank, bool isWritten)
     {
         if (parsed.GetValue(_generated)) return GeneratedMutants.Of(bank.Reference);
         if (parsed.GetValue(_variants)) return bank.VariantsOfAllKinds();
@@ -189,8 +207,7 @@ internal sealed class MutantsCommand(CommandContext context)
             ? chosen
             : throw new InputException($"no mutant expects '{kind}'; {Nearest.Hint(kind, mutants.SelectMany(mutant => mutant.Expect).Distinct())}");
 
-    // Removes generated mutants that are known to survive.
-    private static IReadOnlyList<Mutant> Sift(MutantBank bank, IReadOnlyList<Mutant> mutants, MutantsReport report)
+    private static IReadOnlyList<Mutant> WithoutKnownSurvivors(MutantBank bank, IReadOnlyList<Mutant> mutants, MutantsReport report)
     {
         List<Mutant> skipped = [];
         foreach (var list in SurvivorList.All)

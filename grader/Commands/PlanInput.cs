@@ -6,9 +6,7 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>The plan file that the command line names.</summary>
-/// <param name="Path">The file.</param>
 /// <param name="Plan">Its content.</param>
-/// <param name="Scenario">Its scenario.</param>
 internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario)
 {
     /// <summary>Demands the options that name a trial, unless a file names it.</summary>
@@ -23,9 +21,6 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
     }
 
     /// <summary>Reads the plan, if the option is given.</summary>
-    /// <param name="parsed">The command line.</param>
-    /// <param name="context">The command's context.</param>
-    /// <param name="option">The option.</param>
     /// <param name="scenarios">The lab's scenarios.</param>
     /// <param name="replaced">The options that a plan replaces.</param>
     /// <exception cref="InputException">The file can't be read, is not a plan, or doesn't belong to a search of the suite.</exception>

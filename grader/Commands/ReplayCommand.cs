@@ -121,7 +121,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         return (graded, traced);
     }
 
-    private string CommandFor(ParseResult parsed, ChosenTrial trial, Scenario scenario, ReplayLine replay)
+    private string CommandFor(ParseResult parsed, ChosenTrial trial, Scenario scenario, SuggestedCommands replay)
     {
         if (trial.IsLastShrunk) return replay.ForLast("replay");
         return trial.Plan is { } plan ? replay.Plan(plan.Path.Shown) : replay.For(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
@@ -131,7 +131,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     {
         string? release = trial.Plan?.Plan.Release ?? parsed.GetValue(_release);
         var recorded = new RecordedTrial(scenario, trial.Name, release, trial.Schedule) { IsPlan = trial.Plan is not null };
-        return recorded.Doubt(graded, CourseRelease.Of(Catalog.Root));
+        return recorded.CaveatAfterRun(graded, CourseRelease.Of(Catalog.Root));
     }
 
     private static void PrintDifferences(ReplayReport report, ChosenTrial trial, TrialResult graded, string? doubt)
@@ -159,7 +159,6 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     /// <summary>The trial that the command line names: by a seed, by a file, or as the last failure.</summary>
     /// <param name="Name">The scenario's name as it was given, which may be a former one.</param>
-    /// <param name="Seed">The trial's seed.</param>
     /// <param name="Attempt">The faults or steps; null if the seed alone decides them.</param>
     private sealed record ChosenTrial(string Name, ulong Seed, Attempt? Attempt)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
+using Labs.Testing;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
@@ -25,28 +26,65 @@ internal sealed class RulesCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         var built = OpenLab(parsed);
-        var (lab, rules, chosen) = (built.Suite.Lab.Name, built.Suite.KeptRules, parsed.GetValue(_rules) ?? []);
-        if (rules.Count == 0)
-            throw new InputException($"the suite of {lab} has no class Rules; the guide for lab authors says how to add it");
-        if (chosen.Except(rules.Select(rule => rule.Id)).FirstOrDefault() is { } unknown)
-            throw new InputException(
-                $"{lab} has no rule '{unknown}'; {Nearest.Hint(unknown, rules.Select(rule => rule.Id), "the README lists them")}");
-        var tables = new RuleTables(Path.Combine(Catalog.LabsFolder, lab), built.Suite);
-        if (parsed.GetValue(_write)) tables.Write();
+        var rules = built.Suite.KeptRules;
+        string[] chosenIds = parsed.GetValue(_rules) ?? [];
+        CheckIds(built.Suite.Lab.Name, rules, chosenIds);
+
+        var readme = new RuleTables(Path.Combine(Catalog.LabsFolder, built.Suite.Lab.Name), built.Suite);
+        if (parsed.GetValue(_write)) readme.Write();
+
+        // The evidence for a rule is a mutant that breaks it.
         var evidence = new RuleEvidence(Catalog, built, parsed.GetValue(_seed));
         foreach (string warning in evidence.Warnings) Context.Error.WriteLine($"Warning: {warning}");
-        List<string> problems = [.. tables.Problems(), .. evidence.Problems(), .. LooseChecks.InHidden(built)];
-        problems.AddRange(UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel));
-        foreach (string line in DroppedParts.Describe(Catalog, built.Suite)) Context.Print(line);
+        var problems = FindProblems(built, readme, evidence);
+        PrintFindings(built.Suite, problems);
+
+        var threads = new TrialThreads(Inputs.JobsIn(parsed, _jobs), Context);
+        if (parsed.GetValue(_search) || chosenIds.Length > 0)
+        {
+            int trials = parsed.GetValue(_trials) ?? TrialsMax;
+            bool areAllBroken = evidence.Run(rule => chosenIds.Length == 0 || chosenIds.Contains(rule.Id), trials, threads);
+            if (!areAllBroken) return ExitStatus.PointsLost;
+        }
+
+        return problems.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
+    }
+
+    private static void CheckIds(string lab, IReadOnlyList<Rule> rules, string[] chosenIds)
+    {
+        if (rules.Count == 0)
+            throw new InputException($"the suite of {lab} has no class Rules; the guide for lab authors says how to add it");
+        if (chosenIds.Except(rules.Select(rule => rule.Id)).FirstOrDefault() is { } unknown)
+            throw new InputException(
+                $"{lab} has no rule '{unknown}'; {Nearest.Hint(unknown, rules.Select(rule => rule.Id), "the README lists them")}");
+    }
+
+    private List<string> FindProblems(BuiltSuite built, RuleTables readme, RuleEvidence evidence) =>
+    [
+        .. readme.Problems(),
+        .. evidence.Problems(),
+        // Checks in hidden scenarios that belong to no rule.
+        .. LooseChecks.InHidden(built),
+        // Declared properties that demand nothing in a whole grade.
+        .. UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel),
+    ];
+
+    private void PrintFindings(Suite suite, List<string> problems)
+    {
+        var rules = suite.KeptRules;
+        foreach (string line in DroppedParts.Describe(Catalog, suite)) Context.Print(line);
         problems.ForEach(Context.Print);
-        int general = rules.Count(rule => rule.GeneralHints is not null);
-        string mutants = general == 0 ? ", and each has a mutant" : general < rules.Count ? ", and each that you have added has a mutant" : "";
-        if (problems.Count == 0) Context.Print($"{lab}: the README states all {Count(rules.Count, "rule")}{mutants}.");
+        if (problems.Count == 0)
+            Context.Print($"{suite.Lab.Name}: the README states all {Count(rules.Count, "rule")}{ClauseOnMutants(rules)}.");
         foreach (var rule in rules.Where(rule => rule.OnlyStaged is not null))
             Context.Print($"  Only a staged scenario checks {rule.Id}: {rule.OnlyStaged}");
-        var threads = new TrialThreads(Inputs.JobsIn(parsed, _jobs), Context);
-        bool areFound = (!parsed.GetValue(_search) && chosen.Length == 0)
-            || evidence.Run(rule => chosen.Length == 0 || chosen.Contains(rule.Id), parsed.GetValue(_trials) ?? TrialsMax, threads);
-        return problems.Count == 0 && areFound ? ExitStatus.Passed : ExitStatus.PointsLost;
+    }
+
+    // A rule with general hints comes from the framework, and needs no mutant.
+    private static string ClauseOnMutants(IReadOnlyList<Rule> rules)
+    {
+        int ofFramework = rules.Count(rule => rule.GeneralHints is not null);
+        if (ofFramework == 0) return ", and each has a mutant";
+        return ofFramework < rules.Count ? ", and each that you have added has a mutant" : "";
     }
 }

@@ -28,7 +28,7 @@ internal sealed partial class RunCommand
     {
         string lab = suite.Suite.Lab.Name;
         var deployment = BuiltSuite.LoadJobDeployment(suite.Files) ?? throw new InputException($"{lab} does not work on files; leave out --input");
-        Option[] others = [_servers, _data, _clients, _duration, _faults, _history, _json, _gets, _reads, _scenario, _seed];
+        Option[] others = [.. ServiceOptions, _scenario, _seed];
         if (Inputs.FirstGiven(parsed, others) is { } other)
             throw new InputException($"{other.Name} can't be used with --input");
 

@@ -36,7 +36,7 @@ internal sealed partial class RunCommand
         foreach (string mode in modes)
         {
             using var disks = DiskFolder.Open(null, request.Suite.Suite.Lab.Name, request.Servers);
-            var (status, result) = Load(request with { Reads = mode, Required = modes }, plan, disks, json: null);
+            var (status, result) = RunLoadTest(request with { Reads = mode, Required = modes }, plan, disks, json: null);
             if (status != ExitStatus.Passed) return status;
             results.Add((mode, result));
             Context.Print("");

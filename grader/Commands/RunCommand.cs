@@ -11,6 +11,8 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs run LAB</c>: runs a submission as a real service, with a prompt or under load.</summary>
+/// <remarks>The first of these modes that applies is run: a job on files (<c>--input</c>); a scenario (<c>--scenario</c>); a comparison of
+/// load tests (several <c>--reads</c>); a load test (any of <see cref="LoadOptions"/>); or the prompt.</remarks>
 internal sealed partial class RunCommand(CommandContext context)
     : LabsCommand(context, "run", "Runs a submission as real processes, with a prompt or with a load test.")
 {
@@ -46,6 +48,11 @@ internal sealed partial class RunCommand(CommandContext context)
         _scenario, _seed, _input, _workers, _output,
     ];
 
+    private Option[] LoadOptions => [_clients, _duration, _faults, _history, _json, _gets];
+
+    // The options of the prompt and of load tests, which a job and a scenario refuse.
+    private Option[] ServiceOptions => [_servers, _data, .. LoadOptions, _reads];
+
     protected override int Run(ParseResult parsed)
     {
         var suite = OpenLab(parsed);
@@ -55,9 +62,14 @@ internal sealed partial class RunCommand(CommandContext context)
         var deployment = BuiltSuite.LoadDeployment(suite.Files) ?? throw new InputException(NoService(suite));
         if (parsed.GetValue(_scenario) is { } name) return RunScenario(parsed, suite, deployment, name);
         if (parsed.GetResult(_seed) is not null) throw new InputException("--seed needs --scenario: only a scenario draws its faults from a seed");
+        return RunService(parsed, suite, deployment);
+    }
+
+    private int RunService(ParseResult parsed, BuiltSuite suite, Deployment deployment)
+    {
         int servers = Servers(parsed, suite.Suite.Lab.Name, deployment);
         string[] modes = ReadModes(parsed, suite.Suite.Lab.Name, deployment);
-        bool isLoad = modes.Length > 1 || Inputs.FirstGiven(parsed, _clients, _duration, _faults, _history, _json, _gets) is not null;
+        bool isLoad = modes.Length > 1 || Inputs.FirstGiven(parsed, LoadOptions) is not null;
         var plan = isLoad ? Plan(parsed, suite.Suite.Lab.Name, deployment) : null;
         var choice = ChoiceOf(parsed) with { WithModel = [] };
         using var disks = DiskFolder.Open(PathOf(parsed, _data), suite.Suite.Lab.Name, servers);
@@ -75,7 +87,7 @@ internal sealed partial class RunCommand(CommandContext context)
             Required = modes,
         };
         if (modes.Length > 1) return CompareReads(request, plan!, modes);
-        if (plan is not null) return Load(request, plan, disks, PathOf(parsed, _json)).Status;
+        if (plan is not null) return RunLoadTest(request, plan, disks, PathOf(parsed, _json)).Status;
         using var prompt = new Prompt(request, disks, Context);
         return prompt.Run();
     }
@@ -88,7 +100,7 @@ internal sealed partial class RunCommand(CommandContext context)
 
     private int RunScenario(ParseResult parsed, BuiltSuite suite, Deployment deployment, string name)
     {
-        if (Inputs.FirstGiven(parsed, _servers, _data, _clients, _duration, _faults, _history, _json, _gets, _reads) is { } other)
+        if (Inputs.FirstGiven(parsed, ServiceOptions) is { } other)
             throw new InputException($"{other.Name} can't be used with --scenario: the scenario says what happens");
         var scenario = ScenarioChoice.Find(suite.Suite, name);
         if (!deployment.Scenarios.Contains(scenario.Name))
@@ -119,34 +131,36 @@ internal sealed partial class RunCommand(CommandContext context)
         ? $"{lab} has no scenario that runs on real servers; use 'labs grade {lab} --scenario {scenario}'"
         : $"{scenario} runs only in the simulation; on real servers run one of these: {string.Join(", ", deployment.Scenarios)}";
 
-    private (int Status, LoadResult Result) Load(RunRequest request, LoadPlan plan, DiskFolder disks, UserPath? json)
+    private (int Status, LoadResult Result) RunLoadTest(RunRequest request, LoadPlan plan, DiskFolder disks, UserPath? json)
     {
-        var path = plan.History ?? (UserPath)Path.Combine(disks.Path, "history.jsonl");
+        var history = plan.History ?? (UserPath)Path.Combine(disks.Path, "history.jsonl");
         var report = new LoadReport(Screen.Open(Context), request, plan);
-        var result = Load(request, plan, disks, report, path);
-        return (Judge(request, plan, disks, json, path, report, result), result);
+        var result = RecordLoad(request, plan, disks, report, history);
+        if (result.Record.Problem is { } problem) throw new InputException(problem);
+
+        bool hasStarted = result.Time != TimeSpan.Zero;
+        if (hasStarted) report.Print(result);
+        int verdict = hasStarted ? CheckHistory(request, history) : ExitStatus.Undecided;
+        if (json is not null) OutputFile.Write(json, stream => LoadFile.Write(stream, request, plan, result, verdict));
+        if (!hasStarted) return (Fail(result), result);
+
+        int status = result.Failure is null ? verdict : Fail(result);
+        if (status == ExitStatus.PointsLost) PrintNextSteps(request, plan, disks, history);
+        return (status, result);
     }
 
-    private int Judge(
-        RunRequest request, LoadPlan plan, DiskFolder disks, UserPath? json, UserPath path, LoadReport report, LoadResult result)
+    private void PrintNextSteps(RunRequest request, LoadPlan plan, DiskFolder disks, UserPath path)
     {
-        if (result.Record.Problem is { } problem) throw new InputException(problem);
-        if (result.Time == TimeSpan.Zero)
+        if (plan.History is null)
         {
-            if (json is not null) OutputFile.Write(json, stream => LoadFile.Write(stream, request, plan, result, ExitStatus.Undecided));
-            return Fail(result);
+            // Without --history, the file is among the disks, and must be kept from there.
+            path = disks.Keep(path);
+            Context.Print($"The history is in {path}.");
         }
 
-        report.Print(result);
-        int verdict = CheckHistory(request, path);
-        if (json is not null) OutputFile.Write(json, stream => LoadFile.Write(stream, request, plan, result, verdict));
-        int status = result.Failure is null ? verdict : Fail(result);
-        if (status != ExitStatus.PointsLost) return status;
-        if (plan.History is null) Context.Print($"The history is in {path = disks.Keep(path)}.");
         if (request.Deployment is ServiceDeployment or { Model: SequentialModel })
             Context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
         foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) Context.Print(line);
-        return status;
     }
 
     // The history of a long load can be too large to read. Its figures are right anyway.
@@ -171,7 +185,7 @@ internal sealed partial class RunCommand(CommandContext context)
         return ExitStatus.PointsLost;
     }
 
-    private LoadResult Load(RunRequest request, LoadPlan plan, DiskFolder disks, LoadReport report, UserPath path)
+    private LoadResult RecordLoad(RunRequest request, LoadPlan plan, DiskFolder disks, LoadReport report, UserPath path)
     {
         using var record = new LoadRecord(File.Create(path), request.Deployment.Model, report.PrintLine) { Changed = report.PrintLine };
         return report.Watch(

@@ -9,7 +9,6 @@ namespace Labs.Grader.Commands;
 internal static class ScenarioChoice
 {
     /// <summary>Selects the scenarios of some parts whose names match one of some patterns.</summary>
-    /// <param name="suite">The suite.</param>
     /// <param name="parts">The parts' letters, separated by commas; null for all parts.</param>
     /// <param name="patterns">Names, in which * matches any text; null or none for all names.</param>
     /// <exception cref="InputException">There is no such part or scenario.</exception>

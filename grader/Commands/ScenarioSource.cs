@@ -14,7 +14,7 @@ internal sealed class ScenarioSource(LabCatalog catalog, BuiltSuite suite, Cance
     public string Lab => suite.Suite.Lab.Name;
 
     /// <summary>Finds a scenario by its name, or by one that it had before.</summary>
-    /// <exception cref="InputException">The name is unknown, or belongs to a plan.</exception>
+    /// <exception cref="InputException">The name is unknown, or belongs to one of the student's own plans.</exception>
     public Scenario Find(string name)
     {
         if (ScenarioChoice.TryFind(suite.Suite, name) is { } own) return own;

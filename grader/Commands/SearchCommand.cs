@@ -96,12 +96,12 @@ internal sealed class SearchCommand(CommandContext context)
         var scenario = found.Scenario;
         var report = new ShrinkReport(Screen.Open(Context)) { ShowsEvidence = false };
         var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
-        var shrinker = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
+        var shrunk = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
         var files = new ShrunkFiles(Catalog, scenario, submission.Replay);
-        var path = files.DefaultPath(shrinker.Best.Attempt.Seed);
-        var shown = run.Show(shrinker, submission.InTerminal(Catalog).Offering(files.CommandFor(shrinker.Best, path)));
-        report.Print(scenario, shrinker, run, shown);
-        files.Save(shrinker.Best, path, shown.Run);
+        var path = files.DefaultPath(shrunk.Shrinker.Best.Attempt.Seed);
+        var shown = shrunk.Show(scenario, submission.InTerminal(Catalog).Offering(files.CommandFor(shrunk.Shrinker.Best, path)));
+        report.Print(scenario, shrunk, shown);
+        files.Save(shrunk.Shrinker.Best, path, shown.Run);
         return shown;
     }
 }

@@ -49,7 +49,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         OutputFile.Check(path);
 
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
-        string? doubt = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.Doubt();
+        string? doubt = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
         if (doubt is not null) Context.Print($"{doubt}\n");
         var report = new ShrinkReport(Screen.Open(Context));
         var run = new ShrinkRun(
@@ -57,19 +57,19 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
             scenario,
             Inputs.JobsIn(parsed, _jobs),
             parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink);
-        var shrinker = report.Watch(
+        var shrunk = report.Watch(
             scenario, seed, progressed => run.Run(failing, progressed, Context.Cancel, first => plan?.Check(first)));
 
-        string command = files.CommandFor(shrinker.Best, path);
-        var shown = run.Show(shrinker, submission.InTerminal(Catalog).Offering(command));
-        report.Print(scenario, shrinker, run, shown);
-        files.Save(shrinker.Best, path, shown.Run);
+        string command = files.CommandFor(shrunk.Shrinker.Best, path);
+        var shown = shrunk.Show(scenario, submission.InTerminal(Catalog).Offering(command));
+        report.Print(scenario, shrunk, shown);
+        files.Save(shrunk.Shrinker.Best, path, shown.Run);
         var picture = Draw(shown, html);
         report.PrintPicture(picture?.Shown);
         shown.Keep(picture?.Kept);
         report.PrintSaved(path.Shown, command);
 
-        if (shrinker.Other is { } other)
+        if (shrunk.Shrinker.Other is { } other)
         {
             var beside = files.Beside(path);
             files.Save(other, beside);

@@ -12,7 +12,6 @@ namespace Labs.Grader.Grading;
 /// repeats start after the last trial. The queue usually holds its lock meanwhile, so a slow method here holds up all workers.</para>
 /// </remarks>
 /// <param name="table">The trials. The methods identify a trial by its index in this table.</param>
-/// <param name="scenarios">The scenarios by name.</param>
 /// <param name="journal">The file that saves results, so that an interrupted grade can resume; null for none.</param>
 /// <param name="earlyReport">Shows one failure while the other trials still run; null for none.</param>
 /// <param name="reportProgress">Advances the progress bar by one step. It gets the result of a finished trial, and null for a skipped trial

@@ -9,7 +9,7 @@ namespace Labs.Grader.Grading;
 /// <param name="SourceHash">A hash of its files.</param>
 /// <param name="Job">The job for the workers that run its trials.</param>
 /// <param name="Replay">The writer of commands that repeat a trial.</param>
-internal sealed record LoadedSubmission(string Name, int Files, string SourceHash, WorkerJob Job, ReplayLine Replay)
+internal sealed record LoadedSubmission(string Name, int Files, string SourceHash, WorkerJob Job, SuggestedCommands Replay)
 {
     /// <summary>The folder to which its files' paths are relative; null if the files are in an archive.</summary>
     public string? Root { get; init; }
@@ -35,9 +35,6 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     public SandboxFeatures CompilerSandbox { get; init; } = ~SandboxFeatures.None;
 
     /// <summary>Reads and compiles a submission, and refuses it if it breaks a rule.</summary>
-    /// <param name="suite">The lab's suite.</param>
-    /// <param name="choice">The submission.</param>
-    /// <param name="cancel">Cancels the work.</param>
     /// <param name="isSimulated">Whether to compile it for the simulation or for real processes.</param>
     /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule.</exception>
     public static LoadedSubmission Load(BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
@@ -88,8 +85,6 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     }
 
     /// <summary>Compiles an instructor's sources, with the reference solutions of lower labs.</summary>
-    /// <param name="suite">The lab's suite.</param>
-    /// <param name="name">The submission's name.</param>
     /// <param name="files">Its files.</param>
     /// <param name="below">The compiled reference solutions of the labs that it builds on.</param>
     /// <param name="hasRules">Whether the rules for students apply.</param>
@@ -108,8 +103,8 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
         var references = below.Select(one => one.Image with { IsReference = true });
         var job = new WorkerJob(suite.Files, [compiled.Image, .. references]) { Models = models ?? [] };
-        var replay = new ReplayLine(suite.Suite.Lab.Name, name, []) { Plans = suite.Plans };
-        if (models is [_, ..]) replay = replay.On(suite.Suite.Lab, models);
+        var replay = new SuggestedCommands(suite.Suite.Lab.Name, name, []) { Plans = suite.Plans };
+        if (models is [_, ..]) replay = replay.WithModels(suite.Suite.Lab, models);
         return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, replay) { Warnings = findings.Warnings };
     }
 
@@ -134,7 +129,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
             checkedOne.Files,
             checkedOne.SourceHash,
             new WorkerJob(suite.Files, checkedOne.Images) { Models = models },
-            ReplayLine.Of(suite.Suite.Lab, choice) with { Plans = suite.Plans })
+            SuggestedCommands.Of(suite.Suite.Lab, choice) with { Plans = suite.Plans })
         {
             Root = root,
             FromHere = new SourcePaths(choice, root).InTerminal,

@@ -8,9 +8,7 @@ namespace Labs.Grader.Grading;
 internal static class Refusal
 {
     /// <summary>Creates the result.</summary>
-    /// <param name="suite">The lab's suite.</param>
     /// <param name="scenarios">The scenarios that were requested.</param>
-    /// <param name="submission">The submission's name.</param>
     /// <param name="baseSeed">The seed, or the id of the set of seeds.</param>
     /// <param name="reason">The reason why the submission can't run.</param>
     public static LabResult Result(
@@ -31,5 +29,5 @@ internal static class Refusal
         };
 
     private static TestResult WithoutTrials(Scenario scenario, Lab lab) =>
-        Scoring.Combine(scenario, trials: [], new ReplayLine(lab.Name, null, [])) with { Verdict = TestVerdict.Failed };
+        Scoring.Combine(scenario, trials: [], new SuggestedCommands(lab.Name, null, [])) with { Verdict = TestVerdict.Failed };
 }

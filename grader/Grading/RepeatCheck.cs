@@ -11,8 +11,6 @@ namespace Labs.Grader.Grading;
 /// codes of strings, differ only between processes. And the sample depends only on the trials' numbers, so it is the same in every
 /// grade.</para>
 /// </remarks>
-/// <param name="pool">The workers.</param>
-/// <param name="cancel">Cancels the check.</param>
 internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
 {
     private const int TrialsPerRepeat = 20;

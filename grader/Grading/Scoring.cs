@@ -17,10 +17,9 @@ namespace Labs.Grader.Grading;
 internal static class Scoring
 {
     /// <summary>Calculates the result of a scenario.</summary>
-    /// <param name="scenario">The scenario.</param>
     /// <param name="trials">The trials that count, in order.</param>
     /// <param name="replay">The writer of commands that repeat a trial.</param>
-    public static TestResult Combine(Scenario scenario, IReadOnlyList<(int Trial, TrialResult Result)> trials, ReplayLine replay)
+    public static TestResult Combine(Scenario scenario, IReadOnlyList<(int Trial, TrialResult Result)> trials, SuggestedCommands replay)
     {
         var tally = TrialTally.Of(trials.Select(trial => trial.Result));
         var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
@@ -74,7 +73,7 @@ internal static class Scoring
         _ => TestVerdict.Inconclusive,
     };
 
-    private static TrialFailure Describe(string scenario, int trial, TrialResult result, ReplayLine replay)
+    private static TrialFailure Describe(string scenario, int trial, TrialResult result, SuggestedCommands replay)
     {
         var failure = result.Run.Failure;
         var found = ReasonWords.Of(result);

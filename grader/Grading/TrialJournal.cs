@@ -15,7 +15,6 @@ internal sealed class TrialJournal : IDisposable
     private readonly string _path;
 
     /// <summary>Opens a journal, or starts a new one.</summary>
-    /// <param name="path">The file.</param>
     /// <param name="identity">The grading's identity, as one line.</param>
     /// <param name="resume">Whether to keep the trials in the file.</param>
     /// <exception cref="InputException">The file belongs to another grading, or another process uses it.</exception>
@@ -153,10 +152,8 @@ internal sealed class TrialJournal : IDisposable
 }
 
 /// <summary>A finished trial, as a line of a journal.</summary>
-/// <param name="Scenario">The scenario's name.</param>
 /// <param name="Trial">The trial's number in its scenario, from 0.</param>
 /// <param name="IsAgain">Whether it repeats an earlier trial to check that the result is the same.</param>
-/// <param name="Result">The trial's result.</param>
 internal sealed record JournalEntry(string Scenario, int Trial, bool IsAgain, TrialResult Result);
 
 /// <summary>JSON types of a journal's lines.</summary>

@@ -6,7 +6,6 @@ namespace Labs.Grader.Grading;
 internal static class TrialReplay
 {
     /// <summary>Runs both requests at the same time.</summary>
-    /// <param name="job">The submission.</param>
     /// <param name="asGraded">The trial as a grade runs it.</param>
     /// <param name="asTraced">The same trial, with all that a report needs.</param>
     /// <param name="cancel">Cancels both runs.</param>

@@ -19,11 +19,11 @@ internal sealed record BatchRequest : BatchOptions
 
     /// <summary>Returns the writer of commands that replay a submission's result; null if its sources are gone.</summary>
     /// <remarks>A command that a result has stored may name a folder that now has another attempt.</remarks>
-    public ReplayLine? ReplayOf(GradedSubmission graded)
+    public SuggestedCommands? ReplayOf(GradedSubmission graded)
     {
         if (graded is not { Result: { } result, Counted.StandInResult: null }) return null;
-        var line = new ReplayLine(result.Lab, Rules.PathOf(graded.Submission, graded.Counted).Shown, Course.WithReference);
-        return line.On(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
+        var line = new SuggestedCommands(result.Lab, Rules.PathOf(graded.Submission, graded.Counted).Shown, Course.WithReference);
+        return line.WithModels(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
     }
 
     /// <summary>Makes the report that the student gets, if the submission has a result.</summary>

@@ -22,30 +22,35 @@ internal static class BugOrder
     /// <remarks>A hidden scenario comes after the others and shares no bug with them, so that their order reveals nothing.</remarks>
     public static IReadOnlyList<FailureGroup> Of(IReadOnlyList<TestResult> tests)
     {
-        var failed = tests.Where(test => test.Failures.Count > 0)
-            .ToLookup(test => (test.IsHidden, IsLost: test.Verdict != TestVerdict.Passed));
-        FailureGroup[] lost = [.. Ranked([.. failed[(false, true)]]), .. Ranked([.. failed[(true, true)]])];
-        var known = lost.Select(bug => SubjectOf(bug.Test, bug.Failure)).ToHashSet();
-        var tolerated = failed[(false, false)].Concat(failed[(true, false)])
+        var (visible, hidden) = (WithFailures(tests, isHidden: false), WithFailures(tests, isHidden: true));
+        FailureGroup[] lost = [.. Ranked([.. visible.Where(IsLost)]), .. Ranked([.. hidden.Where(IsLost)])];
+        var known = lost.Select(bug => BugKeyOf(bug.Test, bug.Failure)).ToHashSet();
+        var tolerated = visible.Concat(hidden).Where(test => !IsLost(test))
             .Select(test => (Test: test, Failure: FailureOf(test)))
-            .GroupBy(one => SubjectOf(one.Test, one.Failure))
+            .GroupBy(pair => BugKeyOf(pair.Test, pair.Failure))
             .Where(alike => !known.Contains(alike.Key));
         return [.. lost, .. tolerated.Select(FailureGroup.Of)];
     }
 
     /// <summary>Returns the failure that stands for a scenario.</summary>
-    /// <remarks>One that names a line is the easiest to fix, and then a short one. One that has a timeline was chosen earlier.</remarks>
+    /// <remarks>A failure with stored evidence keeps its place. Otherwise the easiest to fix is taken: one in written code, then one that
+    /// names a line, then a short one.</remarks>
     /// <param name="test">A scenario with failures.</param>
     public static TrialFailure FailureOf(TestResult test)
     {
         // The trials that failed are listed before those that were not checked.
         bool hasFailed = test.Failed > 0 && test.Verdict != TestVerdict.Inconclusive;
         var candidates = hasFailed ? test.Failures.Take(test.Failed) : test.Failures;
-        return candidates.MinBy(one => (one.Evidence is null, one.IsUnwritten, one.Place is null, one.RepeatableAt ?? TimeSpan.MaxValue))!;
+        return candidates
+            .OrderByDescending(failure => failure.Evidence is not null)
+            .ThenBy(failure => failure.IsUnwritten)
+            .ThenByDescending(failure => failure.Place is not null)
+            .ThenBy(failure => failure.RepeatableAt ?? TimeSpan.MaxValue)
+            .FirstOrDefault()!;
     }
 
     /// <summary>Selects the failures to run again for a timeline and a picture.</summary>
-    /// <remarks>A share can't know which of its bugs come first in the merged result, so it selects one failure of each scenario.</remarks>
+    /// <remarks>A shard can't know which of its bugs come first in the merged result, so it selects one failure of each scenario.</remarks>
     /// <returns>The failures, by their scenario's index in the result.</returns>
     public static IReadOnlyDictionary<int, TrialFailure> ToShow(LabResult result)
     {
@@ -69,12 +74,11 @@ internal static class BugOrder
         return hasEvents ? failure : null;
     }
 
-    /// <summary>Returns what is equal for the failures that share a picture.</summary>
-    public static (bool IsHidden, object Cause) SubjectOf(TestResult test, TrialFailure failure) =>
+    /// <summary>Returns what is equal for the failures of one bug, which share a picture.</summary>
+    public static (bool IsHidden, object Cause) BugKeyOf(TestResult test, TrialFailure failure) =>
         (test.IsHidden, FailureCause.Of(failure));
 
     /// <summary>Makes the report that a student gets, in the words that a terminal has.</summary>
-    /// <inheritdoc cref="StoredWords" path="/param"/>
     public static StudentReport ReportOn(LabResult result, GradeSettings settings, IReadOnlyList<string> references) =>
         ReportOn(result, settings.Suite.Suite.Lab) with { Words = new StoredWords(settings, result, references) };
 
@@ -86,6 +90,12 @@ internal static class BugOrder
         PartTitles = lab.Parts.ToDictionary(part => part.Name, part => part.Title),
     };
 
+    private static List<TestResult> WithFailures(IReadOnlyList<TestResult> tests, bool isHidden) =>
+        [.. tests.Where(test => test.Failures.Count > 0 && test.IsHidden == isHidden)];
+
+    private static bool IsLost(TestResult test) => test.Verdict != TestVerdict.Passed;
+
+    // FailureOverview groups and ranks reports, so each scenario is turned into one, and back.
     private static IEnumerable<FailureGroup> Ranked(TestResult[] lost)
     {
         if (lost.Length == 0) return [];

@@ -16,14 +16,14 @@ internal static class FailurePictures
         foreach (var (index, drawn) in result.Tests.Index())
         {
             string file = Path.Combine(folder, NameOf(index));
-            if (BugOrder.ToReplay(drawn) is { } first && File.Exists(file)) files.TryAdd(BugOrder.SubjectOf(drawn, first), file);
+            if (BugOrder.ToReplay(drawn) is { } first && File.Exists(file)) files.TryAdd(BugOrder.BugKeyOf(drawn, first), file);
         }
 
         Dictionary<string, string> found = [];
         foreach (var test in result.Tests.Where(test => test.Failures.Count > 0))
         {
-            var subject = BugOrder.SubjectOf(test, BugOrder.FailureOf(test));
-            if (files.TryGetValue(subject, out string? file)) found[test.Name] = file;
+            var bug = BugOrder.BugKeyOf(test, BugOrder.FailureOf(test));
+            if (files.TryGetValue(bug, out string? file)) found[test.Name] = file;
         }
 
         return found;

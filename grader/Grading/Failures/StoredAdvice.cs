@@ -5,7 +5,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Passes the advice that a result stores to <see cref="AdviceLayout"/>.</summary>
-/// <param name="suite">The suite.</param>
 /// <param name="seedOf">Returns the seed of a scenario's trial with a number.</param>
 internal sealed class StoredAdvice(Suite suite, Func<Scenario, int, ulong> seedOf)
 {

@@ -7,7 +7,6 @@ namespace Labs.Grader.Grading;
 /// <summary>Gives the report files of a result the words that a terminal has.</summary>
 /// <remarks>It uses only what a result file stores, so a resumed batch writes the same reports as a fresh one.</remarks>
 /// <param name="settings">The options of the grading.</param>
-/// <param name="result">The result.</param>
 /// <param name="references">The lower labs for which the reference solution replaced the submission.</param>
 internal sealed class StoredWords(GradeSettings settings, LabResult result, IReadOnlyList<string> references) : IReportWords
 {
@@ -43,7 +42,7 @@ internal sealed class StoredWords(GradeSettings settings, LabResult result, IRea
     private (string Purpose, string Command)? ModelFor(FailureReport report)
     {
         if (_suite.Find(report.Scenario) is not { } scenario) return null;
-        var advice = ReplayLine.InFiles(_suite.Lab, result.Models, references).ModelAdvice(scenario);
+        var advice = SuggestedCommands.InFiles(_suite.Lab, result.Models, references).ModelAdvice(scenario);
         return advice?.PurposeFor(report) is { } purpose ? (purpose, advice.Command) : null;
     }
 }

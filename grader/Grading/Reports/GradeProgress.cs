@@ -8,9 +8,7 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Grading;
 
 /// <summary>Says what is graded, and shows the progress: as a bar on a terminal, and otherwise as a line now and then.</summary>
-/// <param name="console">The console to print on.</param>
 /// <param name="request">The submission and the options.</param>
-/// <param name="detail">How much to print.</param>
 internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, GradeDetail detail)
 {
     private const int Percent = 100;

@@ -8,10 +8,15 @@ using Spectre.Console;
 namespace Labs.Grader.Grading;
 
 /// <summary>Prints the result of a grading: the points, the failures and a summary.</summary>
-/// <param name="console">The console to print on.</param>
+/// <remarks>
+/// <para>A grade may call <see cref="PrintEarly"/> on a worker's thread. After all trials have stopped, it calls either
+/// <see cref="Print"/> or <see cref="PrintInterrupted"/>.</para>
+/// <para>The first failure's whole report is printed once. A terminal gets it early, and at the end only a <i>reminder</i>, which is its
+/// title and reason. A log gets these two lines early, and the whole report at the end. Without an early failure, both get it at the end.
+/// If later rows push the reason off a terminal's screen, the reminder is printed before the summary.</para>
+/// </remarks>
 /// <param name="catalog">The repository in which to write the picture of a failure.</param>
 /// <param name="request">The submission and the options.</param>
-/// <param name="detail">How much to print.</param>
 internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, GradeRequest request, GradeDetail detail)
 {
     private const int WarningsMax = 2;
@@ -34,7 +39,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         request.Submission.InTerminal(catalog) with { Root = request.Secret is null ? catalog.Root : null };
 
     // The failure that was shown while the grade went on. The grade ends with the same one.
-    private ShownFailure? _early;
+    private ShownFailure? _earlyFailure;
 
     // The title and the reason of the failure to start with, and the rows that were printed from there on.
     private List<ReportLine> _reminder = [];
@@ -45,18 +50,16 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private bool IsVerbose => detail == GradeDetail.Verbose;
 
-    // A whole report is printed once: at once for a person who waits, and at the end for a script or a log.
     private bool IsTerminal => console.Profile.Out.IsTerminal;
 
     /// <summary>Prints a failure while the grade goes on.</summary>
-    /// <param name="failed">The trial.</param>
     /// <param name="replay">Runs a trial again, traced.</param>
     public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
-        _early = Show(Report(test) with { Count = "" }, replay);
-        _early.StartHere();
-        var lines = _early.Lines("First failure: ", IsVerbose);
+        _earlyFailure = Explain(FailureOf(test) with { Count = "" }, replay);
+        _earlyFailure.StartHere();
+        var lines = _earlyFailure.Lines("First failure: ", IsVerbose);
         string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
         console.PrintAboveBar(["", .. console.Rows(IsTerminal ? lines : lines.Take(LinesOfReminder)), "", goesOn]);
     }
@@ -64,25 +67,24 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     /// <summary>Prints what is known after an interruption. That includes no points, because no scenario is sure to have them.</summary>
     public void PrintInterrupted(LabResult result)
     {
-        result = Shown(result);
+        result = WithoutUnwrittenParts(result);
         if (detail != GradeDetail.Quiet)
         {
-            Print("");
+            PrintText("");
             PrintWarnings();
-            if (_early is not null && IsTerminal) Print(ReminderOf(_early.Lines(FailureOverview.StartHere)));
+            if (_earlyFailure is not null && IsTerminal) PrintLines(ReminderOf(_earlyFailure.Lines(FailureOverview.StartHere)));
             else PrintFailures(result, replay: null);
-            RepeatReason();
+            RemindIfScrolledOff();
         }
 
-        Print($"Interrupted: {result.Tests.Sum(test => test.Trials):N0} trials were run; this is not a grade.");
+        PrintText($"Interrupted: {result.Tests.Sum(test => test.Trials):N0} trials were run; this is not a grade.");
     }
 
     /// <summary>Prints the result.</summary>
-    /// <param name="result">The result.</param>
     /// <param name="replay">Runs a trial again, traced.</param>
     public void Print(LabResult result, Func<TrialRequest, TrialResult> replay)
     {
-        result = Shown(result);
+        result = WithoutUnwrittenParts(result);
         var summary = new GradeSummary(result, _isMine) { NamesParts = request.IsOnlyDue };
         if (detail != GradeDetail.Quiet)
         {
@@ -90,17 +92,17 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintWarnings();
             PrintFailures(result, replay);
             PrintAdvice(result);
-            foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
-            PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
-            PrintEnded(result);
-            RepeatReason();
+            foreach (string note in result.Notes) PrintText($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
+            PrintMissingSandbox(ProcessSandbox.Expected & ~result.Sandbox);
+            PrintEarlyEnds(result);
+            RemindIfScrolledOff();
         }
 
-        if (detail != GradeDetail.Normal) Print(summary.Line());
-        else foreach (string line in summary.ShortLines()) Print(line);
+        if (detail != GradeDetail.Normal) PrintText(summary.Line());
+        else foreach (string line in summary.ShortLines()) PrintText(line);
     }
 
-    private LabResult Shown(LabResult result) => _isMine ? result : result.Shown;
+    private LabResult WithoutUnwrittenParts(LabResult result) => _isMine ? result : result.Shown;
 
     private void PrintPoints(LabResult result)
     {
@@ -111,10 +113,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             return;
         }
 
-        Print("");
+        PrintText("");
         var lines = tables.PartLines();
         foreach (var line in lines) console.Write(line);
-        if (lines.Count > 0) Print("");
+        if (lines.Count > 0) PrintText("");
     }
 
     private void PrintWarnings()
@@ -128,73 +130,74 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         var suite = request.Suite.Suite with { Scenarios = request.Scenarios };
         var replay = request.Submission.Replay.InTerminal(catalog);
         foreach (var block in new StoredAdvice(suite, request.SeedOf) { PathFor = _place.PathFor }.In(result.Tests))
-            Print(block.With((scenario, seed) => replay.For(scenario.Name, seed)));
+            PrintLines(block.With((scenario, seed) => replay.For(scenario.Name, seed)));
     }
 
-    private void PrintEnded(LabResult result)
+    private void PrintEarlyEnds(LabResult result)
     {
         int ended = result.Tests.Count(test => SavedResult.HasEndedEarly(test, _planned[test.Name]));
         if (!request.EndsLostScenarios || ended == 0) return;
         string count = ended == 1 ? "counts" : "count";
-        Print($"{Quantity.Count(ended, "failed scenario")} ended early, and {count} as lost. --trials N runs all N.");
+        PrintText($"{Quantity.Count(ended, "failed scenario")} ended early, and {count} as lost. --trials N runs all N.");
     }
 
     private void PrintBlock(IEnumerable<string> lines)
     {
         string[] all = [.. lines];
-        foreach (string line in all) Print(line);
-        if (all.Length > 0) Print("");
+        foreach (string line in all) PrintText(line);
+        if (all.Length > 0) PrintText("");
     }
 
-    private void PrintMissing(SandboxFeatures missing)
+    private void PrintMissingSandbox(SandboxFeatures missing)
     {
         if (missing == SandboxFeatures.None) return;
         string text = $"This system lacks parts of the sandbox: {SandboxFeatureNames.Of(missing)}. This matters only if you grade other people's code.";
-        foreach (string line in ReportLine.Prose(text)) Print(line);
+        foreach (string line in ReportLine.Prose(text)) PrintText(line);
     }
 
     private FailureOverview? Overview(LabResult result)
     {
         var tests = result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0);
-        FailureReport[] lost = [.. tests.Select(test => _place.Adapt(ScenarioOf(test.Name), Report(test)))];
+        FailureReport[] lost = [.. tests.Select(test => _place.Adapt(ScenarioOf(test.Name), FailureOf(test)))];
         if (lost.Length == 0) return null;
-        int shown = Array.FindIndex(lost, report => report.Scenario == _early?.Report.Scenario);
-        if (_early is null || shown < 0)
+        // The overview begins with the early failure if its scenario is lost, and otherwise with the first bug.
+        int earlyIndex = Array.FindIndex(lost, report => report.Scenario == _earlyFailure?.Report.Scenario);
+        if (_earlyFailure is null || earlyIndex < 0)
         {
             string first = BugOrder.Of(result.Tests)[0].Test.Name;
             return new FailureOverview(lost) { First = lost.First(report => report.Scenario == first) };
         }
 
-        lost[shown] = _early.Report with { Count = lost[shown].Count };
-        return new FailureOverview(lost) { First = lost[shown] };
+        lost[earlyIndex] = _earlyFailure.Report with { Count = lost[earlyIndex].Count };
+        return new FailureOverview(lost) { First = lost[earlyIndex] };
     }
 
     private void PrintFailures(LabResult result, Func<TrialRequest, TrialResult>? replay)
     {
         // Scenarios without lost points come first, so that the report ends with the failure to fix next.
         foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
-            Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {Report(test).Headline}");
+            PrintText($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {FailureOf(test).Headline}");
         if (Overview(result) is not { } overview) return;
         var first = LinesOfFirst(TestOf(overview.First, result), replay);
         _reminder = ReminderOf(first);
         _rowsSinceReason = 0;
-        Print(first);
+        PrintLines(first);
         if (IsVerbose) PrintAlike(overview.Bugs()[0].Length - 1);
-        Print("");
+        PrintText("");
         if (IsVerbose) PrintOtherBugs(overview, result, replay);
         else if (overview.Others() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Fit));
     }
 
     private List<ReportLine> LinesOfFirst(TestResult test, Func<TrialRequest, TrialResult>? replay)
     {
-        if (_early is null || _early.Report.Scenario != test.Name)
+        if (_earlyFailure is null || _earlyFailure.Report.Scenario != test.Name)
         {
-            var shown = Show(Report(test), replay);
+            var shown = Explain(FailureOf(test), replay);
             shown.StartHere();
             return shown.Lines(FailureOverview.StartHere, IsVerbose);
         }
 
-        var lines = _early.Lines(FailureOverview.StartHere, IsVerbose, Rate(test));
+        var lines = _earlyFailure.Lines(FailureOverview.StartHere, IsVerbose, Rate(test));
         return IsTerminal ? ReminderOf(lines, $"{Rate(test)}. ") : lines;
     }
 
@@ -202,9 +205,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         [.. report.Take(LinesOfReminder), new("  ", $"{rate}Its whole report is above.")];
 
     // The reason must be on the last screen.
-    private void RepeatReason()
+    private void RemindIfScrolledOff()
     {
-        if (IsTerminal && _rowsSinceReason + RowsAtEnd > console.Profile.Height) Print(_reminder);
+        if (IsTerminal && _rowsSinceReason + RowsAtEnd > console.Profile.Height) PrintLines(_reminder);
     }
 
     private void PrintOtherBugs(FailureOverview overview, LabResult result, Func<TrialRequest, TrialResult>? replay)
@@ -212,19 +215,19 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (var (index, alike) in overview.OtherBugs().Index())
         {
             bool hasEvidence = index + 1 < FailureGroup.ExplainedMax;
-            var shown = Show(Report(TestOf(alike.First(), result)), hasEvidence ? replay : null);
-            Print(shown.Lines("Then: ", IsVerbose));
+            var shown = Explain(FailureOf(TestOf(alike.First(), result)), hasEvidence ? replay : null);
+            PrintLines(shown.Lines("Then: ", IsVerbose));
             PrintAlike(alike.Count() - 1);
-            Print("");
+            PrintText("");
         }
     }
 
     private void PrintAlike(int others)
     {
-        if (others > 0) Print($"  the same in {Quantity.Count(others, "other scenario")}");
+        if (others > 0) PrintText($"  the same in {Quantity.Count(others, "other scenario")}");
     }
 
-    private ShownFailure Show(FailureReport graded, Func<TrialRequest, TrialResult>? replay)
+    private ShownFailure Explain(FailureReport graded, Func<TrialRequest, TrialResult>? replay)
     {
         var trial = TrialRequest.ToShow(graded.Scenario, graded.Seed);
         return ShownFailure.Of(ScenarioOf(graded.Scenario), graded, replay is null ? null : () => replay(trial), _place);
@@ -234,12 +237,12 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private Scenario ScenarioOf(string name) => request.Scenarios.First(scenario => scenario.Name == name);
 
-    private FailureReport Report(TestResult test) =>
+    private FailureReport FailureOf(TestResult test) =>
         StoredFailures.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = Rate(test) };
 
-    private void Print(string line) => PrintRows(console.Fit(line).Split(Environment.NewLine));
+    private void PrintText(string line) => PrintRows(console.Fit(line).Split(Environment.NewLine));
 
-    private void Print(IEnumerable<ReportLine> lines) => PrintRows(console.Rows(lines));
+    private void PrintLines(IEnumerable<ReportLine> lines) => PrintRows(console.Rows(lines));
 
     private void PrintRows(IEnumerable<string> rows)
     {

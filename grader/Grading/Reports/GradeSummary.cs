@@ -5,7 +5,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Grading;
 
 /// <summary>The end of a grade. Scripts read the points from its last line.</summary>
-/// <param name="result">The result.</param>
 /// <param name="isMine">Whether the scenarios are the student's own, which give no points.</param>
 internal sealed class GradeSummary(LabResult result, bool isMine)
 {

@@ -6,8 +6,6 @@ using Spectre.Console;
 namespace Labs.Grader.Grading;
 
 /// <summary>The points of a grade, with a line for each part or a row for each scenario.</summary>
-/// <param name="lab">The lab.</param>
-/// <param name="result">The result.</param>
 /// <param name="isMine">Whether the scenarios are the student's own, which have neither parts nor points.</param>
 internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
 {

@@ -7,7 +7,6 @@ using Spectre.Console;
 namespace Labs.Grader.Grading;
 
 /// <summary>Prints one trial: its events in order, the submission's output, and the result.</summary>
-/// <param name="console">The console to print on.</param>
 /// <param name="events">The filter for the events.</param>
 /// <param name="place">The place where it is read.</param>
 internal sealed class ReplayReport(IAnsiConsole console, EventLines events, ReportPlace place)
@@ -31,7 +30,6 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     public required bool IsOnScreen { get; init; }
 
     /// <summary>Prints the trial.</summary>
-    /// <param name="scenario">The scenario.</param>
     /// <param name="graded">The trial as it is graded, untraced.</param>
     /// <param name="traced">The same trial, traced.</param>
     /// <param name="shown">The explanation of that run.</param>

@@ -3,7 +3,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Estimates the share of a grade's work that is done, in events.</summary>
-/// <remarks>A count of trials would mislead: one flood costs as much as a hundred other trials, and then ends its scenario.</remarks>
+/// <remarks>A count of trials would mislead: a trial that floods the network with messages costs as much as a hundred others, and then ends
+/// its scenario.</remarks>
 /// <param name="request">The submission and the options.</param>
 internal sealed class WorkEstimate(GradeRequest request)
 {
@@ -29,16 +30,20 @@ internal sealed class WorkEstimate(GradeRequest request)
         work.Add(result);
         if (_begun.Count == 0) return;
 
-        double done = _begun.Sum(one => one.Done);
-        Share = Math.Max(Share, done / (done + _begun.Sum(one => one.Left) + WorkNotBegun()));
+        double done = _begun.Sum(other => other.EventsDone);
+        double total = done + _begun.Sum(other => other.EventsLeft) + EventsNotBegun();
+        Share = Math.Max(Share, done / total);
     }
 
-    private double WorkNotBegun()
+    // Averages one guess for each neighbour. If that will end early, each waiting scenario costs as much as it does in all. Otherwise, each
+    // waiting run costs as much as its mean trial.
+    private double EventsNotBegun()
     {
         if (_begun.Count == _scenarios.Count) return 0;
-        var waiting = _scenarios.Values.Where(one => one.Trials == 0).ToList();
-        int trials = waiting.Sum(one => one.Waiting);
-        return _begun.TakeLast(Neighbours).Average(like => like.IsEnding ? waiting.Count * (like.Done + like.Left) : trials * like.Mean);
+        var waiting = _scenarios.Values.Where(other => other.Trials == 0).ToList();
+        int runs = waiting.Sum(other => other.RunsLeft);
+        return _begun.TakeLast(Neighbours)
+            .Average(like => like.WillEndEarly ? waiting.Count * (like.EventsDone + like.EventsLeft) : runs * like.EventsPerTrial);
     }
 
     private sealed class ScenarioWork(GradeRequest request, Scenario scenario)
@@ -47,35 +52,40 @@ internal sealed class WorkEstimate(GradeRequest request)
         private TrialTally _tally = TrialTally.Empty;
 
         // The trials and repetitions that have neither run nor been skipped.
-        public int Waiting { get; private set; } = request.TrialsOf(scenario) + RepeatCheck.CountOf(request.TrialsOf(scenario));
+        public int RunsLeft { get; private set; } = request.TrialsOf(scenario) + RepeatCheck.CountOf(request.TrialsOf(scenario));
 
+        // The trials that have a result.
         public long Trials => _tally.Count;
 
-        public double Done { get; private set; }
+        public double EventsDone { get; private set; }
 
-        public double Mean => Done / Trials;
+        public double EventsPerTrial => EventsDone / Trials;
 
-        public bool IsEnding { get; private set; }
+        // Whether the scenario will probably stop before its last trial, because it has failed often enough.
+        public bool WillEndEarly { get; private set; }
 
-        public double Left
+        public double EventsLeft
         {
             get
             {
-                double untilEnd = IsEnding ? (double)LostScenario.FailuresLeft(_failures) * Trials / _failures.Count : Waiting;
-                return Math.Min(Waiting, untilEnd) * Mean;
+                // For example, if 2 of 10 trials have failed, and 3 more failures end the scenario, about 15 more trials will run.
+                double runsUntilEnd = WillEndEarly
+                    ? (double)LostScenario.FailuresLeft(_failures) * Trials / _failures.Count
+                    : RunsLeft;
+                return Math.Min(RunsLeft, runsUntilEnd) * EventsPerTrial;
             }
         }
 
         public void Add(TrialResult? result)
         {
-            Waiting = Math.Max(0, Waiting - 1);
+            RunsLeft = Math.Max(0, RunsLeft - 1);
             if (result is null) return;
-            Done += EventsOfStart + result.Run.Events;
+            EventsDone += EventsOfStart + result.Run.Events;
             _tally = _tally.Add(result);
             if (result.Verdict != Verdict.Failed || !request.MayEndEarly(scenario)) return;
             if (!LostScenario.HasFailedEnough(_failures)) _failures.Add(result);
             bool hasOnlyLongFailures = _tally.Failed == Trials && LostScenario.IsLongFailure(result);
-            IsEnding = hasOnlyLongFailures || request.HasLost(scenario, _tally);
+            WillEndEarly = hasOnlyLongFailures || request.HasLost(scenario, _tally);
         }
     }
 }

@@ -4,8 +4,10 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Tries every run with up to some number of faults, fewest faults first.</summary>
 /// <remarks>
-/// <para>No state is copied. A run lists the faults that are possible after its last one, and each of these gives a longer plan, which runs
-/// from the beginning.</para>
+/// <para>A <i>start</i> is a situation that a scenario can play. A <i>point</i> is a moment of its run, such as the arrival of a message,
+/// and a <i>choice</i> is a fault at a point. No state is copied: a run lists the choices after its last fault, and each of these gives a
+/// longer plan, which runs from the beginning. For example, if a start's run lists 40 choices, the next <i>level</i> has 40 plans with one
+/// fault. The properties show the progress in the current level.</para>
 /// <para>This search gives no points, because that would be unfair: a solution that sends more messages has more places for faults, and
 /// would have to pass more runs.</para>
 /// </remarks>
@@ -43,42 +45,58 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
     public bool IsComplete => Faults > faultsMax;
 
     /// <summary>Searches.</summary>
-    /// <param name="workers">The workers.</param>
     /// <param name="progressed">Called after each run.</param>
     /// <returns>A failure with the fewest faults; null if there was none.</returns>
     public FoundFailure? Run(SearchWorkers workers, Action progressed)
     {
         if (FindStarts(workers) is { } early) return early;
-        List<Branch> level = [.. _starts.Select(start => new Branch(start, [], [null]))];
-        for (Runs = level.Count; !IsComplete && Runs <= RunsMax && !workers.HasEnded; Faults++)
+        IEnumerable<FaultPlan> level = _starts.Select(start => new FaultPlan(start, []));
+        Runs = _starts.Count;
+        while (!IsComplete && Runs <= RunsMax && !workers.HasEnded)
         {
-            _starts.ForEach(start => start.Passed.Add(0));
-            var (next, nextRuns, goesOn) = (new SortedList<int, Branch>(), 0L, Faults < faultsMax);
-            var plans = level.SelectMany(branch => branch.Plans()).Index();
-            var found = workers.Run(
-                plans, plan => TrialRequest.For(plan.Item.Start.Scenario, plan.Item.Start.With(plan.Item.Faults, goesOn)), Note);
-            if (found is var ((_, (start, faults)), failed))
-                return new FoundFailure(start.Scenario, start.With(faults, listsChoices: false), failed);
-            if (Passed < Runs) break;
-            (level, Runs, Passed) = ([.. next.Values], nextRuns, 0);
-
-            bool Note((int Index, (ExhaustiveStart Start, string[] Faults) Item) plan, TrialResult result)
-            {
-                var (from, choices) = (plan.Item.Start, result.Run.Search?.Choices ?? []);
-                if (!IsFine(from.Scenario, from.With(plan.Item.Faults, listsChoices: false), result)) return false;
-                Passed++;
-                from.Passed[^1]++;
-                progressed();
-                if (Faults == 0) from.Points = choices.Select(choice => new PlanStep(0, choice).Point).Distinct().Count();
-                if (result.Verdict == Verdict.Passed && (nextRuns += choices.Count) <= RunsMax)
-                    next.Add(plan.Index, new Branch(from, plan.Item.Faults, [.. choices.Select(Shared)]));
-                return true;
-            }
+            var next = new NextLevel();
+            if (RunLevel(workers, level, next, progressed) is { } failure) return failure;
+            bool wasInterrupted = Passed < Runs;
+            if (wasInterrupted) break;
+            (level, Runs, Passed) = (next.Plans(), next.Runs, 0);
+            Faults++;
         }
 
+        // If all scenarios need unwritten code, that is the failure to show.
         return Starts.Count == 0 && Unwritten is [var first, ..] ? _unwritten[first] : null;
     }
 
+    // Runs the plans with one number of faults, and fills the next level with their continuations.
+    private FoundFailure? RunLevel(SearchWorkers workers, IEnumerable<FaultPlan> level, NextLevel next, Action progressed)
+    {
+        _starts.ForEach(start => start.Passed.Add(0));
+        bool hasNextLevel = Faults < faultsMax;
+        var found = workers.Run(
+            level.Index(),
+            plan => TrialRequest.For(plan.Item.Start.Scenario, plan.Item.ToAttempt(listsChoices: hasNextLevel)),
+            (plan, result) => Record(plan.Index, plan.Item, result));
+        return found is var ((_, failedPlan), failed)
+            ? new FoundFailure(failedPlan.Start.Scenario, failedPlan.ToAttempt(listsChoices: false), failed)
+            : null;
+
+        // Returns whether the search goes on.
+        bool Record(int index, FaultPlan plan, TrialResult result)
+        {
+            RecordIfUnwritten(plan.Start.Scenario, plan.ToAttempt(listsChoices: false), result);
+            if (!MayGoOn(result)) return false;
+            Passed++;
+            plan.Start.Passed[^1]++;
+            progressed();
+            var choices = result.Run.Search?.Choices ?? [];
+            if (Faults == 0) plan.Start.Points = choices.Select(choice => new PlanStep(0, choice).Point).Distinct().Count();
+            if (result.Verdict != Verdict.Passed) return true;
+            next.Runs += choices.Count;
+            if (next.Runs <= RunsMax) next.Branches.Add(index, (plan, [.. choices.Select(Intern)]));
+            return true;
+        }
+    }
+
+    // The choices of a scenario's empty plan are its starts.
     private FoundFailure? FindStarts(SearchWorkers workers)
     {
         foreach (var scenario in scenarios)
@@ -88,7 +106,8 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
             var found = workers.Run([listing], request => request, (_, result) =>
             {
                 _starts.AddRange((result.Run.Search?.Choices ?? []).Select(step => new ExhaustiveStart(scenario, step, seed)));
-                return IsFine(scenario, empty, result);
+                RecordIfUnwritten(scenario, empty, result);
+                return MayGoOn(result);
             });
             if (found is var (_, failed)) return new FoundFailure(scenario, empty, failed);
         }
@@ -96,20 +115,35 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
         return null;
     }
 
-    private bool IsFine(Scenario scenario, Attempt attempt, TrialResult result)
+    private static bool MayGoOn(TrialResult result) => result.Verdict == Verdict.Passed || result.IsUnwritten();
+
+    private void RecordIfUnwritten(Scenario scenario, Attempt attempt, TrialResult result)
     {
-        if (!result.IsUnwritten()) return result.Verdict == Verdict.Passed;
-        _unwritten.TryAdd(scenario, new FoundFailure(scenario, attempt, result));
-        return true;
+        if (result.IsUnwritten()) _unwritten.TryAdd(scenario, new FoundFailure(scenario, attempt, result));
     }
 
-    // Millions of plans have the same few hundred steps.
-    private string Shared(string choice) => _choices.Add(choice) || !_choices.TryGetValue(choice, out string? known) ? choice : known;
-
-    /// <summary>The plans that continue one plan, each by another fault, or by none.</summary>
-    private sealed record Branch(ExhaustiveStart Start, string[] Faults, string?[] Choices)
+    // Millions of plans have the same few hundred steps, so they share one string for each.
+    private string Intern(string choice)
     {
-        public IEnumerable<(ExhaustiveStart Start, string[] Faults)> Plans() =>
-            Choices.Select(choice => (Start, choice is null ? Faults : [.. Faults, choice]));
+        if (_choices.TryGetValue(choice, out string? known)) return known;
+        _choices.Add(choice);
+        return choice;
+    }
+
+    private readonly record struct FaultPlan(ExhaustiveStart Start, string[] Faults)
+    {
+        public Attempt ToAttempt(bool listsChoices) => Start.With(Faults, listsChoices);
+    }
+
+    private sealed class NextLevel
+    {
+        // The plans that have passed, each with the choices that continue it. The key is the plan's index, because runs end in any order.
+        public SortedList<int, (FaultPlan Plan, string[] Choices)> Branches { get; } = [];
+
+        // It also counts the runs above RunsMax, which are not stored.
+        public long Runs { get; set; }
+
+        public IEnumerable<FaultPlan> Plans() => Branches.Values.SelectMany(
+            branch => branch.Choices.Select(choice => branch.Plan with { Faults = [.. branch.Plan.Faults, choice] }));
     }
 }

@@ -4,7 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>A situation from which an exhaustive search starts, with what has been covered of it.</summary>
-/// <param name="scenario">The scenario.</param>
 /// <param name="step">The step that plays the situation.</param>
 /// <param name="seed">The seed, which decides the solution's own random numbers, such as its timeouts.</param>
 internal sealed class ExhaustiveStart(Scenario scenario, string step, ulong seed)
@@ -20,9 +19,6 @@ internal sealed class ExhaustiveStart(Scenario scenario, string step, ulong seed
     public List<long> Passed { get; } = [];
 
     /// <summary>Returns the run with some steps.</summary>
-    /// <param name="scenario">The scenario.</param>
-    /// <param name="seed">The seed.</param>
-    /// <param name="steps">The steps.</param>
     /// <param name="listsChoices">Whether the run lists the steps that can follow.</param>
     public static Attempt Plan(Scenario scenario, ulong seed, IEnumerable<string> steps, bool listsChoices)
     {

@@ -5,7 +5,6 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Runs search scenarios in turn, with new seeds, until one fails or the time is up.</summary>
 /// <param name="scenarios">The scenarios. They share the trials as in a grade.</param>
-/// <param name="baseSeed">The base seed.</param>
 internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong baseSeed)
 {
     private readonly Dictionary<Scenario, FoundFailure> _unwritten = [];
@@ -24,7 +23,6 @@ internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong base
     public int InGrade => scenarios.Except(Unwritten).Sum(scenario => scenario.Trials);
 
     /// <summary>Searches.</summary>
-    /// <param name="workers">The workers.</param>
     /// <param name="progressed">Called after each trial.</param>
     /// <returns>The first failure; null if there was none.</returns>
     public FoundFailure? Run(SearchWorkers workers, Action progressed)

@@ -9,7 +9,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Grading;
 
 /// <summary>Prints the progress of a search, and what it has covered.</summary>
-/// <param name="console">The console to print on.</param>
 internal sealed partial class SearchReport(IAnsiConsole console)
 {
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMilliseconds(200);

@@ -3,7 +3,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Runs the trials of a search in several workers, until the first one that doesn't pass.</summary>
-/// <param name="job">The job for the workers.</param>
 /// <param name="jobs">The number of workers, which doesn't affect the failure that is found.</param>
 /// <param name="isLong">Whether the search is worth workers that start more slowly, but run faster.</param>
 /// <param name="end">Ends the search.</param>
@@ -15,7 +14,6 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
     public bool HasEnded => end.IsCancellationRequested;
 
     /// <summary>Runs the items of a sequence, which may be endless.</summary>
-    /// <param name="items">The items.</param>
     /// <param name="requestOf">Returns the trial of an item.</param>
     /// <param name="isFine">Notes a result, and returns whether the search goes on. Only one thread at a time calls it.</param>
     /// <returns>The first item of the sequence that is not fine, with its result; null if there was none.</returns>
@@ -58,7 +56,4 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
 }
 
 /// <summary>The run that has ended a search, because it didn't pass.</summary>
-/// <param name="Scenario">The scenario.</param>
-/// <param name="Attempt">The run.</param>
-/// <param name="Result">Its result.</param>
 internal sealed record FoundFailure(Scenario Scenario, Attempt Attempt, TrialResult Result);

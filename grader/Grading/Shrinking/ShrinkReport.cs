@@ -8,7 +8,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Grading;
 
 /// <summary>Prints how a failing trial is shrunk, and the events of the shortest run.</summary>
-/// <param name="console">The console to print on.</param>
 internal sealed class ShrinkReport(IAnsiConsole console)
 {
     private const int LineMax = 2000;
@@ -17,10 +16,9 @@ internal sealed class ShrinkReport(IAnsiConsole console)
     public bool ShowsEvidence { get; init; } = true;
 
     /// <summary>Runs a search, and shows its progress.</summary>
-    /// <param name="scenario">The scenario.</param>
     /// <param name="seed">The failing trial's seed.</param>
     /// <param name="run">The search, which gets the action to call for each smaller run.</param>
-    public Shrinker Watch(Scenario scenario, ulong seed, Func<Action<Finding, int>, Shrinker> run)
+    public ShrinkResult Watch(Scenario scenario, ulong seed, Func<Action<Finding, int>, ShrinkResult> run)
     {
         Print($"Shrinking {scenario.Name}, seed {Seeds.Format(seed)}.");
         return console.Spin("Starting workers", show => run((best, attempts) =>
@@ -28,8 +26,9 @@ internal sealed class ShrinkReport(IAnsiConsole console)
     }
 
     /// <summary>Prints the smallest run.</summary>
-    public void Print(Scenario scenario, Shrinker shrinker, ShrinkRun run, ShownFailure shown)
+    public void Print(Scenario scenario, ShrinkResult run, ShownFailure shown)
     {
+        var shrinker = run.Shrinker;
         var (before, after) = (shrinker.Original!, shrinker.Best);
         var smallest = shown.Run ?? after.Result;
         var doubts = shown.Guarded("comparison with the trial", () =>

@@ -5,8 +5,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Shrinks a failing trial, with several workers.</summary>
-/// <param name="job">The job for the workers.</param>
-/// <param name="scenario">The scenario.</param>
+/// <remarks>First a <see cref="Shrinker"/> searches for the smallest run that still fails. Then a few more runs confirm and explain
+/// it.</remarks>
 /// <param name="jobs">The number of attempts that run at the same time, which doesn't affect the result.</param>
 /// <param name="timeLimit">The time limit of the search, and of the runs with which its result is compared.</param>
 internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, TimeSpan timeLimit)
@@ -16,95 +16,78 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     // The rest of the time is for the runs with which the result is compared.
     private const double ShareOfSearch = 0.8;
 
-    private readonly Stopwatch _watch = new();
-    private TrialResult? _traced;
-    private PassingRun? _passing;
-
-    /// <summary>The duration of the search.</summary>
-    public TimeSpan Elapsed => _watch.Elapsed;
-
-    /// <summary>The trial before it was shrunk, traced; null unless it stalled.</summary>
-    public TrialResult? Stalled { get; private set; }
-
-    /// <summary>Whether two runs with the same seed and the same schedule have differed.</summary>
-    public bool IsNondeterministic { get; private set; }
-
-    /// <summary>The reason why the search ended early, for the user; null if it didn't.</summary>
-    public string? CutShort { get; private set; }
-
     /// <summary>Searches for the smallest run that still fails.</summary>
-    /// <param name="failing">The failing trial.</param>
     /// <param name="progressed">Called for each smaller run, with the number of attempts so far.</param>
     /// <param name="cancel">Ends the search; the smallest run so far is the result.</param>
     /// <param name="check">A further check of the failing trial's result.</param>
     /// <exception cref="InputException">The trial does not fail, or its kind of failure can't be shrunk.</exception>
     /// <exception cref="GraderException">The list of a run's faults doesn't repeat the run.</exception>
-    public Shrinker Run(Attempt failing, Action<Finding, int> progressed, CancellationToken cancel, Action<TrialResult>? check = null)
+    public ShrinkResult Run(Attempt failing, Action<Finding, int> progressed, CancellationToken cancel, Action<TrialResult>? check = null)
     {
-        _watch.Start();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var search = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var watch = Stopwatch.StartNew();
+        using var deadlines = new Deadlines(timeLimit, cancel);
         using var pool = new WorkerPool(jobs, WorkerLimits.Default);
-        bool isBegun = false;
-        Shrinker shrinker = null!;
-        shrinker = new Shrinker(Results)
-        {
-            Progressed = finding => progressed(finding, shrinker.Attempts),
-        };
+        // A trial without a schedule draws its own faults. It has failed at its limited size, so its smaller plans need no second run at
+        // full size.
+        bool isDrawn = failing.Schedule.Keys is null;
+        var shrinker = CreateShrinker(attempts => RunAttempts(pool, attempts, mayCutPlanShort: isDrawn, deadlines), progressed);
+
         var first = shrinker.Run(failing);
         check?.Invoke(first);
-        Check(first, failing.Schedule.Keys is null ? $"the trial with seed {Seeds.Format(failing.Seed)}" : "the plan");
-        CutShort = DescribeEnd(shrinker, search.IsCancellationRequested, cancel.IsCancellationRequested);
-        // This run is the purpose of the whole search, so it isn't canceled when the time is up.
-        var request = TrialRequest.For(scenario, shrinker.Best.Attempt, keepTrace: true) with { KeepFields = true };
-        // Only another process can show that the submission is not deterministic.
-        pool.Dispose();
-        _traced = pool.RunForReport(workerIndex: 0, job, request, CancellationToken.None);
-        IsNondeterministic = Divergence.IsOfSubmission(
-            shrinker.Best, _traced, attempt => pool.RunAlone(job, TrialRequest.For(scenario, attempt), cancel));
-        if (shrinker.Original!.Failure.Kind == FailureKind.Liveness)
-            Stalled = pool.RunInOrder(job, [TrialRequest.For(scenario, failing, keepTrace: true)], limit.Token).FirstOrDefault();
-        _passing = FindPassing(pool, shrinker.Best.Attempt, limit.Token);
-        _watch.Stop();
+        Check(first, isDrawn ? $"the trial with seed {Seeds.Format(failing.Seed)}" : "the plan");
+        string? cutShort = DescribeEnd(shrinker, deadlines.OfSearch.IsCancellationRequested, cancel.IsCancellationRequested);
+
+        var traced = TraceInNewProcess(pool, shrinker.Best.Attempt);
+        bool isNondeterministic = Divergence.IsOfSubmission(
+            shrinker.Best, traced, attempt => pool.RunAlone(job, TrialRequest.For(scenario, attempt), cancel));
+        bool hasStalled = shrinker.Original!.Failure.Kind == FailureKind.Liveness;
+        var stalled = hasStalled ? TraceInTime(pool, failing, deadlines.OfAll) : null;
+        var passing = FindPassing(pool, shrinker.Best.Attempt, traced, deadlines.OfAll);
+        return new ShrinkResult(shrinker, traced, passing, stalled, isNondeterministic, cutShort, watch.Elapsed);
+    }
+
+    private static Shrinker CreateShrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, Action<Finding, int> progressed)
+    {
+        // The callback needs the shrinker itself, and is only called once that exists.
+        Shrinker? shrinker = null;
+        shrinker = new Shrinker(run) { Progressed = finding => progressed(finding, shrinker!.Attempts) };
         return shrinker;
+    }
 
-        IEnumerable<TrialResult> Results(IEnumerable<Attempt> attempts)
+    private IEnumerable<TrialResult> RunAttempts(WorkerPool pool, IEnumerable<Attempt> attempts, bool mayCutPlanShort, Deadlines deadlines)
+    {
+        // In optimized code, the exceptions of different lines can have the same stack trace.
+        var requests = attempts
+            .Select(attempt => TrialRequest.For(scenario, attempt) with { MayCutPlanShort = mayCutPlanShort, NeedsExactLines = true });
+        foreach (var result in pool.RunInOrder(job, requests, deadlines.OfSearch))
         {
-            // A drawn trial has failed at its limited size, so its smaller plans need no second run at full size.
-            bool isDrawn = failing.Schedule.Keys is null;
-            // In optimized code, the exceptions of different lines can have the same stack trace.
-            var requests = attempts
-                .Select(one => TrialRequest.For(scenario, one) with { MayCutPlanShort = isDrawn, NeedsExactLines = true });
-            foreach (var result in pool.RunInOrder(job, requests, search.Token))
-            {
-                // The first attempt is the trial itself. The time limit starts after it, however long the worker takes to start.
-                if (!isBegun)
-                {
-                    search.CancelAfter(timeLimit * ShareOfSearch);
-                    limit.CancelAfter(timeLimit);
-                }
-
-                isBegun = true;
-                yield return result;
-            }
+            // The first attempt is the trial itself. The time limit starts after it, however long the worker takes to start.
+            deadlines.StartOnce();
+            yield return result;
         }
     }
 
-    /// <summary>Explains the smallest failing run.</summary>
-    public ShownFailure Show(Shrinker shrinker, ReportPlace place)
+    // Only another process can show that the submission is not deterministic. A disposed pool starts new workers.
+    private TrialResult TraceInNewProcess(WorkerPool pool, Attempt smallest)
     {
-        var origin = new RunOrigin(shrinker.Best.Attempt) { ShrunkFrom = shrinker.Original!.Result.Run.TraceHash, Passing = _passing };
-        return ShownFailure.OfReplay(scenario, FailureReport.WithoutEvents(scenario, shrinker.Best.Result), _traced!, place, origin);
+        var request = TrialRequest.For(scenario, smallest, keepTrace: true) with { KeepFields = true };
+        pool.Dispose();
+        // This run is the purpose of the whole search, so it isn't canceled when the time is up.
+        return pool.RunForReport(workerIndex: 0, job, request, CancellationToken.None);
     }
 
-    private PassingRun? FindPassing(WorkerPool pool, Attempt smallest, CancellationToken cancel)
+    // Returns null if the time is up.
+    private TrialResult? TraceInTime(WorkerPool pool, Attempt attempt, CancellationToken deadline) =>
+        pool.RunInOrder(job, [TrialRequest.For(scenario, attempt, keepTrace: true)], deadline).FirstOrDefault();
+
+    // Looks for one fault without which the smallest run passes, so that a report can compare the two runs.
+    private PassingRun? FindPassing(WorkerPool pool, Attempt smallest, TrialResult traced, CancellationToken deadline)
     {
         var schedule = smallest.Schedule;
-        foreach (var omitted in PassingRun.Candidates(_traced!.Run).Take(PassingTriesMax))
+        foreach (var omitted in PassingRun.Candidates(traced.Run).Take(PassingTriesMax))
         {
             var attempt = smallest with { Schedule = schedule with { Keys = [.. schedule.Keys!.Where(key => key != omitted.Key)] } };
-            var request = TrialRequest.For(scenario, attempt, keepTrace: true);
-            if (pool.RunInOrder(job, [request], cancel).FirstOrDefault() is not { } result) return null;
+            if (TraceInTime(pool, attempt, deadline) is not { } result) return null;
             if (result.Verdict == Verdict.Passed) return new PassingRun(omitted.Text, result);
         }
 
@@ -124,5 +107,56 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
             throw new InputException($"{name} was ended by the grader ({FailureReport.Word(first.Run.Failure!.Kind)}), so there is no list of its faults to shrink");
         if (first.Verdict == Verdict.Passed) throw new InputException($"{name} passes; choose one that a report lists as failed");
         if (first.Run.Failure is null) throw new InputException($"{name} is inconclusive: {first.Run.Inconclusive}");
+    }
+
+    // Both tokens are also canceled if the user stops the command.
+    private sealed class Deadlines(TimeSpan limit, CancellationToken cancel) : IDisposable
+    {
+        private readonly CancellationTokenSource _all = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        private readonly CancellationTokenSource _search = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        private bool _isStarted;
+
+        public CancellationToken OfAll => _all.Token;
+
+        public CancellationToken OfSearch => _search.Token;
+
+        public void StartOnce()
+        {
+            if (_isStarted) return;
+            _isStarted = true;
+            _search.CancelAfter(limit * ShareOfSearch);
+            _all.CancelAfter(limit);
+        }
+
+        public void Dispose()
+        {
+            _search.Dispose();
+            _all.Dispose();
+        }
+    }
+}
+
+/// <summary>What a <see cref="ShrinkRun"/> has found.</summary>
+/// <param name="Shrinker">The finished search, with the original run and the smallest one.</param>
+/// <param name="Traced">The smallest run, traced.</param>
+/// <param name="Passing">A run that passes with one fault fewer; null if none was found.</param>
+/// <param name="Stalled">The trial before it was shrunk, traced; null unless it stalled and the time was enough.</param>
+/// <param name="IsNondeterministic">Whether two runs with the same seed and the same schedule have differed.</param>
+/// <param name="CutShort">The reason why the search ended early, for the user; null if it didn't.</param>
+/// <param name="Elapsed">The duration of all runs.</param>
+internal sealed record ShrinkResult(
+    Shrinker Shrinker,
+    TrialResult Traced,
+    PassingRun? Passing,
+    TrialResult? Stalled,
+    bool IsNondeterministic,
+    string? CutShort,
+    TimeSpan Elapsed)
+{
+    /// <summary>Explains the smallest failing run.</summary>
+    public ShownFailure Show(Scenario scenario, ReportPlace place)
+    {
+        var origin = new RunOrigin(Shrinker.Best.Attempt) { ShrunkFrom = Shrinker.Original!.Result.Run.TraceHash, Passing = Passing };
+        return ShownFailure.OfReplay(scenario, FailureReport.WithoutEvents(scenario, Shrinker.Best.Result), Traced, place, origin);
     }
 }

@@ -7,9 +7,8 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Saves shrunk runs: the run of a search as a plan, and any other as a schedule.</summary>
 /// <param name="catalog">The course.</param>
-/// <param name="scenario">The scenario.</param>
 /// <param name="replay">The writer of commands that repeat a run.</param>
-internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayLine replay)
+internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, SuggestedCommands replay)
 {
     private const string ScheduleExtension = ".json";
 
@@ -34,8 +33,6 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
         : replay.InTerminal(catalog).For(scenario.Name, finding.Attempt.Seed, path.Shown);
 
     /// <summary>Saves a run.</summary>
-    /// <param name="finding">The run.</param>
-    /// <param name="path">The file.</param>
     /// <param name="traced">The same run, traced, because its events describe its faults; null if there is none.</param>
     public void Save(Finding finding, UserPath path, TrialResult? traced = null)
     {

@@ -5,7 +5,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>The last grade of each part of a student's own labs, as result files <c>.labs/LAB/part-A.json</c>.</summary>
-/// <param name="catalog">The repository.</param>
 internal sealed class LastGrades(LabCatalog catalog)
 {
     /// <summary>Stores each part of which all scenarios were graded. A file that can't be written is not an error.</summary>

@@ -6,8 +6,6 @@ namespace Labs.Grader.Grading;
 
 /// <summary>The findings of <c>watch</c> in each part of a lab since its last grade, as files <c>.labs/LAB/watch-A.json</c>.</summary>
 /// <remarks>A file that can't be read or written counts as missing.</remarks>
-/// <param name="catalog">The repository.</param>
-/// <param name="lab">The lab's name.</param>
 internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
 {
     private const string Schema = "labs-watch/1";

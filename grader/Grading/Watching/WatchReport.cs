@@ -9,9 +9,7 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Shows one screen each time a file is saved, with the failure, its place in the code, what to read, and the next
 /// command.</summary>
-/// <param name="console">The screen.</param>
 /// <param name="catalog">The repository in which to write the pictures.</param>
-/// <param name="lab">The lab's name.</param>
 internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, string lab)
 {
     private const int WarningsMax = 3;
@@ -97,9 +95,6 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     }
 
     /// <summary>Shows a failure.</summary>
-    /// <param name="submission">The submission.</param>
-    /// <param name="scenario">The scenario.</param>
-    /// <param name="result">The trial.</param>
     /// <param name="replay">Runs the trial again, traced.</param>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result, Func<TrialResult> replay)
     {

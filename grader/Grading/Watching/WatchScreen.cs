@@ -28,7 +28,6 @@ internal sealed partial class WatchScreen(IAnsiConsole console)
     }
 
     /// <summary>Replaces the screen. An empty row follows each block that has rows.</summary>
-    /// <param name="blocks">The blocks.</param>
     /// <param name="end">The last line; empty for none.</param>
     public void Show(string[][] blocks, string end)
     {

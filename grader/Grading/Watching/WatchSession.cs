@@ -4,44 +4,54 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Runs a submission again whenever it or the student's own tests change.</summary>
-/// <remarks>The compiler and the workers stay warm in between, and only what was saved is compiled. The student's own tests get the screen
-/// from when they are saved until they pass. At other times they run after the lab's first answer, and get one line.</remarks>
+/// <remarks>
+/// <para>Each save starts a <i>round</i>, and the next save supersedes it. The compiler and the workers stay warm in between, and only
+/// what was saved is compiled. A round is of one of two kinds.</para>
+/// <para>Usually the lab's scenarios get the screen (<see cref="ShowLab"/>), and a failure of the student's own tests gets one line. But
+/// from when the own tests are saved until they pass, it is the other way round (<see cref="ShowOwnTestsFirst"/>).</para>
+/// </remarks>
 internal sealed class WatchSession : IDisposable
 {
     private readonly Compiler _compiler;
     private readonly WorkerPool _pool;
     private readonly PassedParts _passed = new();
-    private readonly SortedSet<string> _leftOut = [];
+    private readonly SortedSet<string> _leftOutParts = [];
     private readonly BuiltSuite _suite;
     private readonly SubmissionChoice _choice;
     private readonly IReadOnlyList<Scenario> _scenarios;
     private readonly WatchReport _report;
-    private readonly ReplayLine _commands;
+    private readonly SuggestedCommands _commands;
     private readonly SavedFiles _files;
     private readonly WatchTrials _labTrials;
-    private readonly WatchTrials _myTrials;
+    private readonly WatchTrials _ownTrials;
+
+    // What is compiled; null if it must be compiled again, because it was saved or has an error.
     private LoadedSubmission? _submission;
-    private MyTestsBuild? _mine;
-    private bool _isMineFirst;
+    private MyTestsBuild? _ownTests;
+
+    private bool _areOwnTestsFirst;
 
     /// <summary>Prepares the session.</summary>
-    /// <param name="suite">The lab's suite.</param>
-    /// <param name="choice">The submission.</param>
     /// <param name="scenarios">The lab's scenarios to run, in the suite's order; none for only the student's own.</param>
     /// <param name="report">The screen to report on.</param>
     /// <param name="jobs">The number of trials that run at the same time.</param>
     public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report, int jobs)
     {
-        _commands = ReplayLine.Of(suite.Suite.Lab, choice);
+        _commands = SuggestedCommands.Of(suite.Suite.Lab, choice);
         _pool = new WorkerPool(jobs, WorkerLimits.Default);
         (_suite, _choice, _scenarios, _report) = (suite, choice, scenarios, report);
         _compiler = Compiler.For(choice);
         _files = new SavedFiles(choice, suite.Suite.Lab);
-        _labTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name) { IsLeftOut = LeaveOut };
-        // A test that needs unwritten code is only news for a student who is working on it.
-        _myTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name)
+        _labTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name)
         {
-            IsLeftOut = (scenario, result) => !_isMineFirst && FailureReport.IsLeftOut(scenario, result),
+            // A student who watches only an optional part wants to begin with it.
+            IsLeftOut = (scenario, result) => _scenarios.Any(other => other.Points > 0) && FailureReport.IsLeftOut(scenario, result),
+            LeftOut = scenario => _leftOutParts.Add(scenario.Part),
+        };
+        // A test that needs unwritten code is only news for a student who is working on it.
+        _ownTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name)
+        {
+            IsLeftOut = (scenario, result) => !_areOwnTestsFirst && FailureReport.IsLeftOut(scenario, result),
         };
     }
 
@@ -56,15 +66,9 @@ internal sealed class WatchSession : IDisposable
     {
         for (bool isFirst = true; ; isFirst = false)
         {
-            var before = _files.Versions;
-            _files.Remember();
-            bool isMineSaved = !isFirst && before.MyTests != _files.Versions.MyTests;
-            if (before.Sources != _files.Versions.Sources) _submission = null;
-            // Tests that don't compile must not hide what a change of the sources does.
-            _isMineFirst = _scenarios.Count == 0 || isMineSaved || (_isMineFirst && _mine is not null);
-            if (isMineSaved || (_submission is null && _mine is { UsesSubmission: true })) _mine = null;
+            TakeSavedFiles(isFirst);
             _report.Begin();
-            RunOnce(cancel);
+            RunRound(cancel);
             _files.Wait(cancel);
         }
     }
@@ -76,19 +80,32 @@ internal sealed class WatchSession : IDisposable
         _compiler.Dispose();
     }
 
-    private void RunOnce(CancellationToken cancel)
+    // Drops the builds that the last save has outdated, and chooses the kind of the next round.
+    private void TakeSavedFiles(bool isFirstRound)
     {
-        _leftOut.Clear();
+        var before = _files.Versions;
+        _files.Remember();
+        bool areOwnTestsSaved = !isFirstRound && before.MyTests != _files.Versions.MyTests;
+        if (before.Sources != _files.Versions.Sources) _submission = null;
+
+        // Tests that don't compile must not hide what a change of the sources does.
+        bool doOwnTestsKeepScreen = _areOwnTestsFirst && _ownTests is not null;
+        _areOwnTestsFirst = _scenarios.Count == 0 || areOwnTestsSaved || doOwnTestsKeepScreen;
+        bool needNewSubmission = _submission is null && _ownTests is { UsesSubmission: true };
+        if (areOwnTestsSaved || needNewSubmission) _ownTests = null;
+    }
+
+    private void RunRound(CancellationToken cancel)
+    {
+        _leftOutParts.Clear();
         _report.Passed = [.. _passed.Lines(sourceHash: null)];
         try
         {
             _submission ??= LoadedSubmission.ForTerminal(_suite, _choice, () => LoadedSubmission.Load(_compiler, _suite, _choice, cancel));
             _report.WarnOf(_submission);
             _report.Passed = [.. _passed.Lines(_submission.SourceHash)];
-            if (!_isMineFirst)
-                RunLab(_submission, isMineDue: true, cancel);
-            else if (RunMineFirst(_submission, cancel))
-                RunLab(_submission, isMineDue: false, cancel);
+            if (_areOwnTestsFirst) ShowOwnTestsFirst(_submission, cancel);
+            else ShowLab(_submission, alsoRunsOwnTests: true, cancel);
         }
         catch (InputException error)
         {
@@ -96,110 +113,80 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
-    // The last failure runs first. Then one trial of each scenario finds most failures within a second or two. All trials of a grade come
-    // last.
-    private void RunLab(LoadedSubmission submission, bool isMineDue, CancellationToken cancel)
+    // One trial of each scenario finds most failures within a second or two. So all trials of a grade come last.
+    private void ShowLab(LoadedSubmission submission, bool alsoRunsOwnTests, CancellationToken cancel)
     {
-        var failure = RunQuickly(submission, _report.ShowFixed, cancel);
-        if (failure is null && _files.HaveChanged) return;
-        if (failure is { } first) Show(submission, first.Scenario, first.Result, cancel);
-        else _report.ShowQuickPass();
-        // If the lab already fails, the result of the example test adds nothing, and would push the report up.
-        if (isMineDue && (failure is null || !IsMineExample())) RunMineAside(submission, isQuick: failure is not null, cancel);
-        if (failure is not null || _files.HaveChanged) return;
-
-        Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOut.Contains(scenario.Part))];
-        if (RunAndNote(submission, written, isQuick: false, cancel) is { } rare)
-            Show(submission, rare.Scenario, rare.Result, cancel);
-        else if (!_files.HaveChanged)
-            _report.ShowAllPassed(_leftOut, _labTrials.NotChecked);
-    }
-
-    private void Show(LoadedSubmission submission, Scenario scenario, TrialResult failed, CancellationToken cancel)
-    {
-        var request = TrialRequest.ToShow(scenario.Name, failed.Seed);
-        _report.ShowFailure(submission, scenario, failed, () => _pool.RunForReport(workerIndex: 0, submission.Job, request, cancel));
-    }
-
-    private (Scenario Scenario, TrialResult Result)? RunQuickly(
-        LoadedSubmission submission, Action<Scenario> isFixed, CancellationToken cancel)
-    {
-        if (_labTrials.LastAmong(_scenarios) is { } last)
+        var quick = RunLabQuickly(submission, _report.ShowFixed, cancel);
+        if (quick is Superseded) return;
+        if (quick is Failed failed)
         {
-            if (_labTrials.RunAgain(submission.Job, last, cancel) is { } again) return Note(submission, [], isQuick: true, again);
-            if (_files.HaveChanged) return null;
-            isFixed(last);
+            ShowFailure(submission, failed, cancel);
+            // The result of the example test adds nothing here, and would push the report up.
+            if (alsoRunsOwnTests && !AreOwnTestsExamples()) AddLineOnOwnTests(submission, isQuick: true, cancel);
+            return;
         }
 
-        return RunAndNote(submission, _scenarios, isQuick: true, cancel);
+        _report.ShowQuickPass();
+        if (alsoRunsOwnTests) AddLineOnOwnTests(submission, isQuick: false, cancel);
+        if (_files.HaveChanged) return;
+
+        Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOutParts.Contains(scenario.Part))];
+        var full = RunLab(submission, written, isQuick: false, cancel);
+        if (full is Failed rare) ShowFailure(submission, rare, cancel);
+        if (full is Passed) _report.ShowAllPassed(_leftOutParts, _labTrials.NotChecked);
     }
 
-    private (Scenario Scenario, TrialResult Result)? RunAndNote(
-        LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, CancellationToken cancel) =>
-        Note(submission, scenarios, isQuick, _labTrials.Run(submission.Job, scenarios, isQuick, cancel));
-
-    // The scenarios ran in order, up to the failure.
-    private (Scenario Scenario, TrialResult Result)? Note(
-        LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
+    private void ShowOwnTestsFirst(LoadedSubmission submission, CancellationToken cancel)
     {
-        if (_files.HaveChanged) return failure;
-        var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario).ToHashSet();
-        foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
-        {
-            if (!part.All(passed.Contains) || _leftOut.Contains(part.Key)) continue;
-            _passed.Add(part.Key, submission.SourceHash, isQuick);
-            if (isQuick) Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
-            else Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
-        }
-
-        if (failure is var (failed, result))
-        {
-            var outcome = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
-            Findings?.Keep(failed.Part, submission.SourceHash, outcome, failed.Name);
-            _passed.Remove(failed.Part);
-        }
-
-        _report.Passed = [.. _passed.Lines(submission.SourceHash)];
-        return failure;
+        var outcome = ShowOwnTests(submission, cancel);
+        if (outcome is Passed) _areOwnTestsFirst = false;
+        if (outcome is Superseded || _scenarios.Count == 0) return;
+        if (outcome is Passed) ShowLab(submission, alsoRunsOwnTests: false, cancel);
+        else AddLineOnLab(submission, cancel);
     }
 
-    // Returns whether they pass, and the lab's scenarios get the screen next.
-    private bool RunMineFirst(LoadedSubmission submission, CancellationToken cancel)
+    private Outcome ShowOwnTests(LoadedSubmission submission, CancellationToken cancel)
     {
         try
         {
-            var (withMine, mine) = LoadMine(submission, cancel);
-            _report.WarnOf(withMine);
-            if (RunMine(withMine, mine, isQuick: false, cancel) is not { } failure)
-            {
-                if (_files.HaveChanged) return false;
-                _report.ShowMinePassed(mine.Count, isLast: _scenarios.Count == 0);
-                _isMineFirst = false;
-                return _scenarios.Count > 0;
-            }
-
-            Show(withMine, failure.Scenario, failure.Result, cancel);
+            var (withTests, tests) = LoadOwnTests(submission, cancel);
+            _report.WarnOf(withTests);
+            var outcome = RunOwnTests(withTests, tests, isQuick: false, cancel);
+            if (outcome is Failed failed) ShowFailure(withTests, failed, cancel);
+            if (outcome is Passed) _report.ShowMinePassed(tests.Count, isLast: _scenarios.Count == 0);
+            return outcome;
         }
         catch (InputException error)
         {
             _report.ShowRefusal(error.Message, $"{_commands.Grade()} --mine");
+            return new Refused();
         }
-
-        if (_scenarios.Count == 0) return false;
-        var ofLab = RunQuickly(submission, _ => { }, cancel);
-        if (_files.HaveChanged) return false;
-        var place = submission.InTerminal(_choice.Catalog);
-        _report.AddLab(ofLab is { } found ? place.Adapt(found.Scenario, FailureReport.WithoutEvents(found.Scenario, found.Result)) : null);
-        return false;
     }
 
-    private void RunMineAside(LoadedSubmission submission, bool isQuick, CancellationToken cancel)
+    private void ShowFailure(LoadedSubmission submission, Failed failed, CancellationToken cancel)
+    {
+        var request = TrialRequest.ToShow(failed.Scenario.Name, failed.Result.Seed);
+        _report.ShowFailure(
+            submission, failed.Scenario, failed.Result, () => _pool.RunForReport(workerIndex: 0, submission.Job, request, cancel));
+    }
+
+    private void AddLineOnLab(LoadedSubmission submission, CancellationToken cancel)
+    {
+        var outcome = RunLabQuickly(submission, onFixed: _ => { }, cancel);
+        if (_files.HaveChanged) return;
+        var place = submission.InTerminal(_choice.Catalog);
+        var failed = outcome as Failed;
+        _report.AddLab(failed is null ? null : place.Adapt(failed.Scenario, FailureReport.WithoutEvents(failed.Scenario, failed.Result)));
+    }
+
+    private void AddLineOnOwnTests(LoadedSubmission submission, bool isQuick, CancellationToken cancel)
     {
         try
         {
             if (_files.HaveChanged) return;
-            var (withMine, mine) = LoadMine(submission, cancel);
-            if (RunMine(withMine, mine, isQuick, cancel) is { } failure) _report.AddMine(submission, $"'{failure.Scenario.Title}' fails");
+            var (withTests, tests) = LoadOwnTests(submission, cancel);
+            if (RunOwnTests(withTests, tests, isQuick, cancel) is Failed failed)
+                _report.AddMine(submission, $"'{failed.Scenario.Title}' fails");
         }
         catch (InputException)
         {
@@ -207,26 +194,85 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
-    private bool IsMineExample() => Skeleton.HasOnlyExamples(Path.Combine(_choice.Catalog.DefaultSubmission, _suite.Suite.Lab.Name));
-
-    private (LoadedSubmission Submission, IReadOnlyList<Scenario> Scenarios) LoadMine(LoadedSubmission submission, CancellationToken cancel)
+    // Runs the scenario that failed last, and then one trial of each.
+    private Outcome RunLabQuickly(LoadedSubmission submission, Action<Scenario> onFixed, CancellationToken cancel)
     {
-        _report.IsMineExample = IsMineExample();
-        _mine ??= MyTestsBuild.Load(_compiler, _choice.Catalog, _suite, cancel);
-        return (_mine.AddTo(submission), ChooseMine(_mine));
+        if (_labTrials.LastAmong(_scenarios) is { } last)
+        {
+            var again = OutcomeOf(_labTrials.RunAgain(submission.Job, last, cancel));
+            if (again is Failed) RecordParts(submission, [], isQuick: true, again);
+            if (again is not Passed) return again;
+            onFixed(last);
+        }
+
+        return RunLab(submission, _scenarios, isQuick: true, cancel);
     }
 
-    private (Scenario Scenario, TrialResult Result)? RunMine(
-        LoadedSubmission submission, IReadOnlyList<Scenario> mine, bool isQuick, CancellationToken cancel) =>
-        (_myTrials.LastAmong(mine) is { } last ? _myTrials.RunAgain(submission.Job, last, cancel) : null)
-        ?? _myTrials.Run(submission.Job, mine, isQuick: true, cancel)
-        ?? (isQuick ? null : _myTrials.Run(submission.Job, mine, isQuick: false, cancel));
-
-    // A student who watches only an optional part wants to begin with it.
-    private bool LeaveOut(Scenario scenario, TrialResult result)
+    private Outcome RunLab(LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, CancellationToken cancel)
     {
-        if (!_scenarios.Any(other => other.Points > 0) || !FailureReport.IsLeftOut(scenario, result)) return false;
-        _leftOut.Add(scenario.Part);
-        return true;
+        var outcome = OutcomeOf(_labTrials.Run(submission.Job, scenarios, isQuick, cancel));
+        if (outcome is not Superseded) RecordParts(submission, scenarios, isQuick, outcome);
+        return outcome;
     }
+
+    // Records for the screen and for 'status' which parts have passed or failed. The scenarios ran in order, up to the failure.
+    private void RecordParts(LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, Outcome outcome)
+    {
+        if (_files.HaveChanged) return;
+        var failure = outcome as Failed;
+        var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario).ToHashSet();
+        foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
+        {
+            if (!part.All(passed.Contains) || _leftOutParts.Contains(part.Key)) continue;
+            _passed.Add(part.Key, submission.SourceHash, isQuick);
+            if (isQuick) Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
+            else Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
+        }
+
+        if (failure is var (failed, result))
+        {
+            var found = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
+            Findings?.Keep(failed.Part, submission.SourceHash, found, failed.Name);
+            _passed.Remove(failed.Part);
+        }
+
+        _report.Passed = [.. _passed.Lines(submission.SourceHash)];
+    }
+
+    private bool AreOwnTestsExamples() =>
+        Skeleton.HasOnlyExamples(Path.Combine(_choice.Catalog.DefaultSubmission, _suite.Suite.Lab.Name));
+
+    private (LoadedSubmission Submission, IReadOnlyList<Scenario> Scenarios) LoadOwnTests(
+        LoadedSubmission submission, CancellationToken cancel)
+    {
+        _report.IsMineExample = AreOwnTestsExamples();
+        _ownTests ??= MyTestsBuild.Load(_compiler, _choice.Catalog, _suite, cancel);
+        return (_ownTests.AddTo(submission), ChooseMine(_ownTests));
+    }
+
+    private Outcome RunOwnTests(LoadedSubmission submission, IReadOnlyList<Scenario> tests, bool isQuick, CancellationToken cancel)
+    {
+        var failure = _ownTrials.LastAmong(tests) is { } last ? _ownTrials.RunAgain(submission.Job, last, cancel) : null;
+        failure ??= _ownTrials.Run(submission.Job, tests, isQuick: true, cancel);
+        if (!isQuick) failure ??= _ownTrials.Run(submission.Job, tests, isQuick: false, cancel);
+        return OutcomeOf(failure);
+    }
+
+    private Outcome OutcomeOf((Scenario Scenario, TrialResult Result)? failure)
+    {
+        if (failure is var (scenario, result)) return new Failed(scenario, result);
+        return _files.HaveChanged ? new Superseded() : new Passed();
+    }
+
+    private abstract record Outcome;
+
+    private sealed record Passed : Outcome;
+
+    private sealed record Failed(Scenario Scenario, TrialResult Result) : Outcome;
+
+    // No trial has failed, but a file was saved, so some may not have run.
+    private sealed record Superseded : Outcome;
+
+    // The student's own tests have an error.
+    private sealed record Refused : Outcome;
 }

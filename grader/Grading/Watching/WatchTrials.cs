@@ -4,9 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Runs the trials of some scenarios until one fails or a file is saved, and remembers the failure for the next time.</summary>
-/// <param name="pool">The workers.</param>
-/// <param name="files">The watched files.</param>
-/// <param name="lab">The lab's name.</param>
 internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
 {
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(100);
@@ -19,6 +16,9 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
 
     /// <summary>Whether to ignore a trial that didn't pass, because its scenario is left out.</summary>
     public required Func<Scenario, TrialResult, bool> IsLeftOut { get; init; }
+
+    /// <summary>Called for each trial that is ignored for that reason.</summary>
+    public Action<Scenario>? LeftOut { get; init; }
 
     /// <summary>Returns the scenario that failed last, if it is one of these.</summary>
     public Scenario? LastAmong(IEnumerable<Scenario> scenarios) => scenarios.FirstOrDefault(scenario => scenario.Name == _last?.Scenario);
@@ -47,10 +47,15 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
         foreach (var ((scenario, _), result) in trials.Zip(results))
         {
             _unchecked.Add(scenario, result);
-            if (!_unchecked.MayGoOn(scenario, result) && !IsLeftOut(scenario, result))
+            if (!_unchecked.MayGoOn(scenario, result))
             {
-                _last = (scenario.Name, result.Seed);
-                return (scenario, result);
+                if (!IsLeftOut(scenario, result))
+                {
+                    _last = (scenario.Name, result.Seed);
+                    return (scenario, result);
+                }
+
+                LeftOut?.Invoke(scenario);
             }
 
             if (sinceCheck.Elapsed < CheckPeriod) continue;

@@ -31,7 +31,6 @@ internal sealed class ScenarioProgress
 
     /// <summary>Records a trial's final result.</summary>
     /// <param name="number">The trial's number within this scenario.</param>
-    /// <param name="result">The result.</param>
     public void Add(int number, TrialResult result)
     {
         if (IsCostly(result)) _costlyNumbers.Add(number);

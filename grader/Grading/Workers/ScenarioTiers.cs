@@ -24,7 +24,6 @@ internal sealed class ScenarioTiers(TrialTable table)
     }
 
     /// <summary>Whether a scenario is in an open tier.</summary>
-    /// <param name="scenario">The scenario's name.</param>
     /// <param name="awaitsRetry">Whether one of its trials has exceeded a limit of time or memory, and has yet to be run again.</param>
     public bool MayRun(string scenario, bool awaitsRetry) => TierOf(scenario, awaitsRetry) <= _lastOpenTier;
 

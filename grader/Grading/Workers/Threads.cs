@@ -36,7 +36,6 @@ internal static class Threads
 
     /// <summary>Runs the same function on several threads, and waits for all of them.</summary>
     /// <remarks>The first error cancels the others and is thrown.</remarks>
-    /// <param name="count">The number of threads.</param>
     /// <param name="work">The function, which gets the thread's number, from 0.</param>
     /// <param name="cancel">Cancels all threads.</param>
     /// <exception cref="OperationCanceledException">The work was canceled.</exception>

@@ -9,10 +9,9 @@ namespace Labs.Grader.Grading;
 /// <remarks>A normal trial costs its processor time, which doesn't depend on the machine's load. A trial that hangs costs its whole time
 /// limit, and one whose process dies the wall-clock time until then. Large trials have a further third of the time. So a
 /// solution that is slow only with large data doesn't use up the time of the other trials.</remarks>
-/// <param name="total">The total time.</param>
 internal sealed class TimeBudget(TimeSpan total)
 {
-    /// <summary>No limit, for single trials that the user started.</summary>
+    /// <summary>No limit, for single trials that the user started. A grade replaces it with the budget of <see cref="For"/>.</summary>
     public static readonly TimeSpan Unlimited = TimeSpan.MaxValue;
 
     /// <summary>The number of trials that may hang, which is enough to show the problem.</summary>
@@ -43,8 +42,6 @@ internal sealed class TimeBudget(TimeSpan total)
     }
 
     /// <summary>Calculates the budget of a submission.</summary>
-    /// <param name="lab">The lab.</param>
-    /// <param name="trials">The number of trials.</param>
     /// <param name="limit">The time limit of one trial.</param>
     public static TimeSpan For(Lab lab, int trials, TimeSpan limit)
     {

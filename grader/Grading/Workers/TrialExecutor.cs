@@ -91,7 +91,6 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
 }
 
 /// <summary>A worker's answer to a trial request, in which exactly one value is set.</summary>
-/// <param name="Result">The trial's result.</param>
 /// <param name="Rejected">The reason why the submission can't run at all.</param>
 /// <param name="Broken">The error in the framework or the suite.</param>
 internal sealed record TrialReport(TrialResult? Result = null, string? Rejected = null, string? Broken = null)

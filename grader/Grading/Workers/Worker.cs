@@ -46,7 +46,6 @@ internal static class Worker
 internal sealed partial class WorkerJson : JsonSerializerContext;
 
 /// <summary>The suite and the submission that a worker runs.</summary>
-/// <param name="Suite">The suite.</param>
 /// <param name="Images">The compiled submission: the lab's assembly, then those of the labs that it builds on.</param>
 internal sealed record WorkerJob(SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images)
 {

@@ -43,7 +43,6 @@ internal sealed class WorkerPool : IDisposable
 
     /// <summary>Runs all trials of a queue in parallel, with their retries.</summary>
     /// <param name="queue">The trials. Its table keeps their results, even if the run is canceled.</param>
-    /// <param name="cancel">Cancels the run.</param>
     /// <param name="afterTrial">Called after each first run of a trial, with the index of its worker. It runs on that worker's thread, so
     /// it may use that index for another run. Several calls may overlap.</param>
     public void Run(TrialQueue queue, CancellationToken cancel, Action<int, CancellationToken>? afterTrial = null) =>
@@ -95,6 +94,6 @@ internal sealed class WorkerPool : IDisposable
     /// <summary>Gives the next trials the whole time budget again. Call it only while no trial runs.</summary>
     public void RenewBudget() => _supervisor.RenewBudget();
 
-    /// <summary>Releases the workers' processes.</summary>
+    /// <summary>Releases the workers' processes. The pool still works afterwards, with other processes; then dispose of it again.</summary>
     public void Dispose() => _supervisor.ReleaseWorkers();
 }

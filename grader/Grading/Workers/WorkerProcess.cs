@@ -7,7 +7,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>A worker process that runs one trial at a time.</summary>
-/// <remarks>It only gets trial requests and returns reports, so it can't change the score.</remarks>
+/// <remarks>It only gets trial requests and returns reports, so it can't change the score. Normally the process lives as long as this
+/// object. Only a program that runs many commands, such as the grader's tests, passes it on through <see cref="KeptProcesses"/>.</remarks>
 internal sealed class WorkerProcess : IDisposable
 {
     /// <summary>The hidden command that starts a worker.</summary>
@@ -34,12 +35,16 @@ internal sealed class WorkerProcess : IDisposable
 
     private readonly ChildProcess<TrialReport> _process;
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _former;
-    private readonly object _key;
+    private readonly object _reuseKey;
     private readonly long _memory;
     private readonly StartupCost _startup = new();
-    private WorkerJob? _unsent;
-    private IReadOnlyList<SubmissionAssembly>? _loaded;
-    private MyTests? _myTests;
+
+    // The job that a new process needs before its first trial; null once it has one.
+    private WorkerJob? _unsentJob;
+
+    // What the process is known to have loaded. A request includes only what differs from that.
+    private IReadOnlyList<SubmissionAssembly>? _loadedImages;
+    private MyTests? _loadedTests;
     private int _submissions;
 
     /// <summary>Starts a worker.</summary>
@@ -51,8 +56,8 @@ internal sealed class WorkerProcess : IDisposable
     public WorkerProcess(WorkerJob job, long memory, ConcurrentBag<ChildProcess<TrialReport>> former, bool hasManyTrials = false)
     {
         (_memory, _former) = (memory, former);
-        _key = (job.Suite.Assembly, File.ReadAllText(job.Suite.Lab), job.RequiredSandbox, memory, hasManyTrials);
-        if (KeptProcesses.Take(_key, former) is { } kept)
+        _reuseKey = (job.Suite.Assembly, File.ReadAllText(job.Suite.Lab), job.RequiredSandbox, memory, hasManyTrials);
+        if (KeptProcesses.Take(_reuseKey, former) is { } kept)
         {
             _process = kept;
             return;
@@ -60,7 +65,7 @@ internal sealed class WorkerProcess : IDisposable
 
         var kind = hasManyTrials ? Long : Short;
         _process = new ChildProcess<TrialReport>(kind with { Access = SandboxAccess.Reading(job.Suite.All()) }, memory);
-        (_unsent, _loaded, _myTests) = (job, job.Images, job.MyTests);
+        (_unsentJob, _loadedImages, _loadedTests) = (job, job.Images, job.MyTests);
     }
 
     /// <summary>Whether the worker must be replaced before the next trial.</summary>
@@ -72,7 +77,6 @@ internal sealed class WorkerProcess : IDisposable
 
     /// <summary>Runs a trial.</summary>
     /// <param name="job">The submission, which the worker loads first if it is a new one.</param>
-    /// <param name="request">The trial.</param>
     /// <param name="limit">The limit of its processor time, and of the time that it may wait without using any.</param>
     /// <param name="cancel">Cancels the wait; the worker can't be used afterwards.</param>
     /// <returns>The worker's report; if the trial was killed at a limit, a report with that failure.</returns>
@@ -81,25 +85,25 @@ internal sealed class WorkerProcess : IDisposable
     {
         // Unless the worker answers, it can't be used again.
         MustBeReplaced = true;
-        if (_unsent is { } first)
+        if (_unsentJob is { } first)
         {
             _process.AwaitStart(cancel);
             _process.Send(first);
-            _unsent = null;
+            _unsentJob = null;
         }
 
         var before = _process.ProcessorTime;
         var watch = Stopwatch.StartNew();
         request = request with
         {
-            Images = _loaded == job.Images ? null : job.Images,
+            Images = _loadedImages == job.Images ? null : job.Images,
             Models = job.Models,
-            MyTests = ReferenceEquals(_myTests, job.MyTests) ? null : job.MyTests,
+            MyTests = ReferenceEquals(_loadedTests, job.MyTests) ? null : job.MyTests,
         };
         _process.Send(request);
-        (_loaded, _myTests) = (job.Images, job.MyTests ?? _myTests);
+        (_loadedImages, _loadedTests) = (job.Images, job.MyTests ?? _loadedTests);
         if (request.Images is not null || request.MyTests is not null) _submissions++;
-        string? hung = Await(out var report, before, limit, cancel);
+        var (report, hangReason) = AwaitReport(before, limit, cancel);
         if (report is not null)
         {
             MustBeReplaced = report.HasLeftovers || _submissions >= SubmissionsMax;
@@ -107,8 +111,8 @@ internal sealed class WorkerProcess : IDisposable
             return report;
         }
 
-        Cost = hung is null ? watch.Elapsed : limit;
-        var failure = hung is null ? Died() : new Failure(FailureKind.Hang, hung, TimeSpan.Zero);
+        Cost = hangReason is null ? watch.Elapsed : limit;
+        var failure = hangReason is null ? Died() : new Failure(FailureKind.Hang, hangReason, TimeSpan.Zero);
         return new TrialReport(TrialResult.WithoutRun(request.Seed, failure));
     }
 
@@ -122,34 +126,44 @@ internal sealed class WorkerProcess : IDisposable
         }
 
         _former.Add(_process);
-        KeptProcesses.Release(_process, _key);
+        KeptProcesses.Release(_process, _reuseKey);
     }
 
     // Waits for the report. A busy machine must not end a trial, so only processor time and idle time count.
-    private string? Await(out TrialReport? report, TimeSpan before, TimeSpan limit, CancellationToken cancel)
+    // Returns the report, or why the trial hangs, or neither if the process has died.
+    private (TrialReport? Report, string? HangReason) AwaitReport(TimeSpan before, TimeSpan limit, CancellationToken cancel)
     {
-        var (seen, idle) = (before, Stopwatch.StartNew());
+        TrialReport? report;
+        var (usedAtLastWork, idle) = (before, Stopwatch.StartNew());
         var left = limit;
-        while (!_process.TryTake(out report, left < PollPeriod ? PollPeriod : left < limit / 4 ? left : limit / 4, cancel))
+        while (!_process.TryTake(out report, TimeUntilNextCheck(left, limit), cancel))
         {
-            if (_process.HasClosed)
-                return null;
+            if (_process.HasClosed) return (null, null);
             var used = _process.ProcessorTime;
             left = limit - (used - before);
             if (left <= TimeSpan.Zero)
-                return $"the trial used {limit.TotalSeconds:0.###} s of processor time and did not end";
-            if (used - seen > idle.Elapsed * IdleShare || _process.IsReady)
+                return (null, $"the trial used {limit.TotalSeconds:0.###} s of processor time and did not end");
+            // A process that is ready to run only waits for a processor.
+            bool isWorking = used - usedAtLastWork > idle.Elapsed * IdleShare || _process.IsReady;
+            if (isWorking)
             {
-                seen = used;
+                usedAtLastWork = used;
                 idle.Restart();
             }
             else if (idle.Elapsed >= limit)
             {
-                return $"the trial did nothing for {limit.TotalSeconds:0.###} s and did not end: it waits for something outside of the simulation";
+                return (null, $"the trial did nothing for {limit.TotalSeconds:0.###} s and did not end: it waits for something outside of the simulation");
             }
         }
 
-        return null;
+        return (report, null);
+    }
+
+    // Checks when the processor time could be used up, but at least four times within the limit, to notice an idle process.
+    private static TimeSpan TimeUntilNextCheck(TimeSpan left, TimeSpan limit)
+    {
+        if (left < PollPeriod) return PollPeriod;
+        return left < limit / 4 ? left : limit / 4;
     }
 
     private Failure Died()

@@ -5,7 +5,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The owner of the child processes that run trials, which are called <i>workers</i>.</summary>
+/// <summary>The owner of the workers of a <see cref="WorkerPool"/>.</summary>
 /// <remarks>
 /// <para>A worker starts with its first trial, and is reused for later ones. If it dies, is killed at a limit of time or memory, or has a
 /// thread left over from its trial, the next trial gets a new process. The callers decide which trials run, and which are retried.</para>
@@ -50,11 +50,8 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     public SandboxFeatures Sandbox => _commonSandbox == NoWorkerHasAnswered ? ProcessSandbox.Probe() : (SandboxFeatures)_commonSandbox;
 
     /// <summary>Runs a trial in one of the reused workers, within the usual limits.</summary>
-    /// <param name="workerIndex">The worker's index.</param>
     /// <param name="job">The compiled submission and its tests. A worker loads the submission if it differs from its last one. The lab's
     /// suite must be that of the worker's first job.</param>
-    /// <param name="request">The trial.</param>
-    /// <param name="cancel">Cancels the run.</param>
     /// <returns>The result, which is a failure if the worker was killed at a limit, or if the budget is spent.</returns>
     public TrialResult RunIn(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
         RestartAfterCrashes(request, () => RunOnceIn(workerIndex, job, request, cancel));

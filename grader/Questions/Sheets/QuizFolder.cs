@@ -100,7 +100,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         OutputFile.WriteAll(sources, files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
         var plan = folder.Combine($"{number}{PlanFile.Extension}");
         Write(plan, new PlanFile(lab.Name, question.Run.Scenario.Name, question.Run.Attempt).Write($"The run of question {number}."));
-        return new ReplayLine(lab.Name, sources.Shown, code.WithReference).On(lab, code.Job.Models).Plan(plan.Shown);
+        return new SuggestedCommands(lab.Name, sources.Shown, code.WithReference).WithModels(lab, code.Job.Models).Plan(plan.Shown);
     }
 
     // A sheet's model has nothing of the key, so that no change of the template can print it.

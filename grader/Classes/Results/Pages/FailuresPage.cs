@@ -14,7 +14,7 @@ internal static class FailuresPage
     /// <param name="report">The student's report, whose points the page repeats.</param>
     /// <param name="pictures">The pictures of failed runs, as file names by scenario.</param>
     /// <param name="replay">The writer of the replay commands; null if the sources are gone.</param>
-    public static string Write(StudentReport report, IReadOnlyDictionary<string, string> pictures, ReplayLine? replay)
+    public static string Write(StudentReport report, IReadOnlyDictionary<string, string> pictures, SuggestedCommands? replay)
     {
         var result = report.Result;
         var first = result.Tests.Index().SelectMany(test => test.Item.Failures, (test, failure) => (test.Index, failure.Reason))

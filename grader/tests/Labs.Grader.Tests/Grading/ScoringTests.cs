@@ -80,7 +80,7 @@ public sealed class ScoringTests
     private static TestResult Combine(string trials) => Combine([.. trials.Select(Trial)]);
 
     private static TestResult Combine(TrialResult[] trials) =>
-        Scoring.Combine(Staged, [.. trials.Index()], new ReplayLine("toy", null, []));
+        Scoring.Combine(Staged, [.. trials.Index()], new SuggestedCommands("toy", null, []));
 
     private static TrialResult Trial(char letter)
     {
