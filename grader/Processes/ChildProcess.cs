@@ -115,7 +115,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     /// <summary>Applies a method of <see cref="ProcessSignal"/> to the process.</summary>
     public void Signal(Action<Process> signal) => signal(_process);
 
-    /// <summary>Kills the process with all its children.</summary>
+    /// <summary>Kills the process with the group that it leads, and waits for its end.</summary>
     /// <returns>The process's exit status.</returns>
     public int Kill()
     {

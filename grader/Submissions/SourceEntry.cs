@@ -1,6 +1,6 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>A C# file or an archive in a submission, before it is read.</summary>
+/// <summary>A file in a folder or an archive, before it is read.</summary>
 /// <param name="Path">The path in the folder or archive, with slashes.</param>
 /// <param name="Length">The size in bytes, as the file system or the archive states it.</param>
 /// <param name="IsLink">Whether it is a symbolic link, which is never followed.</param>

@@ -117,7 +117,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         NoteUnread(archivePath, files.Links.Select(link => $"{link} is a symbolic link, which is not followed; submit its target"));
 
         // Loose files could be anything, so archives beside them are searched, too.
-        if (places.Any(place => place.Form != SourceForm.Files)) return found;
+        bool hasLabOrSourceFolder = places.Any(place => place.Form != SourceForm.Files);
+        if (hasLabOrSourceFolder) return found;
         if (nestingLeft > 0) found.AddRange(files.Archives.SelectMany(inner => SearchArchive(files, inner, archivePath, nestingLeft - 1)));
         else NoteUnread(archivePath, files.Archives.Select(inner => $"{inner.Path} is nested in too many archives; submit it directly"));
         return found;
@@ -159,26 +160,26 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         return SourceLayout.LabFolders.Contains(name) && _labs.Contains(parent) ? [parent, name] : [];
     }
 
-    // The path of a place in the submitted folder or archive.
+    // The path of a place in the submitted folder or archive: 'labs/raft' in a whole repository, and empty if 'labs/raft' was submitted.
     private string ShownPath(SourcePlace place, string[] prefix)
     {
-        string[] form = place.Form switch
+        string[] folderOfForm = place.Form switch
         {
             SourceForm.LabFolder => [lab.Name],
             SourceForm.SourceFolder => ["src"],
             _ => [],
         };
-        return string.Join('/', place.Folder.Concat(form).Skip(prefix.Length));
+        return string.Join('/', place.Folder.Concat(folderOfForm).Skip(prefix.Length));
     }
 
-    // Compiler errors contain paths in the lab's layout. If the folder has this layout, they become clickable paths.
+    // Returns the folder on the disk that has 'raft/src', from which the paths in compiler errors can be opened; null if there is none.
     private string? RootOnDisk(string folder, SourcePlace place, string[] prefix)
     {
         string root = PathFromPrefixStart(folder, prefix, place.Folder);
         return place.Form == SourceForm.LabFolder && Directory.Exists(Path.Combine(root, lab.Name)) ? root : null;
     }
 
-    // For the folder 'labs/raft/src' and its prefix, the names are relative to 'labs'.
+    // Goes up one folder for each name of the prefix, and then down the names. From 'labs/kv-raft/src', ["raft"] leads to 'labs/raft'.
     private static string PathFromPrefixStart(string folder, string[] prefix, IEnumerable<string> names) =>
         Path.GetFullPath(Path.Combine([folder, .. prefix.Select(_ => ".."), .. names]));
 

@@ -21,13 +21,14 @@ internal sealed class EventLines(string? servers, int? last)
     /// <exception cref="InputException">A server does not exist.</exception>
     public IEnumerable<string> Of(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis = null)
     {
+        // This leaves out the pseudo nodes.
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
         var chosen = ChosenNodes([.. nodes]);
         var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
             .Where(happened => chosen?.Contains(happened.Node) != false || happened.Is(EventRoles.Fault))
             .Where(happened => happened.Event != EventKind.Deviates || IsOperation(happened))
             .Select(happened => happened.Event == EventKind.Deviates ? AsStep(happened) : happened);
-        return Fold(shown, Foldable(trace, diagnosis)).TakeLast(last ?? int.MaxValue);
+        return Fold(shown, FoldableIds(trace, diagnosis)).TakeLast(last ?? int.MaxValue);
     }
 
     // Other deviations, such as lost and late messages, have separate events.
@@ -37,11 +38,13 @@ internal sealed class EventLines(string? servers, int? last)
     private static TraceEvent AsStep(TraceEvent operation) =>
         new(operation.At, operation.Node, "step", operation.Text) { Id = operation.Id };
 
-    // A call can look like the previous one, and still change the student's fields. If the timeline tells of it, all its events stay.
-    private static HashSet<int> Foldable(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis)
+    // Returns the ids of the events that may be combined: those of repeated calls, unless the diagnosis has evidence in that call. A call
+    // can look like the previous one, and still change the student's fields.
+    private static HashSet<int> FoldableIds(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis)
     {
-        var told = (diagnosis?.Evidence ?? []).Select(evidence => diagnosis!.Scene.Index.CallOf(evidence.Event)).OfType<TracedCall>();
-        return [.. RepeatedCalls.In(trace).Except(told.SelectMany(call => call.Events, (_, happened) => happened.Id))];
+        var callsWithEvidence =
+            (diagnosis?.Evidence ?? []).Select(evidence => diagnosis!.Scene.Index.CallOf(evidence.Event)).OfType<TracedCall>();
+        return [.. RepeatedCalls.In(trace).Except(callsWithEvidence.SelectMany(call => call.Events, (_, happened) => happened.Id))];
     }
 
     // The calls between the layers of one node, and the results that a client's operation repeats, are printed only for chosen servers.
@@ -83,30 +86,31 @@ internal sealed class EventLines(string? servers, int? last)
     private static bool IsServerWithNumber(string node, string number) =>
         node.EndsWith($"/{number}", StringComparison.Ordinal) && !node.StartsWith("client", StringComparison.Ordinal);
 
-    private static IEnumerable<string> Fold(IEnumerable<TraceEvent> events, HashSet<int> repeated)
+    // Writes one line for each unbroken sequence of foldable events, and one for each other event.
+    private static IEnumerable<string> Fold(IEnumerable<TraceEvent> events, HashSet<int> foldableIds)
     {
-        List<TraceEvent> alike = [];
+        List<TraceEvent> sequence = [];
         foreach (var happened in events)
         {
-            if (repeated.Contains(happened.Id))
+            if (foldableIds.Contains(happened.Id))
             {
-                alike.Add(happened);
+                sequence.Add(happened);
                 continue;
             }
 
-            if (alike.Count > 0) yield return Folded(alike);
-            alike.Clear();
+            if (sequence.Count > 0) yield return Folded(sequence);
+            sequence.Clear();
             yield return TraceText.Line(happened);
         }
 
-        if (alike.Count > 0) yield return Folded(alike);
+        if (sequence.Count > 0) yield return Folded(sequence);
     }
 
-    private static string Folded(List<TraceEvent> alike)
+    private static string Folded(List<TraceEvent> sequence)
     {
-        if (alike is [var only]) return TraceText.Line(only);
-        string types = string.Join(", ", alike.Select(happened => happened.Type).Distinct());
-        string nodes = string.Join(", ", alike.Select(happened => happened.Node).Distinct().Order(StringComparer.Ordinal));
-        return TraceText.Line(new TraceEvent(alike[0].At, "", "repeats", $"{alike.Count:N0} events as before: {types}; {nodes}"));
+        if (sequence is [var only]) return TraceText.Line(only);
+        string types = string.Join(", ", sequence.Select(happened => happened.Type).Distinct());
+        string nodes = string.Join(", ", sequence.Select(happened => happened.Node).Distinct().Order(StringComparer.Ordinal));
+        return TraceText.Line(new TraceEvent(sequence[0].At, "", "repeats", $"{sequence.Count:N0} events as before: {types}; {nodes}"));
     }
 }

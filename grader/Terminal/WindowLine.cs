@@ -38,6 +38,7 @@ internal static partial class WindowLine
         var text = new StringBuilder();
         // The columns that are used in the current line of the screen.
         int column = 0;
+        // Each word comes with the spaces before it.
         foreach (string argument in ShellWord.WordsOf(row))
         {
             string word = argument;
@@ -58,7 +59,7 @@ internal static partial class WindowLine
         return text.ToString();
     }
 
-    // A row with colours is already fitted. A line of code and the marks below it must break at the same column.
+    // A row with colours is already fitted. A line of code, as in "    12 | int x;", and the marks below it must break at the same column.
     [GeneratedRegex(@"\e|\A[ \d]{6} \| ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex MustNotWrap();
 

@@ -60,13 +60,14 @@ internal sealed class UpdatePlanner
 
     private UpdatePlan Plan(NewHandout handout)
     {
-        List<FileChange> gone =
+        List<FileChange> ofGoneFiles =
             [.. _handedOut.Where(file => !_new.ContainsKey(file.Key)).Select(file => ForGone(file.Key)).OfType<FileChange>()];
-        var removed = gone.Where(change => change.Outcome == Outcome.Removed).Select(change => change.Path)
+        var removedPaths = ofGoneFiles.Where(change => change.Outcome == Outcome.Removed).Select(change => change.Path)
             .ToHashSet(StringComparer.Ordinal);
-        List<FileChange> changes = [.. _to.Files.Select(file => ForNew(file, removed)).OfType<FileChange>()];
+        List<FileChange> changes = [.. _to.Files.Select(file => ForNew(file, removedPaths)).OfType<FileChange>()];
+        // A KeptOldName already tells of the old name, so that file gets no change of its own.
         var renamed = changes.Where(change => change.Outcome == Outcome.KeptOldName).Select(change => change.Old).ToHashSet();
-        changes.AddRange(gone.Where(change => !renamed.Contains(change.Old)));
+        changes.AddRange(ofGoneFiles.Where(change => !renamed.Contains(change.Old)));
         return new UpdatePlan(
             _from,
             handout,
@@ -98,10 +99,10 @@ internal sealed class UpdatePlanner
     }
 
     // Decides on a file of the new handout. The first row that applies counts.
-    private FileChange? ForNew(ManifestEntry file, HashSet<string> removed)
+    private FileChange? ForNew(ManifestEntry file, HashSet<string> removedPaths)
     {
         var found = _tree.Find(file.Path);
-        var local = found is not null && IsClearedByRemovals(found, removed) ? null : found;
+        var local = found is not null && IsClearedByRemovals(found, removedPaths) ? null : found;
         return StateOf(local, file) switch
         {
             LocalState.Missing when file.Owner == Owner.Student => ForMissingSkeleton(file),
@@ -140,6 +141,7 @@ internal sealed class UpdatePlanner
         string path = _handedOut[file.Path].Any(earlier => earlier.Path == local.Path) ? file.Path : local.Path;
         bool hasNewContent = local.Hash == file.Hash;
         if (hasNewContent && path == local.Path) return null;
+        // In a begun lab, the student's other files may depend on the old skeleton.
         bool keepsCopy = !hasNewContent && OwnerOf(file.Path) == Owner.Student && IsInBegunLab(path);
         return Change(Outcome.Replaced, file, local) with { Path = path, KeepsCopy = keepsCopy };
     }
@@ -178,19 +180,22 @@ internal sealed class UpdatePlanner
     private bool IsDeletedByStudent(ManifestEntry file) =>
         file.Owner == Owner.Student
         && HandoutPath.LabOf(file.Path) is { } lab && IsPresent(lab)
-        && _from.Pending.Where(other => other.Id != _to.Id)
-            .All(other => other.Files.Any(entry => HandoutPath.Comparer.Equals(entry.Path, file.Path)));
+        && IsInAllOtherPendingHandouts(file);
+
+    private bool IsInAllOtherPendingHandouts(ManifestEntry file) => _from.Pending.Where(other => other.Id != _to.Id)
+        .All(other => other.Files.Any(entry => HandoutPath.Comparer.Equals(entry.Path, file.Path)));
 
     // If a file has become a folder, or a folder a file, the update itself removes what is in the way.
-    private bool IsClearedByRemovals(LocalFile local, HashSet<string> removed)
+    private bool IsClearedByRemovals(LocalFile local, HashSet<string> removedPaths)
     {
         if (local.IsFile || local.IsLink) return false;
-        if (removed.Contains(local.Path)) return true;
-        return Directory.Exists(Path.Combine(_from.Root, local.Path)) && _tree.FilesIn(local.Path, _ => false).All(removed.Contains);
+        if (removedPaths.Contains(local.Path)) return true;
+        return Directory.Exists(Path.Combine(_from.Root, local.Path)) && _tree.FilesIn(local.Path, _ => false).All(removedPaths.Contains);
     }
 
     private bool IsAsHandedOut(LocalFile local) => _handedOut[local.Path].Any(file => file.Hash == local.Hash);
 
+    // A file is the student's if any of the handouts says so.
     private Owner OwnerOf(string path) =>
         _handedOut[path].Append(_new.GetValueOrDefault(path)).Any(file => file?.Owner == Owner.Student) ? Owner.Student : Owner.Course;
 

@@ -26,6 +26,7 @@ internal static class MyTestsCheck
     /// <exception cref="InputException">The scenarios don't compile.</exception>
     public static CheckedSubmission Run(CompileJob job)
     {
+        // The labs are the tests, and then the submission if there is one. The libraries are the suite, and then the contracts.
         var (tests, submittedLabs) = (job.Labs[0], job.Labs.Skip(1));
         var suiteAndContracts = job.Libraries;
         var contracts = suiteAndContracts.Skip(1);
@@ -44,7 +45,7 @@ internal static class MyTestsCheck
         var woven = Subject.Weave([compiled.Image, .. submission], framework, suiteAndContracts);
         // The unoptimized copies have exact stack traces.
         var images = Subject.AddUnoptimized(woven, framework, suiteAndContracts);
-        return new CheckedSubmission(tests.Files.Count, "", images, banned)
+        return new CheckedSubmission(tests.Files.Count, SourceHash: "", images, banned)
         {
             Warnings = compiled.Warnings,
             HasUnitTests = code.HasPlainTests,
@@ -53,9 +54,9 @@ internal static class MyTestsCheck
 
     private static CompiledSubmission CompileScenarios(MyTestsCode code, string? encodingNote)
     {
-        var simulated = new MyTestsCode(PlainTests.RemoveFrom(code), CancellationToken.None);
+        var withoutPlainTests = new MyTestsCode(PlainTests.RemoveFrom(code), CancellationToken.None);
         // If both the student and the lab have a type of some name, this decides which one is meant.
-        var names = new MyTestsNames(simulated, CancellationToken.None);
+        var names = new MyTestsNames(withoutPlainTests, CancellationToken.None);
         var compiled = SubmissionCompiler.TryEmit((CSharpCompilation)names.Resolved(), encodingNote, out var errors);
         if (compiled is not null) return compiled;
         var conflicts = ProblemText.Lines(names.Conflicts().Select(SourceRules.ProblemOf), ProblemText.Error);

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Adds to a compile error what to do about it.</summary>
-/// <param name="isScenario">Whether they are a student's own tests.</param>
+/// <param name="isScenario">Whether the sources are a student's own tests.</param>
 internal sealed class CompileHints(Compilation compilation, bool isScenario)
 {
     /// <summary>Whether an error is about statements outside any class, as in a <c>Program.cs</c>.</summary>

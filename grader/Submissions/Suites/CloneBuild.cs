@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The build of a suite in a clone of Labs, where the framework can change, and any build of the solution writes it.</summary>
-/// <param name="lab">The lab's name.</param>
 /// <param name="clone">The clone that contains the course.</param>
 internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
 {

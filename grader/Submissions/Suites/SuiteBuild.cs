@@ -46,9 +46,10 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
 
     private string SuiteConfiguration => UsesPackages ? "Release" : Configuration;
 
-    private string Output => Path.Combine(TestsFolder, "bin", withHidden ? "grading" : "handout", SuiteConfiguration);
+    private string OutputFolder => Path.Combine(TestsFolder, "bin", withHidden ? "grading" : "handout", SuiteConfiguration);
 
-    private string SourcesHash => SuiteInputs.HashOf(catalog.LabsFolder, lab, withHidden);
+    // This reads the files again on each call.
+    private string HashSources() => SuiteInputs.HashOf(catalog.LabsFolder, lab, withHidden);
 
     /// <summary>Builds all outdated suites of some labs in one run of MSBuild, which is faster than a run for each.</summary>
     /// <remarks>It reports no errors of the build. <see cref="Find"/> builds a broken suite again, and names it.</remarks>
@@ -58,13 +59,13 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         var outdated = labs.Select(lab => new SuiteBuild(catalog, lab)).Where(suite => suite.TryReuse() is null).ToList();
         if (outdated.Count < 2) return;
         var first = outdated[0];
-        using var turn = first.TakeTurn();
+        using var buildLock = first.TakeBuildLock();
         outdated.RemoveAll(suite => suite.TryReuse() is not null);
         if (outdated.Count < 2) return;
 
         catalog.Progress.WriteLine($"Building the suites of {outdated.Count} labs.");
-        var hashes = outdated.ToDictionary(suite => suite, suite => suite.SourcesHash);
-        foreach (var suite in outdated) Folders.Delete(suite.Output);
+        var hashes = outdated.ToDictionary(suite => suite, suite => suite.HashSources());
+        foreach (var suite in outdated) Folders.Delete(suite.OutputFolder);
         string solution = Path.Combine(first.BuildsFolder, "suites.slnx");
         var projects = outdated.Select(suite => new XElement("Project", new XAttribute("Path", suite.Project())));
         OutputFile.Write(solution, new XElement("Solution", projects).Save);
@@ -76,7 +77,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         if (errors is not null) return;
         foreach (var (suite, hash) in hashes)
         {
-            if (suite.FilesIn(suite.Output) is { } files) suite.KeepIfCurrent(files, hash);
+            if (suite.FilesIn(suite.OutputFolder) is { } files) suite.KeepIfCurrent(files, hash);
         }
     }
 
@@ -93,12 +94,12 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     {
         if (TryReuse() is { } existing) return existing;
 
-        using var turn = TakeTurn();
+        using var buildLock = TakeBuildLock();
         // Another command may have built the suite while this one waited.
         var files = TryReuse();
         while (files is null)
         {
-            string hash = SourcesHash;
+            string hash = HashSources();
             files = KeepIfCurrent(Build(), hash);
         }
 
@@ -106,7 +107,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     }
 
     // Only one command builds at a time, because suites share the builds of their contracts.
-    private IDisposable TakeTurn()
+    private IDisposable TakeBuildLock()
     {
         return FileLock.TryTake(Path.Combine(BuildsFolder, "build.lock"), BuildTimeMax, SayWaiting, catalog.Cancel)
             ?? throw new GraderException($"another command has been building a suite for {BuildTimeMax.TotalMinutes} minutes; end it, and try again");
@@ -117,11 +118,11 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     // Returns null if a source was saved during the build, which must then be repeated.
     private SuiteFiles? KeepIfCurrent(SuiteFiles files, string hashBefore)
     {
-        if (SourcesHash != hashBefore) return null;
+        if (HashSources() != hashBefore) return null;
         return UsesPackages ? Copies.KeepBySources(files, hashBefore) : Copies.KeepByAssemblies(files);
     }
 
-    // Returns null if the suite must be built.
+    // Returns null if the suite must be built. A build that is reused may be copied first, so this can write files.
     private SuiteFiles? TryReuse()
     {
         if (PackageVersion?.Split('-')[0] is { } release && Release.IsLater(release))
@@ -132,7 +133,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
 
     private SuiteFiles? TryReuseWithPackages()
     {
-        string hash = SourcesHash;
+        string hash = HashSources();
         if (HandedOut(catalog.Course, hash) is { } ofHandout)
             return LocksLoadedFiles && !catalog.IsBuiltIn ? Copies.KeepByAssemblies(ofHandout) : ofHandout;
         var ofTool = Installation.IsPackage ? HandedOut(Installation.Folder, hash) : null;
@@ -140,10 +141,14 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     }
 
     private SuiteFiles? TryReuseInClone(string clone) =>
-        new CloneBuild(catalog, lab, clone).IsCurrent(Output) && FilesIn(Output) is { } files ? Copies.KeepByAssemblies(files) : null;
+        new CloneBuild(catalog, lab, clone).IsCurrent(OutputFolder) && FilesIn(OutputFolder) is { } files
+            ? Copies.KeepByAssemblies(files)
+            : null;
 
-    private SuiteFiles Prebuilt() => FilesIn(Output) ?? throw new InputException($"{Project()} has written no suite to {Output}");
+    private SuiteFiles Prebuilt() =>
+        FilesIn(OutputFolder) ?? throw new InputException($"{Project()} has written no suite to {OutputFolder}");
 
+    // Returns the build that came with a course, if it was made from the sources with this hash.
     private SuiteFiles? HandedOut(string course, string hash)
     {
         string folder = Path.Combine(course, CourseLayout.Suites, lab);
@@ -156,11 +161,11 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         string suite = withHidden ? $"the suite of {lab}" : $"the suite of {lab} without its hidden scenarios";
         catalog.Progress.WriteLine($"Building {suite}, because labs/{lab}/tests or a contract is new or has changed.");
         // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
-        Folders.Delete(Output);
+        Folders.Delete(OutputFolder);
         // A suite waits for its contract, so a second process of MSBuild would only cost its start.
         if (Dotnet.Run(catalog.Course, [.. Arguments(Project()), "-m:1"], catalog.Cancel) is { } output) ThrowBuildError(suite, output);
-        return FilesIn(Output)
-            ?? throw new InputException($"the build of {Project()} has written no suite to {Output}; if it was interrupted, run the command again");
+        return FilesIn(OutputFolder)
+            ?? throw new InputException($"the build of {Project()} has written no suite to {OutputFolder}; if it was interrupted, run the command again");
     }
 
     private void ThrowBuildError(string suite, string output)
@@ -181,6 +186,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     {
         List<string> arguments = ["build", project, "-c", SuiteConfiguration, "-p:ForGrading=true", "-v", "q"];
         if (!withHidden) arguments.Add("-p:WithoutHidden=true");
+        // In the grader's own clone, the framework was built with the grader, and must stay as it is while commands use it.
         if (CloneFolder is { } clone) arguments.Add($"-p:IsFrameworkBuilt={RealPath.AreSame(clone, Installation.Folder)}");
         return arguments;
     }

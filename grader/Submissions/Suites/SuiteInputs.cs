@@ -6,7 +6,9 @@ namespace Labs.Grader.Submissions;
 /// <summary>The files from which a lab's suite is built.</summary>
 /// <remarks>They are in its folders <c>api</c> and <c>tests</c>, and in those of the labs that it needs. A lab needs those that it builds
 /// on, and those that its project files include by a relative path, as in <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>. MSBuild is
-/// not asked: a regular expression finds these paths. In all methods, <c>labs</c> is the path of the folder <c>labs/</c>.</remarks>
+/// not asked: a regular expression finds these paths. In all methods, <c>labs</c> is the path of the folder <c>labs/</c>.
+/// <see cref="FoldersOf"/> finds the needed labs, <see cref="SearchRoots"/> their paths, and <see cref="FilesOf"/> the files
+/// there.</remarks>
 internal static partial class SuiteInputs
 {
     private const string ContractFolder = "api";
@@ -31,9 +33,9 @@ internal static partial class SuiteInputs
     public static IEnumerable<string> FilesOf(string labs, string lab, bool withHidden = true) =>
         from root in SearchRoots(labs, lab)
         from path in SourcesAt(root)
-        let names = Path.GetRelativePath(labs, path).Split(Path.DirectorySeparatorChar, 2)
-        let listsHidden = withHidden && names[0] == lab
-        where listsHidden || !IsHidden(names[^1])
+        let labAndRest = Path.GetRelativePath(labs, path).Split(Path.DirectorySeparatorChar, 2)
+        let listsHidden = withHidden && labAndRest[0] == lab
+        where listsHidden || !IsHidden(labAndRest[^1])
         select path;
 
     /// <summary>Whether a file is in the folder of the hidden scenarios.</summary>
@@ -62,11 +64,13 @@ internal static partial class SuiteInputs
     }
 
     /// <summary>Lists the lower labs that models replace by default, in a lab and in all labs that it needs.</summary>
+    /// <remarks>A lab is not listed if one of them builds on it without a model.</remarks>
     public static IReadOnlyList<string> ReplacedFor(string labs, string lab)
     {
         var files = FoldersOf(labs, lab).Select(folder => Path.Combine(labs, folder, Lab.FileName));
         Lab[] all = [.. files.Where(File.Exists).Select(Lab.Load)];
-        return [.. all.SelectMany(needed => needed.WithModel).Except(all.SelectMany(needed => needed.BuildsOn.Except(needed.WithModel)))];
+        var usedWithoutModel = all.SelectMany(needed => needed.BuildsOn.Except(needed.WithModel));
+        return [.. all.SelectMany(needed => needed.WithModel).Except(usedWithoutModel)];
     }
 
     /// <summary>Hashes the files of <see cref="FilesOf"/>.</summary>
@@ -92,6 +96,7 @@ internal static partial class SuiteInputs
     private static string WithoutWildcard(string path) =>
         path.Contains('*', StringComparison.Ordinal) ? Path.GetDirectoryName(path.Split('*')[0])! : path;
 
+    // For 'labs' and 'labs/raft/api', this is 'raft'. For a path outside the folder, it is '..'.
     private static string FirstNameBelow(string folder, string path) =>
         Path.GetRelativePath(folder, path).Split(Path.DirectorySeparatorChar)[0];
 
