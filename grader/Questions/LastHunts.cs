@@ -5,14 +5,14 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>The seeds and lines of a student's last hunts in a lab, in the file <c>.labs/LAB/hunts.txt</c>.</summary>
-/// <remarks>A line of the file has a seed, the mark of the changed line, and the marks that this hunt avoided. A file that can't be read or
-/// written counts as empty.</remarks>
+/// <remarks>A line of the file has a seed, the fingerprint of the changed line, and those that this hunt avoided. A file that can't be read
+/// or written counts as empty.</remarks>
 internal sealed class LastHunts(LabCatalog catalog, string lab)
 {
     private const int AvoidedMax = 10;
     private const int KeptMax = 100;
 
-    // It stands for a mark, and makes the next hunts forget all lines before it.
+    // It stands for a fingerprint, and makes the next hunts forget all lines before it.
     private const string Exhausted = "-";
 
     private readonly string _path = Path.Combine(catalog.Root, HandoutPath.LocalFolder, lab, "hunts.txt");

@@ -7,7 +7,8 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Selects the files of a course's labs that students get: the sources, the built suites and the solution file.</summary>
-/// <remarks>Only the kinds of files that are listed here are included.</remarks>
+/// <remarks>Only the kinds of files that are listed here are included. <see cref="Of"/> has the steps in their order. A path begins at the
+/// course's root, as in <c>labs/LAB/src/Server.cs</c>.</remarks>
 internal sealed class CourseFiles(LabCatalog catalog)
 {
     private static readonly string[] Extensions =
@@ -127,7 +128,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
     private IReadOnlyList<SourceFile> CutForStudents(List<SourceFile> sources, Dictionary<string, SuiteCopy> suites)
     {
         SourceFile[] withheld = [.. sources.Where(file => IsHidden(file) && SuiteOf(file)?.HasHidden != true)];
-        // Even after its release, students get only those files of the hidden folder from which the suite is built.
+        // Even if a course releases its hidden scenarios, students get only those files of their folder from which the suite is built.
         var given = sources.Except(withheld).Where(file => !IsHidden(file) || SuiteInputs.IsSource(file.Path));
         var files = HandoutPages.Cut(
             [.. given.Select(file => SuiteOf(file) is { } suite ? StudentsVersionOf(file, suite) : file)],
@@ -153,7 +154,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
         return current;
     }
 
-    // The workflow and the autograder read this copy. It lacks the instructor's comments.
+    // The students' workflow and the autograder read this copy of the course's settings. It lacks the instructor's comments.
     private IEnumerable<SourceFile> SettingsFiles(IReadOnlyList<string> labs)
     {
         if (!File.Exists(Path.Combine(catalog.Course, CourseSettings.FilePath))) yield break;
@@ -167,6 +168,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
 
     private static bool IsHidden(SourceFile file) => file.Path.Split('/', 3) is [_, _, var inLab] && SuiteInputs.IsHidden(inLab);
 
+    // A lab needs the labs that it builds on, its README and its projects, and all folders that these projects need.
     private void RefuseIncomplete(string lab, IReadOnlyList<string> labs, string[] paths)
     {
         if (WithNeeded(lab).Except(labs).ToList() is [_, ..] needed)
@@ -179,6 +181,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
 
         foreach (string part in (string[])["README.md", "api/*.csproj", "src/*.csproj", "tests/*.csproj"])
         {
+            // The texts before and after the star; without a star, both are the whole path.
             string[] ends = $"labs/{lab}/{part}".Split('*');
             if (!paths.Any(path => path.StartsWith(ends[0], StringComparison.Ordinal) && path.EndsWith(ends[^1], StringComparison.Ordinal)))
                 throw new InputException($"labs/{lab}/{part} is missing, so the handout would be incomplete; restore it, or leave the lab out with --labs");

@@ -10,7 +10,7 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
 {
     private const int TrialsMax = 10_000;
 
-    /// <summary>The mutants that lost no points.</summary>
+    /// <summary>The mutants that no scenario detected.</summary>
     public IReadOnlyList<MutantResult> Survivors => [.. Results.Where(result => !result.IsDead)];
 
     /// <summary>The scenarios that detected no mutant.</summary>

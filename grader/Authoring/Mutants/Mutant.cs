@@ -3,7 +3,7 @@ namespace Labs.Grader.Authoring;
 /// <summary>A solution that tests a suite: usually one with a known bug, but also a variant, a stub or a vacuous one.</summary>
 /// <param name="Name">The mutant's name in reports.</param>
 /// <param name="Title">The description of the bug or of the variant, in a sentence.</param>
-/// <param name="Rule">The rule that it breaks, as a section of the paper; empty if the mutant was generated.</param>
+/// <param name="Rule">The rule that it breaks, as a section of the paper; empty unless it comes from a mutant's file.</param>
 /// <param name="Expect">The expected kinds of failure; empty for any.</param>
 /// <param name="Files">All files of the solution, including the bug.</param>
 internal sealed record Mutant(string Name, string Title, string Rule, IReadOnlyList<string> Expect, IReadOnlyList<SourceFile> Files)
@@ -11,7 +11,7 @@ internal sealed record Mutant(string Name, string Title, string Rule, IReadOnlyL
     /// <summary>Whether it does next to nothing, so that no scenario may pass.</summary>
     public bool IsVacuous { get; init; }
 
-    /// <summary>The subject that it leaves out; null unless it is a stub.</summary>
+    /// <summary>What it omits; null unless it is a stub.</summary>
     public Stub? Stub { get; init; }
 
     /// <summary>The share of a scenario's trials that it must fail; null if it only has to lose points.</summary>

@@ -47,6 +47,7 @@ internal sealed record StubProof
         return hasEarlier ? Proved : new() { Gap = "no scenario of an earlier part was chosen" };
     }
 
+    // One passed trial in another scenario of its part proves the stub.
     private static StubProof ByOthersOfPart(StubDemands stub, List<TestResult> others, List<TestResult> lost)
     {
         if (others.Exists(test => test.Passed > 0))
@@ -61,6 +62,8 @@ internal sealed record StubProof
             : new() { Gap = $"it passes no other scenario of its part; {NameTheRule}" };
     }
 
+    // A failure by a rule after 'breaks:' proves the stub. Never breaking such a rule is a defect only if it was run on, and lost, all
+    // scenarios that it must lose.
     private static StubProof ByBrokenRules(StubDemands stub, List<TestResult> lost)
     {
         var failures = lost.SelectMany(test => test.Failures).ToList();

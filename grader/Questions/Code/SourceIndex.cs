@@ -71,7 +71,8 @@ internal sealed class SourceIndex
             ? Names(lambda.ParameterList, request)
             : MethodsNamedIn(argument).Any(method => Names(method.ParameterList, request)));
 
-    // Without a compilation, a name means the methods of the same class if there are any, or else the only method of that name.
+    // Without a compilation, a plain name means the methods of the same class. A name after a dot means the only such method of another
+    // class, and nothing if there are several.
     private IEnumerable<MethodDeclarationSyntax> MethodsNamedIn(SyntaxNode node) =>
         from name in node.DescendantNodes().OfType<SimpleNameSyntax>()
         let all = _methods[name.Identifier.Text].Where(method => method.Body is not null || method.ExpressionBody is not null).ToList()

@@ -9,9 +9,9 @@ namespace Labs.Grader.Questions;
 /// <param name="random">Chooses the options.</param>
 internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random random)
 {
-    private const int Options = 4;
+    private const int OptionCount = 4;
     private const int TriesMax = 9;
-    private const int WindowMin = 4;
+    private const int LastEventsMin = 4;
 
     /// <summary>Makes a question; returns null if the bug doesn't show clearly in a short table.</summary>
     /// <param name="bug">A planted bug, with a shrunk run.</param>
@@ -28,10 +28,10 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
         var history = new NodeHistory(failing, runner.Code, divergence.Seen ?? divergence.Before, showsSaves: true);
         var draft = new Draft(bug.Change!, failing, divergence, history);
         // Distractors are costly, so first see whether a table fits beside options as long as the answer, with one line to spare.
-        if (AskWithLongestTable(draft, [.. Enumerable.Repeat(draft.Answer, Options)], height - 1) is not { } sample) return null;
+        if (AskWithLongestTable(draft, [.. Enumerable.Repeat(draft.Answer, OptionCount)], height - 1) is not { } sample) return null;
         bool showsAllEvents = history.IsComplete && sample.Rows.Sum(row => row.Events.Count) == history.Events.Count;
         var options = FindOptions(draft, original, Candidates(draft, showsAllEvents).Where(other => other != known));
-        return options.Count == Options ? AskWithLongestTable(draft, [.. options.OrderBy(_ => random.Next())], height) : null;
+        return options.Count == OptionCount ? AskWithLongestTable(draft, [.. options.OrderBy(_ => random.Next())], height) : null;
     }
 
     // The suite may have seen an earlier difference, such as a call of the application, which no row shows.
@@ -54,7 +54,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
             .OrderBy(other => !files.Contains(other.Path));
     }
 
-    // Returns the answer and the distractors that were found, each on a line of its own.
+    // Returns the answer and the distractors that were found. No two of them change the same line.
     private List<CodeChange> FindOptions(Draft draft, Run original, IEnumerable<CodeChange> candidates)
     {
         int agreement = Divergence.Agreement(original, draft.Failing);
@@ -65,7 +65,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
             if (options.Exists(option => option.Place == candidate.Place)) continue;
             if (AgreesLonger(candidate)) options.Add(candidate);
             tries++;
-            if (options.Count == Options || tries == TriesMax) break;
+            if (options.Count == OptionCount || tries == TriesMax) break;
         }
 
         return options;
@@ -82,11 +82,11 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     private IEnumerable<Table> Tables(Draft draft)
     {
         if (draft.History.IsComplete) yield return new Table(draft.History.Events, IsWholeHistory: true);
-        // Otherwise, the changed line may have done its harm before the first row.
+        // A part is fair only if the difference shows in the changed member. Elsewhere, the harm may have been done before the first row.
         if (!DiffersInChangedMember(draft)) yield break;
         // In a part of a history, the messages of lower labs would only crowd out those of this one.
         var events = draft.History.Events.Where(happened => happened.At == draft.Divergence.At || !IsOfLowerLab(happened)).ToList();
-        for (int count = NodeHistory.EventsMax; count >= WindowMin; count--)
+        for (int count = NodeHistory.EventsMax; count >= LastEventsMin; count--)
             yield return new Table([.. events.TakeLast(count)], IsWholeHistory: false);
     }
 
@@ -117,6 +117,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
         };
     }
 
+    // Whether one of the two differing events has its line, or its caller's, among the printed lines of the changed member.
     private static bool DiffersInChangedMember(Draft draft)
     {
         var member = CodeLines.Of(draft.Answer.Member, draft.Answer.Line);
@@ -125,6 +126,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
             .Any(source => source?.File == draft.Answer.Path && source.Line >= member.First && source.Line <= member.Last);
     }
 
+    // A save or a message whose type the student has declared in a lab below this one.
     private bool IsOfLowerLab(TraceEvent happened) => (happened.Event == EventKind.Save || happened.Peer is not null)
         && happened.Type is { } type && !runner.Code.Own.Declares(type) && runner.Code.All.Declares(type);
 

@@ -6,11 +6,12 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Asks without which fault a failing run passes.</summary>
 /// <remarks>A shrunk run needs all its faults. So faults of other runs are added as distractors (wrong options), and the run is replayed
-/// without each option.</remarks>
+/// without each option. A <i>point</i> is a moment within a step, as in "after the 1st request of server/0".</remarks>
 /// <param name="runs">Runs whose faults can become distractors.</param>
 /// <param name="random">Chooses the options.</param>
 internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {
+    // No further distractor is tried once the replays for a question have had this many events.
     private const int EventsMax = 400_000;
     private const int StepsMax = 12;
     private const int CandidatesOfFormMax = 30;
@@ -23,7 +24,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     private const int OtherNodePenalty = 40;
     private const int IdleNodePenalty = RankSpread;
 
-    /// <summary>Whether a bug's run no longer fails in its way without all faults. Otherwise it is not worth shrinking.</summary>
+    /// <summary>Whether removing all faults makes a bug's run pass, or fail in another way. Otherwise it is not worth shrinking.</summary>
     public bool MayNeedFault(Bug bug) => !runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.KeysWithoutFaults)).FailsLike(bug.Failing);
 
     /// <summary>Makes a question; returns null if the bug needs no fault, or too long a run.</summary>
@@ -74,6 +75,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     // A fault that the search doesn't allow, such as a pause of a crashed server, leaves no event. Nor does holding a message.
     private static bool TookEffect(Run run, FaultStep fault)
     {
+        // The first event after the step's own is what the step has done.
         var next = run.Trace.SkipWhile(one => Steps.At(one) != fault.Step).Skip(1).FirstOrDefault(one => one.Event != EventKind.State);
         return fault.Role switch
         {
@@ -101,6 +103,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
 
     private Run ReplayWithout(FaultStep fault, Bug bug) => runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.Keys.Except([fault.Key])));
 
+    // The run must pass without the answer, and fail as before without any one distractor.
     private bool IsConfirmedByReplay(Draft draft) => ReplayWithout(draft.Answer, draft.Bug).Passes
         && draft.Distractors.All(fault => ReplayWithout(fault, draft.Bug).FailsLike(draft.Run));
 
@@ -111,7 +114,8 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             ? IsConfirmedByReplay(varied)
             : ReplayWithout(varied.Answer, varied.Bug).Passes);
 
-    // Faults that have the answer's form or its nodes come first, so that neither gives it away. Those of idle nodes come last.
+    // A fault's form is whether it is at a point, or a step of its own. Those with the answer's form come first, so that the form doesn't
+    // give it away. Within a form, faults of the answer's nodes tend to come early, and those of idle nodes late.
     private IEnumerable<FaultStep> Candidates(Run failing, PlanStep answer)
     {
         return runs.Where(run => run.Scenario == failing.Scenario)
@@ -130,7 +134,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         static bool NamesNoNodeTwice(PlanStep step) => Wording.NodesIn(step.Action).CountBy(node => node).All(node => node.Value == 1);
     }
 
-    // A step goes before another step or at the end, and a point's step after one.
+    // A fault at a point goes right after an ordinary step, within which it happens. Any other goes before such a step, or at the end.
     private (Run Request, FaultStep Added) InsertAtRandom(Run run, FaultStep fault)
     {
         var step = fault.Step with { Number = PlanStep.In(run.Keys).Max(other => other.Number) + 1 };

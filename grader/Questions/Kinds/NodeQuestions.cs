@@ -5,7 +5,9 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>Asks what a server replies, or with what state it restarts, after all that has happened to it.</summary>
-/// <param name="runs">Traced runs of that code.</param>
+/// <remarks>The table is the server's <see cref="NodeHistory"/>, and the options are values of the answer's fields
+/// (<see cref="FieldOptions"/>). A question is fair only if its table decides the answer, which replays must confirm.</remarks>
+/// <param name="runs">Traced runs of the student's code.</param>
 /// <param name="random">Chooses the questions.</param>
 internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {
@@ -14,11 +16,13 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private const int CandidatesMax = 200;
     private const int CandidatesOfShapeMax = 20;
     private const int RankSpread = 100;
+
+    // Each step that the table lacks costs a replay, so only the last ones are checked.
     private const int HiddenStepsMax = 6;
     private const int SimilarRecordsMax = 12;
     private const int RowsMin = 4;
 
-    // The shape of an answer is its record without numbers and strings. A quiz asks about each shape, and each run, only once.
+    // The shape of an answer is its record without numbers and strings. Each shape, and each run, gets at most one question.
     private readonly HashSet<string> _askedShapes = [];
     private readonly HashSet<Run> _used = [];
 
@@ -51,6 +55,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         return null;
     }
 
+    // The name of the record in an event, such as VoteReply. For a reply, TraceEvent.Type is that of the request instead.
     private static string TypeOf(TraceEvent happened) => Wording.Content(happened).Split('(')[0];
 
     private static string PlaceOf(SourceLine? source) =>
@@ -76,12 +81,9 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
                 length = happened.Event == EventKind.Start ? 0 : length + 1;
                 if (length is >= RowsMin - 1 and <= HistoryMax)
                 {
-                    if (kind == QuestionKind.Reply && happened.Event == EventKind.Reply
-                        && input is { Event: EventKind.Receive or EventKind.Answer } && input.At == happened.At)
+                    if (kind == QuestionKind.Reply && input is not null && IsImmediateReply(happened, input))
                         yield return new Candidate(run, Last: input, Answer: happened, End: happened);
-                    // A crash in the middle of a turn could be before or after a save, unless it follows something that is shown.
-                    if (kind == QuestionKind.Restart && happened.Event == EventKind.Crash && saved is not null
-                        && (previous!.Event is EventKind.Send or EventKind.Reply or EventKind.Return || previous.At < happened.At))
+                    if (kind == QuestionKind.Restart && saved is not null && IsCrashAtKnownPlace(happened, previous!))
                         yield return new Candidate(run, Last: happened, Answer: saved, End: happened);
                 }
 
@@ -92,6 +94,13 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             }
         }
     }
+
+    private static bool IsImmediateReply(TraceEvent happened, TraceEvent input) =>
+        happened.Event == EventKind.Reply && input.Event is EventKind.Receive or EventKind.Answer && input.At == happened.At;
+
+    // A crash in the middle of a turn could be before or after a save, unless it follows something that is shown.
+    private static bool IsCrashAtKnownPlace(TraceEvent happened, TraceEvent previous) => happened.Event == EventKind.Crash
+        && (previous.Event is EventKind.Send or EventKind.Reply or EventKind.Return || previous.At < happened.At);
 
     private bool IsOfThisLab(string shape) => Code.Own.Declares(shape.Split('(')[0]) || Code.Own == Code.All;
 
@@ -127,6 +136,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         if (!history.Events.Any(shown => shown.At == save.At && shown.Event != EventKind.Crash)) return null;
         if (Draft(candidate, history, QuestionKind.Restart) is not { } draft) return null;
         int cause = LastRowWith(draft.Rows, happened => happened.Id < save.Id && happened.At == save.At);
+        // Whether the node crashes in the instant of an output, which is the row above the crash.
         bool isAbrupt = draft.Rows is [.., { Events: [.., var before] }, _] && before.At == crash.At && before.Is(EventRoles.Output);
         string name = new Wording(candidate.Run).NameOf(history.Node);
         return draft with
@@ -168,6 +178,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         };
     }
 
+    // The code that the answer key prints, without parts that overlap earlier ones.
     private List<CodeLines> LinesOf(TraceEvent answer)
     {
         var parts = answer.Event == EventKind.Reply
@@ -187,11 +198,18 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         string[] table = [.. history.Rows(history.Events).Select(row => row.Text)];
         string answer = Wording.Content(candidate.Answer);
         var others = history.HiddenSteps.TakeLast(HiddenStepsMax).Select(step => run.With(run.Keys.Except([step]))).Append(run.Varied(1));
-        return AnswersIn(Replay(run)).Contains(answer) && others.Select(Replay)
-            .All(other => other.Trace.Count > 0 && AnswersIn(other) is var found && (found.Count == 0 || found.Contains(answer)));
+        return AnswersIn(Replay(run)).Contains(answer) && others.Select(Replay).All(AgreesWithAnswer);
+
+        bool AgreesWithAnswer(Run other)
+        {
+            if (other.Trace.Count == 0) return false;
+            var answers = AnswersIn(other);
+            return answers.Count == 0 || answers.Contains(answer);
+        }
 
         Run Replay(Run other) => runner.Repeat(Code.Job, other, keepTrace: true);
 
+        // The answers at all moments of a run that have the same table.
         List<string> AnswersIn(Run other) =>
         [
             .. from found in Candidates(other, kind)

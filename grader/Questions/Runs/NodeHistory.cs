@@ -5,6 +5,8 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>Everything that one incarnation of a node has seen and done up to an event. It decides what the node does next.</summary>
+/// <remarks>It has the node's <see cref="IsVisible">visible</see> events since its start, and the suite's inputs. Events that are secret
+/// (<see cref="MayDisclose"/>) and calls that only repeat others are left out.</remarks>
 internal sealed class NodeHistory
 {
     /// <summary>The most events that a question shows.</summary>
@@ -46,7 +48,9 @@ internal sealed class NodeHistory
 
     public string Node { get; }
 
-    /// <summary>Whether the rows have all that the node knows. After a plan, the suite calls the nodes without a step.</summary>
+    /// <summary>Whether the rows have all that the node knows.</summary>
+    /// <remarks>They don't if the start is missing, an event is secret or shortened, or a snapshot matters. Nor do they after the plan's
+    /// end, because then the suite calls the nodes without a step.</remarks>
     public bool IsComplete { get; }
 
     /// <summary>A further sentence for the caption if some calls were left out, because they only repeat others; otherwise empty.</summary>
@@ -72,7 +76,8 @@ internal sealed class NodeHistory
     public static bool IsVisible(TraceEvent happened) =>
         happened.IsAtNode() && (happened.Is(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
 
-    /// <summary>Whether an event may be shown. Those of a reference solution, or of the suite's own servers, must not be.</summary>
+    /// <summary>Whether an event may be shown. A type that the student hasn't declared is secret in a save, and also in a
+    /// message if a reference solution takes part in the run.</summary>
     public static bool MayDisclose(TraceEvent happened, StudentCode code) => happened.Event == EventKind.Save
         ? code.All.Declares(happened.Type ?? "")
         : happened.Peer is null || code.WithReference.Count == 0 || code.All.Declares(happened.Type ?? "");
@@ -97,7 +102,7 @@ internal sealed class NodeHistory
         return rows;
     }
 
-    // Several calls of one type can be under way between two nodes.
+    // Returns " (row 3)" for the end of a call that began in row 3, unless that is the row above. Several calls can be under way.
     private static string ReferenceOf(TraceEvent happened, List<Row> rows)
     {
         if (happened.Event is not (EventKind.Answer or EventKind.Timeout or EventKind.Reply)) return "";
@@ -128,6 +133,7 @@ internal sealed class NodeHistory
     private (List<TraceEvent> Inputs, List<string> HiddenSteps) InputsFromSuite(
         Run run, List<TraceEvent> ofRun, List<TraceEvent> ofNode, TraceEvent start)
     {
+        // The setup is what the suite announces at time zero, before its first step.
         var inputs = ofRun.TakeWhile(happened => happened.At == TimeSpan.Zero && Steps.At(happened) is null)
             .Where(happened => happened.Event == EventKind.Story).ToList();
         List<string> hiddenSteps = [];
@@ -137,6 +143,7 @@ internal sealed class NodeHistory
             if (Steps.At(noted) is not { } step || !run.IsInput(step)) continue;
             // A client's operation has its own event.
             if (effectsOf[noted.Id].Any(effect => effect.Event == EventKind.Invoke)) continue;
+            // A step that names no node may concern all of them, so it is shown even if it came before the start.
             bool? namesNodeFirst = Wording.IsAbout(step.Action, Node);
             bool namesNoNode = namesNodeFirst is null;
             bool reachesNode = namesNodeFirst == true || effectsOf[noted.Id].Any(effect => effect.Is(EventRoles.Output));
@@ -159,6 +166,7 @@ internal sealed class NodeHistory
         var repeated = links.SelectMany(link => link.Zip(link.Skip(1)))
             .Where(pair => pair.First.IsSameAs(pair.Second))
             .SelectMany(pair => pair.Second.Events).ToHashSet();
+        // An event is news unless its call equals the one before it on the link.
         var news = events.FindAll(happened => !repeated.Contains(happened));
         return links.SelectMany(link => link.Zip(link.Skip(1), link.Skip(2)))
             .Where(three => three.First.IsSameAs(three.Second) && three.Second.IsSameAs(three.Third))

@@ -27,7 +27,7 @@ internal sealed partial class Wording
     /// <summary>Returns a message or a saved state in its short form, such as <c>Vote(Term=3)</c>.</summary>
     public static string Content(TraceEvent happened) => RecordText.Compact(happened.Value ?? "");
 
-    /// <summary>Returns a failure's reason without the handout's section, and without what a probe has already said.</summary>
+    /// <summary>Returns a failure's reason on one line, without its links to the lab's pages.</summary>
     public static string Reason(Failure failure) => PlainText.Line(failure.Violation.WithoutLinks(), 330);
 
     /// <summary>Whether the first node that a text names is this one; null if it names none.</summary>

@@ -10,6 +10,6 @@ internal sealed record Sheet(Examinee Student, string Id)
     /// <summary>The reason why there are no questions; empty if there are some.</summary>
     public string Problem { get; init; } = "";
 
-    /// <summary>The code that the questions are about; null if it does not compile.</summary>
+    /// <summary>The code that the questions are about; null if there are no questions.</summary>
     public StudentCode? Code { get; init; }
 }

@@ -4,6 +4,7 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>The text of a page, from which sections, folds, tables and sentences can be cut. All other lines stay as they are.</summary>
+/// <remarks>A <i>fold</i> is a <c>&lt;details&gt;</c> block. The page is a list of lines, and a range of them excludes its end.</remarks>
 internal sealed partial class MarkdownText
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
@@ -77,7 +78,8 @@ internal sealed partial class MarkdownText
     }
 
     /// <summary>Removes certain sentences. An item of a list that begins with such a sentence is removed as a whole.</summary>
-    /// <remarks>A sentence stays if the next one refers to it.</remarks>
+    /// <remarks>A sentence stays if the next one begins with a word such as "It", or if it has only one half of a pair of
+    /// parentheses.</remarks>
     public void RemoveSentences(Func<string, bool> isUnwanted) => ChangeParagraphs(text =>
         Item().Match(text) is { Success: true } item && isUnwanted(SentenceEnd().Split(text[item.Length..])[0])
             ? ""
@@ -152,11 +154,13 @@ internal sealed partial class MarkdownText
             Change(above, text => Without(text, sentence => sentence.EndsWith(':')));
     }
 
+    // A section ends at the next heading that is not below its own.
     private int EndOf(int heading) =>
         _lines.FindIndex(heading + 1, line => line.Level > 0 && line.Level <= _lines[heading].Level) is >= 0 and var next
             ? next
             : _lines.Count;
 
+    // Each item of a list counts as a paragraph. An indented line can continue one, but not begin it.
     private IEnumerable<(int Begin, int End)> Paragraphs()
     {
         for (int begin = 0; begin < _lines.Count; begin++)
@@ -182,6 +186,7 @@ internal sealed partial class MarkdownText
         _lines.InsertRange(begin, changed.Split('\n').Select(text => new Line(text)));
     }
 
+    // An empty line above the class goes with it.
     private void RemoveClass(int begin, int end)
     {
         int first = _lines[begin - 1].Text.Length == 0 ? begin - 1 : begin;
