@@ -165,7 +165,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
             ?? (calls.Length == 0 ? [] : CallClues.OngoingCalls("", calls));
     }
 
-    private IEnumerable<Evidence>? ObstacleOrContractCall(TraceEvent begin, TraceEvent wait) =>
+    private Evidence[]? ObstacleOrContractCall(TraceEvent begin, TraceEvent wait) =>
         _nodes.Obstacle(wait.Node, wait) ?? ContractCall(begin, wait);
 
     // If the work has led to a call of the lab's contract, such as the delivery of a command, only the last step is missing:
