@@ -88,7 +88,8 @@ internal static partial class Ellipsis
         {
             if (!char.IsLowSurrogate(text[i]))
                 yield return new Place(i, scope);
-            // An escape stays whole: \u and four digits, or else a backslash and one character.
+            // Skips an escape: \u and four more characters, or else a backslash and one. That fits the \u001f of ContentText, but an escape
+            // of Notation, such as \u{1f}, only if it has two digits.
             if (text[i] == '\\')
                 i += text.AsSpan(i + 1).StartsWith('u') ? 5 : 1;
         }

@@ -7,8 +7,8 @@ namespace Labs.Checking.Models;
 /// <remarks>
 /// <para>Values are compared by their texts, which <see cref="ContentText"/> writes. <see cref="ActualContentText"/> takes over in two
 /// cases: for a result whose declared type has an <i>opaque</i> part, which doesn't say what its values contain, and for any value that
-/// turns out to hold a delegate or a cycle. That writer ignores what the author has stated with <c>CompareBy</c>, so both cases get a
-/// warning.</para>
+/// turns out to hold a delegate or a cycle. That writer skips the fields of collections, and throws if it still meets the delegate or the
+/// cycle. It ignores what the author has stated with <c>CompareBy</c>, so both cases get a warning.</para>
 /// <para>To change how a type is compared, an author supplies a function that returns the content to compare. A function that compares
 /// two values wouldn't do: the search needs a hash of each state, and messages and history files need its text.</para>
 /// </remarks>

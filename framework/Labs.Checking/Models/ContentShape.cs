@@ -59,10 +59,12 @@ internal sealed class ContentShape
     /// <summary>The fields or properties that count, besides the items.</summary>
     public List<ContentMember> Members { get; }
 
-    /// <summary>Whether the lab's subclasses are different cases of the type, such as <c>Found</c> and <c>Missing</c>.</summary>
+    /// <summary>Whether subclasses are different cases of the type, such as <c>Found</c> and <c>Missing</c>. A type can be open without
+    /// any known <see cref="Cases"/>, as <c>object</c> is.</summary>
     public bool IsOpen => _subclassRule == SubclassRule.OwnCase;
 
-    /// <summary>The concrete subclasses in the type's own assembly; for a public type, only the public ones.</summary>
+    /// <summary>The concrete subclasses in the type's own assembly; for a public type, only the public ones. The base library's types
+    /// have none.</summary>
     public Type[] Cases => field ??= Type.IsSealed || IsLibrary(Type) ? [] : Array.FindAll(Type.Assembly.GetTypes(), IsCase);
 
     private bool IsCollection => Item is not null;
@@ -120,7 +122,8 @@ internal sealed class ContentShape
 
     private SubclassRule FindSubclassRule()
     {
-        // With two or more known subclasses, an abstract type is a choice between them. Otherwise, its properties describe it.
+        // An abstract collection, such as IReadOnlyList<T>, is described by its items and abstract properties. Any other abstract type is
+        // described by such properties only if it has some, and isn't a choice between two or more known subclasses.
         if (Type.IsAbstract && (IsCollection || (Cases.Length < 2 && AbstractProperties().Any()))) return SubclassRule.AbstractProperties;
         return Type.IsSealed || (IsCollection && IsLibrary(Type)) ? SubclassRule.DeclaredType : SubclassRule.OwnCase;
     }
@@ -157,7 +160,8 @@ internal sealed class ContentShape
     }
 
     // Whether a collection with this single field only wraps another one, like a class Bag : IEnumerable<int> around a List<int>.
-    // If the field's class extends a collection, that holds the items, and the field is further content.
+    // If the class that declares the field extends a collection, that base class holds the items, and the field is further content.
+    // For a type that isn't an IEnumerable<T>, FindSupertype returns null, to which nothing is assignable.
     private bool HoldsOnlyItems(FieldInfo field) => field.FieldType.IsAssignableTo(FindSupertype(typeof(IEnumerable<>)))
         && !field.DeclaringType!.BaseType!.IsAssignableTo(typeof(IEnumerable));
 
@@ -166,7 +170,8 @@ internal sealed class ContentShape
         /// <summary>The value counts as one of the declared type, which is sealed or a collection of the library.</summary>
         DeclaredType,
 
-        /// <summary>The same, and the abstract properties count, too. Anybody may implement the type, as with a list's interface.</summary>
+        /// <summary>The value counts as one of the declared type, with that type's abstract properties. Anybody may implement the type, as
+        /// with a list's interface.</summary>
         AbstractProperties,
 
         /// <summary>The subclass counts, with its own name and fields; see <see cref="CaseOf"/>.</summary>
@@ -198,7 +203,7 @@ internal enum ContentKind
     /// <summary>A set or dictionary, whose order doesn't count: <c>{1, 2}</c>.</summary>
     Set,
 
-    /// <summary>A sorted collection, which is written as a set if it is ascending, and otherwise as a list.</summary>
+    /// <summary>A sorted collection, which is written as a set if its keys are simple and ascending, and otherwise as a list.</summary>
     Sorted,
 }
 

@@ -108,8 +108,8 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         _ => ((IFormattable)value).ToString(value is DateTime or DateTimeOffset or TimeOnly ? "O" : null, CultureInfo.InvariantCulture),
     };
 
-    // A sorted collection with an unusual comparer is written as a list, because its order says something. An ascending one must keep the
-    // text of a set, which stored histories have.
+    // Whether the keys are strings, numbers or the like, in ascending order. Such a sorted collection must keep the text of a set, which
+    // stored histories have. Any other, such as one with a reversed comparer or with several tuples as keys, is written as a list.
     private static bool IsAscending(IEnumerable items)
     {
         object?[] keys = [.. ((items as IDictionary)?.Keys ?? items).Cast<object?>()];
@@ -121,7 +121,8 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         });
     }
 
-    // A pair, and a collection without further members, stand alone. Others get parentheses, and all but tuples their type's name.
+    // A simple value, a pair, and a collection without further members stand alone. Others get parentheses, and all but tuples also get
+    // their type's name.
     private void WriteAs(ContentShape shape, object value, int depth)
     {
         if (value is Delegate or Type or Task) _hasMetDelegateOrCycle = true;

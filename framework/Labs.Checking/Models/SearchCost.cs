@@ -3,8 +3,8 @@ using Labs.Checking.Search;
 namespace Labs.Checking.Models;
 
 /// <summary>Estimates what the check of a history would cost, so that a trial can stop before its history becomes undecidable.</summary>
-/// <remarks>A search ends at the first legal order. So each group gets a last operation that is never legal: the search must then try all
-/// orders, and shows that operation each state in which one ends.</remarks>
+/// <remarks>A search ends at the first legal order. So each group gets a last operation that is never legal, and the search must try all
+/// orders. It tries that operation in each state in which an order ends, so the operation's function can measure these states.</remarks>
 internal static class SearchCost
 {
     // Large states use up a search's limit sooner. Here, states may be this many times as large as usual.

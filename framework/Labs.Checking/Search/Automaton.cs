@@ -78,7 +78,7 @@ internal abstract class Automaton
     /// <summary>Returns the demands that may be met after an operation of a class.</summary>
     protected virtual ArraySegment<int> Produces(int classId) => [];
 
-    /// <summary>Returns the next state, or <see cref="Illegal"/>. It is called once for each state and class.</summary>
+    /// <summary>Returns the next state, or <see cref="Illegal"/>. It is called at most once for each state and class.</summary>
     protected virtual int Compute(int state, int detail) => throw new InvalidOperationException("this model computes no steps");
 
     // The table is for pairs that occur often. If there are very many states and classes, most pairs never occur, so a dictionary is

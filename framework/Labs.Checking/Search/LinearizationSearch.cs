@@ -7,8 +7,8 @@ namespace Labs.Checking.Search;
 /// <para>
 /// This is the depth-first search of J. Wing and C. Gong, 'Testing and verifying concurrent objects', 1993: the next operation must have
 /// been called before any of the remaining ones returned. As in G. Lowe, 'Testing for linearizability', 2017, no configuration is entered
-/// twice. A configuration is the state, the number of returned operations that are done without a gap, and a bit for each operation that is
-/// done and still runs.
+/// twice. A configuration is the state, the <i>frontier</i>, and a bit for each operation that is done and still runs. The frontier is the
+/// number of operations that are done without a gap, in the order of their returns.
 /// </para>
 /// <para>
 /// For example, put(1) runs from time 0 to 9, and a get that returns 1 from 2 to 4. The get returns first, so it is <see cref="Due"/>. It
@@ -195,14 +195,15 @@ internal sealed class LinearizationSearch : IDisposable
         if (isOptional && HelpsNoRead(classId, next)) return false;
         if (_lookAhead.IsDeadEnd(next, classId)) return false;
 
-        // Unobserved writes do no harm just before they are overwritten.
+        // Unobserved writes do no harm just before they are overwritten. They may complete the order, if this write never returned.
         if (isBlind) DoUnobservedWrites();
         if (IsComplete) return true;
         MarkDone(operation);
         return TryMoveTo(next, hasUnreadOptionalWrite: isOptional);
     }
 
-    // Twins are equal operations that can be swapped in any legal order. So it is enough to try the first one first.
+    // An operation's twin is an equal one that was called and returned no later. If a legal order has the twin second, the two can be
+    // swapped. So it is enough to try the twin first.
     private bool WaitsForTwin(int operation) => _problem.Twin[operation] is >= 0 and int twin && !_isDone[twin];
 
     // An optional operation that keeps the state, or that no read will see, can as well be dropped.
@@ -299,7 +300,7 @@ internal sealed class LinearizationSearch : IDisposable
         // A word has 2^6 slots, and a shift of a ulong uses only the low 6 bits of its count.
         var mask = Mask;
         mask[_problem.Slot[operation] >> 6] |= 1UL << _problem.Slot[operation];
-        // Operations that have returned free their slots.
+        // The frontier passes each due operation that is done, which frees that operation's slot.
         for (; !IsComplete && _isDone[Due]; _now.Frontier++) mask[_problem.Slot[Due] >> 6] &= ~(1UL << _problem.Slot[Due]);
     }
 
