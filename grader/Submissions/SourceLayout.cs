@@ -5,9 +5,9 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Finds a lab's sources in a folder or an archive by their paths.</summary>
 /// <remarks>Each file is classified by its <see cref="SourceForm"/>, and gets its path in the lab's layout: <c>hw/src/Raft.cs</c> becomes
-/// <c>raft/src/Raft.cs</c>. Files of the same form and folder are one <see cref="SourcePlace"/>. The most reliable form wins, and then the
-/// least depth, so <c>labs/raft/src</c> wins over <c>old/labs/raft/src</c>. Keep <c>grader/SUBMISSIONS.md</c> in line with these
-/// rules.</remarks>
+/// <c>raft/src/Raft.cs</c>. Files of the same form and folder are one <see cref="SourcePlace"/>. The most reliable form wins, but a lab's
+/// folder doesn't win over a shallower <c>src</c>. Within each of these two forms, the least depth wins, so <c>labs/raft/src</c> wins over
+/// <c>old/labs/raft/src</c>. Keep <c>grader/SUBMISSIONS.md</c> in line with these rules.</remarks>
 internal sealed class SourceLayout
 {
     /// <summary>The folders of each lab in the course's repository.</summary>
@@ -150,7 +150,7 @@ internal enum SourceForm
 
 /// <summary>A folder in a submission that contains sources of a lab.</summary>
 /// <param name="Form">The part of the lab's structure that the folder contains.</param>
-/// <param name="Folder">The names of the folders above that structure, beginning with the implied prefix.</param>
+/// <param name="Folder">The names of the folders above that structure, in a path that begins with the implied prefix.</param>
 /// <param name="Files">The files, with their paths in the lab's layout, such as <c>raft/src/Raft.cs</c>.</param>
 internal sealed record SourcePlace(SourceForm Form, IReadOnlyList<string> Folder, IReadOnlyList<SourceEntry> Files)
 {

@@ -179,7 +179,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         return place.Form == SourceForm.LabFolder && Directory.Exists(Path.Combine(root, lab.Name)) ? root : null;
     }
 
-    // Goes up one folder for each name of the prefix, and then down the names. From 'labs/kv-raft/src', ["raft"] leads to 'labs/raft'.
+    // Goes up one folder for each name of the prefix, and then down the names. From 'labs/kv-raft/src', whose prefix is
+    // ["kv-raft", "src"], the names ["raft"] lead to 'labs/raft'.
     private static string PathFromPrefixStart(string folder, string[] prefix, IEnumerable<string> names) =>
         Path.GetFullPath(Path.Combine([folder, .. prefix.Select(_ => ".."), .. names]));
 

@@ -23,7 +23,7 @@ internal static partial class WindowLine
     {
         if (line.Length <= width || MustNotWrap().IsMatch(line)) return [line];
         string glued = Command().Replace(line, command => command.Value.Replace(' ', Glue));
-        // A third of the window remains for the text.
+        // Later rows are indented as far as the prefix reaches, but a third of the window remains for the text.
         int indent = HangingPrefix().Match(glued[..(width * 2 / 3)]).Length;
         return new ReportLine(glued[..indent], glued[indent..]).Wrap(width)
             .Select(row => indent == 0 ? row.TrimStart(' ') : row)

@@ -54,8 +54,8 @@ internal sealed class UpdatePlanner
     private IEnumerable<string> KnownLabs => _from.Pending.Prepend(_from.Current).SelectMany(manifest => manifest.Labs).Distinct();
 
     /// <summary>Makes the plan.</summary>
-    /// <param name="force">Whether the course's files replace the student's edits of them, and the student's files of the same names.
-    /// Copies of those are kept.</param>
+    /// <param name="force">Whether the course's files also replace edits of files that this release doesn't change, and the student's files
+    /// of the same names. Copies of those are kept.</param>
     public static UpdatePlan Plan(RepositoryState from, NewHandout to, bool force) => new UpdatePlanner(from, to.Manifest, force).Plan(to);
 
     private UpdatePlan Plan(NewHandout handout)

@@ -13,8 +13,8 @@ namespace Labs.Grader.Submissions;
 /// After <see cref="Dispose"/>, a healthy process waits for the next submission, which begins with a reset.</remarks>
 internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken cancel = default) : IDisposable
 {
-    // A file is fetched in growing blocks, because some callers need only its first bytes.
-    private const int BlockBytesMin = 32 * 1024;
+    // A file is fetched in growing parts, because some callers need only its first bytes.
+    private const int PartBytesMin = 32 * 1024;
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
     private static readonly ChildKind Kind = new(UnpackerSide.Verb, UnpackerJson.Default);
@@ -54,7 +54,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
 
         byte[] Read(int index, long offset) => Ask(
             name,
-            new UnpackerOrder(number) { Read = new(index, offset, (int)Math.Clamp(offset, BlockBytesMin, UnpackerSide.BlockBytes)) }).Bytes;
+            new UnpackerOrder(number) { Read = new(index, offset, (int)Math.Clamp(offset, PartBytesMin, UnpackerSide.BlockBytes)) }).Bytes;
     }
 
     /// <inheritdoc/>

@@ -59,7 +59,7 @@ internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream 
         return Array.ConvertAll(_archives[number], entry => new ListedFile(entry.Path, entry.Length, entry.IsLink));
     }
 
-    // This runs in the middle of an order, whenever the library reads from the archive. The next message is always the block.
+    // This runs in the middle of an order, whenever the library reads outside its current block. The next message is always the block.
     private (long Start, byte[] Bytes) FetchBlock(long offset)
     {
         long start = offset - (offset % BlockBytes);

@@ -27,7 +27,7 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     public static SourceProblem ProblemOf(Diagnostic found) =>
         new(SourceLocation.Of(found), found.Id, found.GetMessage()) { Excerpt = SourceExcerpt.Of(found.Location) };
 
-    /// <summary>Whether the text of one of the first errors has a name in quotation marks, such as <c>'LogEntry'</c>.</summary>
+    /// <summary>Whether the text of one of the first errors has this name in quotation marks, as in <c>'LogEntry'</c>.</summary>
     public bool QuoteName(string name) =>
         _all.Take(SearchedMax).Any(error => error.GetMessage().Contains($"'{name}'", StringComparison.Ordinal));
 

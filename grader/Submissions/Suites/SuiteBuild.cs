@@ -46,6 +46,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
 
     private string SuiteConfiguration => UsesPackages ? "Release" : Configuration;
 
+    // The properties in BuildArguments make MSBuild write to this folder.
     private string OutputFolder => Path.Combine(TestsFolder, "bin", withHidden ? "grading" : "handout", SuiteConfiguration);
 
     // This reads the files again on each call.
@@ -71,7 +72,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         OutputFile.Write(solution, new XElement("Solution", projects).Save);
         // The contracts are not in this solution, but need its configuration.
         string[] options = ["-p:ShouldUnsetParentConfigurationAndPlatform=false", "-p:ImportDirectorySolutionTargets=false"];
-        string? errors = Dotnet.Run(catalog.Course, [.. first.Arguments(solution), .. options], catalog.Cancel);
+        string? errors = Dotnet.Run(catalog.Course, [.. first.BuildArguments(solution), .. options], catalog.Cancel);
         // Editors would offer to open it.
         File.Delete(solution);
         if (errors is not null) return;
@@ -134,9 +135,9 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
     private SuiteFiles? TryReuseWithPackages()
     {
         string hash = HashSources();
-        if (HandedOut(catalog.Course, hash) is { } ofHandout)
+        if (TryFindHandedOut(catalog.Course, hash) is { } ofHandout)
             return LocksLoadedFiles && !catalog.IsBuiltIn ? Copies.KeepByAssemblies(ofHandout) : ofHandout;
-        var ofTool = Installation.IsPackage ? HandedOut(Installation.Folder, hash) : null;
+        var ofTool = Installation.IsPackage ? TryFindHandedOut(Installation.Folder, hash) : null;
         return ofTool ?? Copies.FindBySources(hash);
     }
 
@@ -149,7 +150,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         FilesIn(OutputFolder) ?? throw new InputException($"{Project()} has written no suite to {OutputFolder}");
 
     // Returns the build that came with a course, if it was made from the sources with this hash.
-    private SuiteFiles? HandedOut(string course, string hash)
+    private SuiteFiles? TryFindHandedOut(string course, string hash)
     {
         string folder = Path.Combine(course, CourseLayout.Suites, lab);
         string stamp = Path.Combine(folder, CourseLayout.SuiteStamp);
@@ -163,7 +164,8 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
         Folders.Delete(OutputFolder);
         // A suite waits for its contract, so a second process of MSBuild would only cost its start.
-        if (Dotnet.Run(catalog.Course, [.. Arguments(Project()), "-m:1"], catalog.Cancel) is { } output) ThrowBuildError(suite, output);
+        if (Dotnet.Run(catalog.Course, [.. BuildArguments(Project()), "-m:1"], catalog.Cancel) is { } errors)
+            ThrowBuildError(suite, errors);
         return FilesIn(OutputFolder)
             ?? throw new InputException($"the build of {Project()} has written no suite to {OutputFolder}; if it was interrupted, run the command again");
     }
@@ -182,7 +184,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
             : new InputException($"{suite} can't be built; {fix}:\n{Errors(output)}");
     }
 
-    private List<string> Arguments(string project)
+    private List<string> BuildArguments(string project)
     {
         List<string> arguments = ["build", project, "-c", SuiteConfiguration, "-p:ForGrading=true", "-v", "q"];
         if (!withHidden) arguments.Add("-p:WithoutHidden=true");

@@ -5,10 +5,10 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The files from which a lab's suite is built.</summary>
 /// <remarks>They are in its folders <c>api</c> and <c>tests</c>, and in those of the labs that it needs. A lab needs those that it builds
-/// on, and those that its project files include by a relative path, as in <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>. MSBuild is
-/// not asked: a regular expression finds these paths. In all methods, <c>labs</c> is the path of the folder <c>labs/</c>.
-/// <see cref="FoldersOf"/> finds the needed labs, <see cref="SearchRoots"/> their paths, and <see cref="FilesOf"/> the files
-/// there.</remarks>
+/// on, and those that its project files include, as in <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>. MSBuild is not asked: a
+/// regular expression finds these paths, and only those that begin with <c>..</c>. <see cref="FoldersOf"/> finds the needed labs,
+/// <see cref="SearchRoots"/> their paths, and <see cref="FilesOf"/> the files there. In all methods, <c>labs</c> is the path of the folder
+/// <c>labs/</c>.</remarks>
 internal static partial class SuiteInputs
 {
     private const string ContractFolder = "api";
@@ -28,7 +28,7 @@ internal static partial class SuiteInputs
         return folders;
     }
 
-    /// <summary>Lists the sources of a suite, and those that it may use from other labs. Points are not among them.</summary>
+    /// <summary>Lists the sources of a suite, and those that it may use from other labs. A <c>lab.json</c> is not among them.</summary>
     /// <param name="withHidden">Whether to list the lab's hidden scenarios. Those of other labs are never listed.</param>
     public static IEnumerable<string> FilesOf(string labs, string lab, bool withHidden = true) =>
         from root in SearchRoots(labs, lab)
@@ -47,8 +47,8 @@ internal static partial class SuiteInputs
     public static bool IsSource(string path) => Extensions.Contains(Path.GetExtension(path));
 
     /// <summary>Lists the paths of the folders and single files that <see cref="FilesOf"/> searches. They may not exist.</summary>
-    /// <remarks>Of a lab that a model replaces, only the contract counts, and the files that projects name. A handout may lack the
-    /// rest.</remarks>
+    /// <remarks>Of a lab that a model replaces, only the contract counts, and the files that the other labs' projects include from it. A
+    /// handout may lack the rest.</remarks>
     public static IEnumerable<string> SearchRoots(string labs, string lab)
     {
         var needed = FoldersOf(labs, lab);

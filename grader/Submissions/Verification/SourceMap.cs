@@ -82,7 +82,7 @@ internal sealed class SourceMap(CSharpCompilation compilation)
         return UnknownPlace();
     }
 
-    // A message needs a position, so this is the start of the first file.
+    // A message needs a position, so this is the start of the file whose path sorts first, which may be the implicit usings.
     private SourceSpan UnknownPlace()
     {
         string first = compilation.SyntaxTrees.Select(tree => tree.FilePath).Order(StringComparer.Ordinal).First();
