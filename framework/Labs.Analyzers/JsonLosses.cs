@@ -5,7 +5,7 @@ namespace Labs.Analyzers;
 
 /// <summary>Finds the data of a type that System.Text.Json leaves out, or doesn't read back.</summary>
 /// <remarks>It walks the type and all its parts. For example, a property <c>List&lt;(int, int)&gt; Log</c> of a class <c>State</c> gives
-/// the message "State.Log contains a tuple, which comes back from JsonSerializer empty".</remarks>
+/// a message that begins with "State.Log contains a tuple".</remarks>
 internal sealed class JsonLosses
 {
     // A generic type can contain itself with ever longer type arguments.
@@ -49,6 +49,7 @@ internal sealed class JsonLosses
             CheckCustomType(custom, depth);
     }
 
+    // A type that is neither from the base library nor a collection is written member by member.
     private void CheckCustomType(INamedTypeSymbol type, int depth)
     {
         bool isNew = _seen.Add(type);
@@ -94,6 +95,7 @@ internal sealed class JsonLosses
     // JSON has only the members of the declared type, unless that type lists those that derive from it.
     private void CheckDerivedTypes(INamedTypeSymbol type, int depth)
     {
+        // The arguments of each [JsonDerivedType]: the derived type, and perhaps the name by which JSON tells it from the others.
         var listed = type.GetAttributes().Where(one => one.AttributeClass?.Name == "JsonDerivedTypeAttribute")
             .Select(one => one.ConstructorArguments).Where(arguments => arguments.Length > 0).ToList();
         string name = JsonTypes.Name(type);
@@ -115,12 +117,12 @@ internal sealed class JsonLosses
     {
         // A struct of another assembly shows the fields of its properties, but not to which one each belongs.
         string sourceName = FieldView.SourceNameOf(field.Name);
-        var shown = field.AssociatedSymbol ?? field.ContainingType.GetMembers(sourceName).FirstOrDefault() ?? field;
-        bool isShared = shown.DeclaredAccessibility is Accessibility.Public or Accessibility.Internal;
-        if (IsWritten(shown) || JsonTypes.IsIgnored(shown) || !(isShared || isNothingWritten))
+        var sourceMember = field.AssociatedSymbol ?? field.ContainingType.GetMembers(sourceName).FirstOrDefault() ?? field;
+        bool isPublicOrInternal = sourceMember.DeclaredAccessibility is Accessibility.Public or Accessibility.Internal;
+        if (IsWritten(sourceMember) || JsonTypes.IsIgnored(sourceMember) || !(isPublicOrInternal || isNothingWritten))
             return;
         string name = $"{JsonTypes.Name(field.ContainingType)}.{sourceName}";
-        _losses.Add(shown is IFieldSymbol { DeclaredAccessibility: Accessibility.Public }
+        _losses.Add(sourceMember is IFieldSymbol { DeclaredAccessibility: Accessibility.Public }
             ? $"{name} is a field, but JsonSerializer keeps only properties; {SuggestedFix.ForField(field.IsReadOnly)}."
             : $"{name} is not public, so JsonSerializer leaves it out; make it a public property, or mark it [JsonInclude] or [JsonIgnore].");
     }
@@ -138,7 +140,8 @@ internal sealed class JsonLosses
         return hasUsableSetter || (ConstructorForJson(type) is { } constructor && Takes(constructor, property));
     }
 
-    // A property that is computed, or always the same, has no value to lose.
+    // A property that is computed, or always the same, has no value to lose. Without a setter, a stored one can vary if it is a collection,
+    // or if a constructor takes it.
     private static bool CanVary(IPropertySymbol property, INamedTypeSymbol type, List<ISymbol> members)
     {
         if (property.SetMethod is not null)
@@ -165,7 +168,7 @@ internal sealed class JsonLosses
     private static string NameOf(ISymbol member) =>
         $"{(member.ContainingType.IsAnonymousType ? "The value" : JsonTypes.Name(member.ContainingType))}.{member.Name}";
 
-    /// <summary>What holds the value that is being checked. A message begins with its name and its verb.</summary>
+    /// <summary>What holds the value that is being checked. It gives a message its first words, such as "State.Log contains".</summary>
     private readonly struct Holder(string name, string verb = "is")
     {
         public string Name => name;

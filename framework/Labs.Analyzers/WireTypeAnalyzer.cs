@@ -29,7 +29,7 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
         var problems = new Problems();
         var messages = new List<(TypeView Type, Location Use)>();
 
-        // Looking for a request's reply is a check, too: it reports a request that has no proper one.
+        // ReplyOf is a check, too: it reports a request that is a struct, is abstract, or doesn't name exactly one reply.
         foreach (var (request, use) in ViewsOf(Requests(compilation, uses, declared, cancel), declared))
         {
             if (problems.CheckFor(request, use).ReplyOf(request) is { } reply)
@@ -60,7 +60,8 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
             ? RecordKind.Of(message.Type, (_, _) => { }).Select(kind => (kind.Type, message.Use)).Prepend(message)
             : [message];
 
-    // A declared request counts before it is sent. A call sends the object's own type, which a base type doesn't tell.
+    // Finds the types of requests that are declared, sent or handled. A declared request counts before it is sent. Declared and sent types
+    // are left out if others derive from them, because a call sends the object's own type, which a base type doesn't tell.
     private static IEnumerable<(ITypeSymbol Type, Location Place)> Requests(
         Compilation compilation, Uses uses, DeclaredTypes declared, CancellationToken cancel)
     {
@@ -95,7 +96,8 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
         return type is ITypeParameterSymbol || type?.AllInterfaces.Any(one => one.Name == "IRequest") == true ? type : null;
     }
 
-    // If a type argument decides a member's type, the mistake is where that argument is given.
+    // Returns null for a member outside the sources. It also does if a type argument decides a property's type, because the mistake is
+    // where that argument is given.
     private static Location? PlaceOf(ISymbol member) =>
         member is IPropertySymbol property && TypeArguments.ParametersIn(property.OriginalDefinition.Type).Any()
             ? null
@@ -116,6 +118,7 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
         /// <summary>Returns the codec's rules, whose methods add each problem that they find to these warnings.</summary>
         public TypeCheck CheckFor(TypeView type, Location use) => new((problem, path) =>
         {
+            // The path has the members that lead from the type to the problem.
             var memberPlace = path.Cast<ISymbol>().Select(PlaceOf).LastOrDefault(place => place is not null);
             if (path.OfType<IPropertySymbol>().Any(property => IsUnknown(property.Type)))
                 return;

@@ -2,9 +2,9 @@ namespace Labs.Reporting;
 
 /// <summary>A result as students see it, from which all report files are made. Its text is safe to print, and each score is between 0 and
 /// the scenario's points, so all files have the same points.</summary>
-/// <remarks>A hidden scenario is <i>concealed</i>, unless <see cref="ShowsHidden"/> is set: it appears only as <c>Hidden_scenario_1</c>
-/// with its points. <see cref="Result"/> still has everything, so a report file must take names and failures from <see cref="Tests"/> and
-/// <see cref="Bugs"/>.</remarks>
+/// <remarks>A hidden scenario is <i>concealed</i>, unless <see cref="ShowsHidden"/> is set: it appears under a name such as
+/// <c>Hidden_scenario_1</c>, with only its part, points and verdict. <see cref="Result"/> still has everything, so a report file must take
+/// names and failures from <see cref="Tests"/> and <see cref="Bugs"/>.</remarks>
 /// <param name="Result">The result.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StudentReport(LabResult Result)
@@ -65,8 +65,8 @@ public sealed record StudentReport(LabResult Result)
 
     // ---- What the student may see -----------------------------------------------------------------------------------------------
 
-    /// <summary>The scenarios, without those of an optional part that is not written yet. Of a concealed scenario, only the points and the
-    /// verdict remain.</summary>
+    /// <summary>The scenarios, without those of an optional part that is not written yet. Of a concealed scenario, only the part, the
+    /// points and the verdict remain.</summary>
     internal IReadOnlyList<TestResult> Tests
     {
         get
@@ -189,6 +189,7 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Returns the command that repeats a failed trial in the student's repository.</summary>
     internal string Replay(TestResult test, TrialFailure failure) => Replay(test.Name, failure.Seed);
 
+    /// <summary>Returns the words of a failure, which are not yet safe to print.</summary>
     internal FailureWords WordsOf(TestResult test, TrialFailure failure) =>
         Words?.Of(test, failure) ?? new FailureWords($"{failure.Kind}: {failure.Reason}");
 

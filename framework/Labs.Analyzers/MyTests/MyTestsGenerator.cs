@@ -8,12 +8,12 @@ namespace Labs.Analyzers;
 
 /// <summary>Gives the compiler the files of <c>my-tests</c>, with the meanings that <see cref="MyTestsNames"/> has chosen.</summary>
 /// <remarks>
-/// <para>For example, the student and the suite both have a class <c>Cluster</c>. Plain tests need the student's classes, whose namespace
-/// encloses that of the tests. So the student's class would hide the suite's from a scenario, and C# has no references for single files.
-/// This generator therefore writes the suite's name in full there.</para>
-/// <para>A generator can't change a file, so <c>Suites.targets</c> passes them as additional files, and this one adds changed copies.
-/// Errors, stack traces and breakpoints still refer to the student's own files. A file that another generator must see is also compiled as
-/// it is, so this one only checks it.</para>
+/// <para>For example, a student has a class <c>Cluster</c>, as <c>Labs.Testing</c> does. Plain tests need the student's classes, whose
+/// namespace encloses that of the tests. So the student's class would hide the other one from a scenario, and C# has no references for
+/// single files. This generator therefore writes <c>Labs.Testing.Cluster</c> there.</para>
+/// <para>A generator can't change a source, so <c>Suites.targets</c> passes the sources as additional files, and this one adds changed
+/// copies. Errors, stack traces and breakpoints still refer to the student's own files. A file that another generator must see is also
+/// compiled as it is, so this one only checks it.</para>
 /// </remarks>
 [Generator(LanguageNames.CSharp)]
 internal sealed class MyTestsGenerator : IIncrementalGenerator
@@ -65,7 +65,7 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
         return CSharpSyntaxTree.ParseText(text, (CSharpParseOptions)options, file.Path, cancel);
     }
 
-    // A debugger compares the checksum with that of the file in the editor.
+    // Returns the directives that make a copy stand for its original. A debugger compares the checksum with that of the file in the editor.
     private static string HeadOf(SyntaxTree file, CancellationToken cancel)
     {
         var text = file.GetText(cancel);

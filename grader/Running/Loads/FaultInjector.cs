@@ -4,9 +4,9 @@ namespace Labs.Grader.Running;
 
 /// <summary>Injects faults at random moments, and ends each after a while.</summary>
 /// <remarks>The next fault waits until the service has answered, to measure how long each fault stopped it, and then for a random rest.
-/// Servers may still be down or catching up at that time, but <see cref="WorkingMin"/> of them keep working, unless all are killed at once.
-/// A service with a <see cref="Deployment.Recovery"/> is spared more: it has one fault at a time, it gets that time after each, and its
-/// servers are not killed together.</remarks>
+/// Servers may still be down or catching up at that time, but a fault leaves at least <see cref="WorkingMin"/> members working, unless it
+/// kills all at once. A service with a <see cref="Deployment.Recovery"/> is spared more: it has one fault at a time, it gets that time
+/// after each, and its servers are not killed together.</remarks>
 /// <param name="deployment">The faults that the service promises to survive.</param>
 /// <param name="kinds">The kinds of faults to inject, without <see cref="FaultKind.Members"/>.</param>
 /// <param name="record">The record of faults.</param>
@@ -21,7 +21,7 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
 
     private readonly Random _random = new();
 
-    // The faults that have begun, by the times at which they end.
+    // The faults that have begun and not ended, by the times at which they end.
     private readonly PriorityQueue<InjectedFault, TimeSpan> _active = new();
     private readonly HashSet<int> _hit = [];
     private TimeSpan _nextCrashCheck;
@@ -62,7 +62,7 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
         }
     }
 
-    // Draws a fault, which hits a working leader at least half of the time. Returns null if that fault is not allowed now.
+    // Draws a fault; null if that fault is not allowed now. If a leader is working, the chance to hit one is at least a half.
     private InjectedFault? Draw()
     {
         var kind = kinds[_random.Next(kinds.Count)];

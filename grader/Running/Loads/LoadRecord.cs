@@ -5,7 +5,7 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>Records the clients' operations during a load, and how long each fault stopped the service.</summary>
-/// <remarks>Recording starts with <see cref="Begin"/>. Operations, faults and changes arrive on different threads, so a lock guards them.
+/// <remarks>Recording starts with <see cref="Begin"/>. Operations arrive on another thread than faults and changes, so there is a lock.
 /// <see cref="Faults"/> and <see cref="Changes"/> are not copies, so they must not be read while others are being added.</remarks>
 /// <param name="file">The history's file.</param>
 /// <param name="model">The service's legal behaviour.</param>

@@ -9,7 +9,7 @@ internal sealed class OutageMeter
     private readonly List<InjectedFault> _faults = [];
     private readonly List<MemberChange> _changes = [];
 
-    // The numbers of the first faults and changes whose outages are final.
+    // How many faults and changes, from the start of each list, have their final outage.
     private int _measuredFaults;
     private int _measuredChanges;
     private TimeSpan _lastReturn;

@@ -7,8 +7,8 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The process that runs all clients, so that a single clock measures all operations.</summary>
-/// <remarks>A load ends in steps. An order asks the clients to stop drawing operations. When the last one has finished, or the order's
-/// timeout has passed, all operations are reported, including the unfinished ones. After that, no operation is reported.</remarks>
+/// <remarks>A load ends in steps. An order asks the clients to stop drawing operations. When the last client has finished, or the
+/// order's timeout has passed, all operations are reported, including the unfinished ones. After that, no operation is reported.</remarks>
 internal sealed class ClientSide
 {
     private static readonly TimeSpan ReportPeriod = 50.Milliseconds();

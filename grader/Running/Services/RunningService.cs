@@ -33,6 +33,8 @@ internal sealed class RunningService : IRealServers, IDisposable
     // Each server's process; null while it is down. The ServiceNetwork reads this same array.
     private readonly NodeProcess?[] _processes;
     private readonly SortedSet<int> _everStarted = [];
+
+    // The last status of the leader with the highest term. It stays when that leader goes down.
     private ServerStatus? _lastLeader;
 
     /// <summary>Starts all processes and waits until they are ready.</summary>
@@ -56,6 +58,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         _addresses = [.. _addresses, .. deployment.Coordinators.Select(name => $"{name}/0")];
         _processes = new NodeProcess?[_addresses.Length];
         _network = new ServiceNetwork(_addresses, _processes, _monitor);
+        // Each server has its own port, and all clients share the last one.
         var ports = LoopbackPorts.Find(_addresses.Length + 1);
         // During a load, one more client changes the members.
         var clients = Enumerable.Range(0, request.Clients + (request.Spares > 0 ? 1 : 0)).Select(ClientSide.Address);
