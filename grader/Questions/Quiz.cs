@@ -63,7 +63,7 @@ internal sealed class Quiz
     public static IEnumerable<Question> InOrder(IEnumerable<Question> questions) =>
         questions.Chunk(ShortQuestions).SelectMany(page => page.OrderBy(question => question.Kind));
 
-    // Runs each search in turn, and returns the first run of each that does not pass.
+    // Runs each search in turn, and returns the first failed run of each.
     private List<Run> Survey(IReadOnlyList<Scenario> scenarios)
     {
         List<Run> failed = [];
@@ -138,7 +138,8 @@ internal sealed class Quiz
         return questions;
     }
 
-    // A question may take two lines more than its even share of the room on the first page. The last one there gets what is left.
+    // A question may take two lines more than its even share of the room on the first page. The last one there gets what is left,
+    // but none gets more than ShortHeightMax.
     private static int HeightAfter(List<Question> earlier)
     {
         int placesLeft = ShortQuestions - earlier.Count;

@@ -11,7 +11,7 @@ namespace Labs.Grader.Authoring;
 /// course's root, as in <c>labs/LAB/src/Server.cs</c>.</remarks>
 internal sealed class CourseFiles(LabCatalog catalog)
 {
-    private static readonly string[] Extensions =
+    private static readonly string[] SourceExtensions =
         [".cs", ".csproj", ".css", ".gif", ".jpg", ".js", ".json", ".md", ".plan", ".png", ".props", ".svg", ".targets", ".txt"];
 
     private static readonly JsonSerializerOptions SettingsFormat =
@@ -82,6 +82,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
         }
     }
 
+    // Reads the files of these labs, with the hidden ones, and those that belong to no lab. Links to other labs become plain text.
     private List<SourceFile> SelectSources(IReadOnlyList<string> labs)
     {
         string[] leftOut =
@@ -127,6 +128,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
     // Removes the hidden files and the dropped text, and checks that what is left gives nothing away.
     private IReadOnlyList<SourceFile> CutForStudents(List<SourceFile> sources, Dictionary<string, SuiteCopy> suites)
     {
+        // The hidden folder of a lab that has no suite here is withheld, too.
         SourceFile[] withheld = [.. sources.Where(file => IsHidden(file) && SuiteOf(file)?.HasHidden != true)];
         // Even if a course releases its hidden scenarios, students get only those files of their folder from which the suite is built.
         var given = sources.Except(withheld).Where(file => !IsHidden(file) || SuiteInputs.IsSource(file.Path));
@@ -194,8 +196,9 @@ internal sealed class CourseFiles(LabCatalog catalog)
         }
     }
 
+    // The names of the folders in labs/ that a lab's projects need.
     private IReadOnlyList<string> FoldersOf(string lab) => SuiteInputs.FoldersOf(catalog.LabsFolder, lab);
 
     private static bool IsSource(string path) =>
-        Extensions.Contains(Path.GetExtension(path)) && !path.Split('/').Any(part => part.StartsWith('.'));
+        SourceExtensions.Contains(Path.GetExtension(path)) && !path.Split('/').Any(part => part.StartsWith('.'));
 }

@@ -32,7 +32,7 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// <summary>The scenario in which a mutant fails less often than its line <c>share:</c> demands; null if there is none.</summary>
     public TestResult? TooRare => Tests.FirstOrDefault(test => test.Failed < FailuresMin.GetValueOrDefault(test.Name));
 
-    /// <summary>The scenarios that detected the bug, sorted by failures, the most first.</summary>
+    /// <summary>The scenarios that detected the bug, the one with the highest rate of failures first.</summary>
     public IReadOnlyList<TestResult> Killers =>
     [
         .. Tests.Where(test => test.Verdict == TestVerdict.Failed && !test.IsLeftOut && !ReferenceFailures.ContainsKey(test.Name))
@@ -46,9 +46,10 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
         get
         {
             if (Killers is not [var best, ..]) return null;
-            var trial = Times[Tests.ToList().IndexOf(best)] / best.Trials;
+            var timeOfTrial = Times[Tests.ToList().IndexOf(best)] / best.Trials;
             double rate = Math.Min((double)best.Failed / best.Trials, 0.99);
-            return trial * Math.Ceiling(Math.Log(0.01) / Math.Log(1 - rate));
+            // All of n trials pass with the probability (1 - rate)^n, which must fall to 0.01.
+            return timeOfTrial * Math.Ceiling(Math.Log(0.01) / Math.Log(1 - rate));
         }
     }
 
@@ -79,6 +80,7 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// <summary>Whether a variant, a vacuous solution or a stub has the results that it should have.</summary>
     public bool IsJudgedRight => Misjudged.Count == 0 && Proof?.Defect is null;
 
+    /// <summary>Whether a scenario is among a mutant's <see cref="Killers"/>.</summary>
     public bool IsKilledBy(Scenario scenario) => Killers.Any(test => test.Name == scenario.Name);
 
     private bool MustLose(TestResult test) => Mutant.IsVacuous || Demands?.MustLose.Contains(test.Name) == true;

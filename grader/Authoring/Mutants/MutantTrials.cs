@@ -15,7 +15,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     private bool _hasChosenBest;
     private int _shardsDone;
 
-    // Whether any shard has found that the mutant loses points.
+    // Whether any shard has found a scenario that the mutant fails. An inconclusive one doesn't count.
     private volatile bool _isDead;
 
     /// <summary>Runs the scenarios of one shard.</summary>

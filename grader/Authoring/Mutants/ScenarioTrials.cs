@@ -12,7 +12,7 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
 
     public Scenario Scenario => scenario;
 
-    /// <summary>The most trials that will run.</summary>
+    /// <summary>The most trials that will run, unless <see cref="PlanLargerSample"/> raises it.</summary>
     public int Planned { get; private set; } = planned;
 
     public List<(int Trial, TrialResult Result)> Results { get; } = [];
@@ -20,7 +20,7 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
     /// <summary>Counts the results, without those that only show that an optional part is missing.</summary>
     public TrialTally Tally { get; private set; } = TrialTally.Empty;
 
-    /// <summary>The verdict of a grade on the tally.</summary>
+    /// <summary>The best verdict that a grade can still give, with the tally and the remaining trials.</summary>
     public Verdict VerdictSoFar { get; private set; } = Verdict.Passed;
 
     public TimeSpan Time { get; private set; }
@@ -28,7 +28,7 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
     /// <summary>Whether it stops because other scenarios detect the mutant better.</summary>
     public bool IsDropped { get; set; }
 
-    /// <summary>Whether it stops because too many of its trials were costly.</summary>
+    /// <summary>Whether it stops because too many of its trials were killed at a limit, or had an endless loop.</summary>
     public bool IsGivenUp => _costly >= ScenarioProgress.CostlyMax;
 
     public bool HasLostPoints => VerdictSoFar != Verdict.Passed;

@@ -4,8 +4,9 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>The header of a solution that omits one part, or a feature of it, and is right otherwise.</summary>
-/// <remarks>With only <c>part: C</c>, it must lose all scenarios of C, and pass those of A and B. <c>passes: x</c> exempts the scenario x
-/// of C. With <c>fails: y</c> instead, it must lose only y. <c>breaks: r</c> demands that it fails by the rule r.</remarks>
+/// <remarks>With only <c>part: C</c>, it must lose all scenarios of C, and pass the first trial of those of A and B. <c>passes: x</c>
+/// exempts the scenario x of C. With <c>fails: y</c> instead, y is the only one that it must lose. <c>breaks: r</c> demands that it fails
+/// by the rule r.</remarks>
 /// <param name="File">The solution's file, for error messages.</param>
 /// <param name="Fails">The scenarios that promise the feature, as names or patterns; empty if the whole part is omitted.</param>
 /// <param name="Passes">The scenarios that a stub of the whole part may pass.</param>

@@ -9,11 +9,12 @@ namespace Labs.Grader.Authoring;
 /// <para>There are three outcomes: a <see cref="Defect"/> is an error, a <see cref="Gap"/> is a warning, and with neither it is
 /// proved.</para>
 /// <para>The evidence is the first of these that its <see cref="StubDemands"/> have: another scenario of its part, which it passes; the
-/// earlier parts; or a failure by a rule after <c>breaks:</c>. If the needed scenarios were not chosen for the run, that is a gap.</para>
+/// earlier parts; or a failure by a rule after <c>breaks:</c>. If the needed scenarios were not chosen for the run, that is a gap.
+/// A stub that has <c>breaks:</c> must break such a rule even if the earlier parts are its evidence.</para>
 /// </remarks>
 internal sealed record StubProof
 {
-    private const string Unjudged = "it fails before any rule can judge it";
+    private const string FailsBeforeAnyRule = "it fails before any rule can judge it";
     private const string NameTheRule = "name the rule that it breaks after 'breaks:'";
 
     private static readonly StubProof Proved = new();
@@ -58,7 +59,7 @@ internal sealed record StubProof
 
         // Every scenario of the part may need the omitted feature, so a stub that fails them all by rules may still work.
         return FailsWithoutRule([.. lost, .. others])
-            ? new() { Defect = Unjudged, Tests = others }
+            ? new() { Defect = FailsBeforeAnyRule, Tests = others }
             : new() { Gap = $"it passes no other scenario of its part; {NameTheRule}" };
     }
 
@@ -71,7 +72,7 @@ internal sealed record StubProof
             return Proved;
 
         if (FailsWithoutRule(lost) && !stub.HasScenarioToPass)
-            return new() { Defect = Unjudged, Tests = lost };
+            return new() { Defect = FailsBeforeAnyRule, Tests = lost };
 
         if (stub.Breaks.Count == 0)
             return new() { Gap = $"it need not pass any scenario; {NameTheRule}" };

@@ -12,7 +12,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
 
     /// <summary>Writes the files, and adds the lab to all lists of labs.</summary>
     /// <param name="kind">The folder of the template, <c>service</c> or <c>protocol</c>. Both use the same project files.</param>
-    /// <returns>The new and changed files, relative to the repository's root.</returns>
+    /// <returns>The new files, relative to the repository's root.</returns>
     /// <exception cref="InputException">The lab already exists, or a file can't be written.</exception>
     public IReadOnlyList<string> Write(LabName name, string kind)
     {

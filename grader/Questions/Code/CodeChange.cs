@@ -97,7 +97,7 @@ internal sealed class CodeChange
     /// <summary>Describes the change in one line.</summary>
     public override string ToString() => $"{Place} `{Before}` {(After.Length == 0 ? "is removed" : $"becomes `{After}`")}";
 
-    // Fields, enums, attributes, parameters, exceptions, texts, logging and the lengths of delays.
+    // Fields, enums, attributes, parameters, throw statements, interpolated strings, logging and the lengths of delays.
     private static bool IsOutsideProtocol(SyntaxNode node) => node switch
     {
         BaseFieldDeclarationSyntax or EnumDeclarationSyntax or AttributeSyntax or ParameterSyntax or ThrowStatementSyntax => true,

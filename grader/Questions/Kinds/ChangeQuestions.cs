@@ -10,6 +10,8 @@ namespace Labs.Grader.Questions;
 internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random random)
 {
     private const int OptionCount = 4;
+
+    // The most changes that are tried as distractors. Each must be compiled and replayed.
     private const int TriesMax = 9;
     private const int LastEventsMin = 4;
 
@@ -78,7 +80,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     private Question? AskWithLongestTable(Draft draft, CodeChange[] options, int height) =>
         Tables(draft).Select(table => Ask(draft, table, options)).FirstOrDefault(question => question.Fits(height));
 
-    // The whole history comes first, and then fewer and fewer of its last events.
+    // The whole history comes first if it is complete, and then fewer and fewer of its last events.
     private IEnumerable<Table> Tables(Draft draft)
     {
         if (draft.History.IsComplete) yield return new Table(draft.History.Events, IsWholeHistory: true);
@@ -94,13 +96,14 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     {
         var (answer, failing, divergence, history) = draft;
         var wording = new Wording(failing);
-        string lower = runner.Code.Own == runner.Code.All ? "" : ", without most of the lower labs,";
+        string lowerLabsNote = runner.Code.Own == runner.Code.All ? "" : ", without most of the lower labs,";
         return new Question
         {
             Kind = QuestionKind.Change,
             Setting = $"One line of your code was changed, and a run failed in the end: {wording.Named(Wording.Reason(failing.Result.Run.Failure!))}. "
-                + (table.IsWholeHistory ? history.Caption : $"The table has the last events of {wording.Introduce(history.Node)}{lower} up to the first difference.{history.RepeatsNote}"),
+                + (table.IsWholeHistory ? history.Caption : $"The table has the last events of {wording.Introduce(history.Node)}{lowerLabsNote} up to the first difference.{history.RepeatsNote}"),
             Rows = history.Rows(table.Events),
+            // Seen is what the changed code does, and Expected what the student's code does. Null means that this code does nothing.
             Prompt = (divergence.Seen, table.IsWholeHistory, divergence.Expected) switch
             {
                 (null, _, _) => $"Up to here, your own code does the same. Then it {wording.Action(divergence.Expected!)}, but the changed code does not.",
@@ -130,6 +133,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     private bool IsOfLowerLab(TraceEvent happened) => (happened.Event == EventKind.Save || happened.Peer is not null)
         && happened.Type is { } type && !runner.Code.Own.Declares(type) && runner.Code.All.Declares(type);
 
+    // The answer is the planted change. The history is that of the node at which the runs first differ, in the failing run.
     private sealed record Draft(CodeChange Answer, Run Failing, Divergence Divergence, NodeHistory History);
 
     private sealed record Table(IReadOnlyList<TraceEvent> Events, bool IsWholeHistory);

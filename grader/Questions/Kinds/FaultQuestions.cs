@@ -6,7 +6,7 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Asks without which fault a failing run passes.</summary>
 /// <remarks>A shrunk run needs all its faults. So faults of other runs are added as distractors (wrong options), and the run is replayed
-/// without each option. A <i>point</i> is a moment within a step, as in "after the 1st request of server/0".</remarks>
+/// without each option. A <i>point</i> is a moment within a step, as in "after the 1st save of raft/0".</remarks>
 /// <param name="runs">Runs whose faults can become distractors.</param>
 /// <param name="random">Chooses the options.</param>
 internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
@@ -19,7 +19,8 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     private const int OptionsMax = 4;
     private const int Variations = 2;
 
-    // A candidate's rank is a random number below the spread, plus its penalties. The lowest is tried first.
+    // A candidate's rank is a random number below the spread, plus its penalties. Within a form (see Candidates), the lowest is tried
+    // first.
     private const int RankSpread = 100;
     private const int OtherNodePenalty = 40;
     private const int IdleNodePenalty = RankSpread;
@@ -94,11 +95,12 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         return Wording.NodesIn(fault.Key).Any(node => text.Contains(wording.NameOf(node), StringComparison.Ordinal));
     }
 
+    // Whether one of the texts has the first address that the fault's step names.
     private static bool FirstNodeIsIn(FaultStep fault, IEnumerable<string> texts) =>
         Wording.NodesIn(fault.Step.Text).Take(1).Intersect(texts.SelectMany(Wording.NodesIn)).Any();
 
     // The nodes that send something while the plan runs.
-    private static IEnumerable<string> Callers(Run run) => run.Trace.TakeWhile(happened => !Steps.IsRepair(happened))
+    private static IEnumerable<string> Senders(Run run) => run.Trace.TakeWhile(happened => !Steps.IsRepair(happened))
         .Where(happened => happened.Event is EventKind.Send or EventKind.Reply).Select(happened => happened.Node).Distinct();
 
     private Run ReplayWithout(FaultStep fault, Bug bug) => runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.Keys.Except([fault.Key])));
@@ -126,9 +128,9 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             .SelectMany(form => form.Take(CandidatesOfFormMax));
 
         int Penalty(FaultStep fault) =>
-            (FirstNodeIsIn(fault, [answer.Text]) ? 0 : OtherNodePenalty) + (FirstNodeIsIn(fault, Callers(failing)) ? 0 : IdleNodePenalty);
+            (FirstNodeIsIn(fault, [answer.Text]) ? 0 : OtherNodePenalty) + (FirstNodeIsIn(fault, Senders(failing)) ? 0 : IdleNodePenalty);
 
-        // As in "after the 1st request of server/0: pause server/1 for 2 s".
+        // As in "after the 1st save of raft/2: crash raft/2 for a moment".
         static bool IsAtFirstPoint(PlanStep step) => step.Text.Contains(" the 1st ", StringComparison.Ordinal);
 
         static bool NamesNoNodeTwice(PlanStep step) => Wording.NodesIn(step.Action).CountBy(node => node).All(node => node.Value == 1);
@@ -153,7 +155,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         int[] options = [.. draft.Options.Select(fault => table.RowOf(fault.Step))];
         int right = table.RowOf(draft.Answer.Step);
         random.Shuffle(options);
-        var first = bug.Change is null ? null : Divergence.Between(runner.Repeat(runner.Code.Job, run, keepTrace: true), run);
+        var divergence = bug.Change is null ? null : Divergence.Between(runner.Repeat(runner.Code.Job, run, keepTrace: true), run);
         var failure = run.Result.Run.Failure!;
         return new Question
         {
@@ -170,7 +172,9 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             Options = [.. options.Select(row => $"row {row}: {table.Rows[row - 1].Text}")],
             Right = [Array.IndexOf(options, right)],
             Explanation = $"Without row {right}, the run passes. Without the row of any other option, it fails in the same way."
-                + (first?.MayDisclose(runner.Code) == true ? $" This is where the change first shows: {first.Tell(wording)}" : ""),
+                + (divergence?.MayDisclose(runner.Code) == true
+                    ? $" This is where the change first shows: {divergence.Tell(wording)}"
+                    : ""),
             PlanNote = $"To see the run pass, delete step {draft.Answer.Step.Number} (row {right}) from the plan that is named below.",
             Lines = bug.Change is { } change ? [CodeLines.Of(change.Member, change.Line)] : [],
             Run = run,

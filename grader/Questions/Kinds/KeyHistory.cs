@@ -103,7 +103,7 @@ internal sealed record KeyHistory(
         Result = HasVersions && state.Version == 0 ? OperationResult.NoKey : OperationResult.Ok,
     };
 
-    // The checker gives only a verdict, but the answer key names an order. So this searches for one, by backtracking. Uncertain operations
+    // The checker returns no order, but the answer key names one. So this searches for one, by backtracking. Uncertain operations
     // may never take effect, so they are tried last, and may be left over.
     private Operation[]? FindOrder(KeyState state, List<Operation> left)
     {

@@ -22,9 +22,10 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private const int SimilarRecordsMax = 12;
     private const int RowsMin = 4;
 
-    // The shape of an answer is its record without numbers and strings. Each shape, and each run, gets at most one question.
+    // The shape of an answer is its record with placeholders for numbers and strings; see FieldOptions.ShapeOf. Each shape, and each run,
+    // gets at most one question.
     private readonly HashSet<string> _askedShapes = [];
-    private readonly HashSet<Run> _used = [];
+    private readonly HashSet<Run> _askedRuns = [];
 
     /// <summary>Whether to leave out the replies that only repeat what an earlier row has stored. They are too easy for a quiz.</summary>
     public bool SkipsLookUps { get; init; }
@@ -37,7 +38,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     public Question? Make(QuestionKind kind, int height)
     {
         // Each shape of answer is as likely as any other, however rare it is in the runs. This lab comes before those below it.
-        var shapes = runs.Where(run => !_used.Contains(run)).SelectMany(run => Candidates(run, kind))
+        var shapes = runs.Where(run => !_askedRuns.Contains(run)).SelectMany(run => Candidates(run, kind))
             .GroupBy(candidate => FieldOptions.ShapeOf(Wording.Content(candidate.Answer)))
             .Where(shape => !_askedShapes.Contains(shape.Key))
             .OrderBy(shape => random.Next(RankSpread) + (IsOfThisLab(shape.Key) ? 0 : RankSpread))
@@ -48,7 +49,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         {
             if (Ask(candidate, kind) is not { } question || !question.Fits(height) || !IsConfirmedByReplay(candidate, kind)) continue;
             _askedShapes.Add(shape);
-            _used.Add(candidate.Run);
+            _askedRuns.Add(candidate.Run);
             return question;
         }
 
@@ -74,12 +75,13 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     {
         foreach (var node in run.Trace.Where(NodeHistory.IsVisible).GroupBy(happened => happened.Node))
         {
+            // The node's last input, the last save since its start, and the event before this one.
             TraceEvent? input = null, saved = null, previous = null;
-            int length = 0;
+            int eventsSinceStart = 0;
             foreach (var happened in node)
             {
-                length = happened.Event == EventKind.Start ? 0 : length + 1;
-                if (length is >= RowsMin - 1 and <= HistoryMax)
+                eventsSinceStart = happened.Event == EventKind.Start ? 0 : eventsSinceStart + 1;
+                if (eventsSinceStart is >= RowsMin - 1 and <= HistoryMax)
                 {
                     if (kind == QuestionKind.Reply && input is not null && IsImmediateReply(happened, input))
                         yield return new Candidate(run, Last: input, Answer: happened, End: happened);
@@ -202,6 +204,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
 
         bool AgreesWithAnswer(Run other)
         {
+            // A replay without a trace confirms nothing.
             if (other.Trace.Count == 0) return false;
             var answers = AnswersIn(other);
             return answers.Count == 0 || answers.Contains(answer);
@@ -220,6 +223,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         ];
     }
 
-    // The table ends with Last, the question is about Answer, and the replay must reach End.
+    // The table ends with Last, the question is about Answer, and the replay must reach End. For a reply, these are the input
+    // before it, the reply, and the reply again. For a restart, they are the crash, the last save, and the crash again.
     private sealed record Candidate(Run Run, TraceEvent Last, TraceEvent Answer, TraceEvent End);
 }

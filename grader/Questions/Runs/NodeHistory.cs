@@ -41,7 +41,8 @@ internal sealed class NodeHistory
             && !ofNode.Exists(IsSnapshotThatMatters)
             && !ofRun.Exists(Steps.IsRepair);
 
-        // No event shows what a snapshot contains, or when the service asked for it.
+        // No event shows what a snapshot contains, or when the service asked for it. One from before the start matters only if the node
+        // has restarted with its saved state.
         bool IsSnapshotThatMatters(TraceEvent happened) =>
             happened.Variant == EventVariant.WithSnapshot && (_restoredSave is not null || happened.Id > start.Id);
     }
@@ -138,17 +139,17 @@ internal sealed class NodeHistory
             .Where(happened => happened.Event == EventKind.Story).ToList();
         List<string> hiddenSteps = [];
         var effectsOf = ofNode.Where(happened => happened.Id > start.Id).ToLookup(happened => happened.Cause);
-        foreach (var noted in ofRun)
+        foreach (var stepEvent in ofRun)
         {
-            if (Steps.At(noted) is not { } step || !run.IsInput(step)) continue;
+            if (Steps.At(stepEvent) is not { } step || !run.IsInput(step)) continue;
             // A client's operation has its own event.
-            if (effectsOf[noted.Id].Any(effect => effect.Event == EventKind.Invoke)) continue;
+            if (effectsOf[stepEvent.Id].Any(effect => effect.Event == EventKind.Invoke)) continue;
             // A step that names no node may concern all of them, so it is shown even if it came before the start.
             bool? namesNodeFirst = Wording.IsAbout(step.Action, Node);
             bool namesNoNode = namesNodeFirst is null;
-            bool reachesNode = namesNodeFirst == true || effectsOf[noted.Id].Any(effect => effect.Is(EventRoles.Output));
-            if (namesNoNode || (noted.Id > start.Id && reachesNode)) inputs.Add(noted);
-            else if (noted.Id > start.Id) hiddenSteps.Add(step.Key);
+            bool reachesNode = namesNodeFirst == true || effectsOf[stepEvent.Id].Any(effect => effect.Is(EventRoles.Output));
+            if (namesNoNode || (stepEvent.Id > start.Id && reachesNode)) inputs.Add(stepEvent);
+            else if (stepEvent.Id > start.Id) hiddenSteps.Add(step.Key);
         }
 
         // Of equal inputs before the start, only the last one is shown.
@@ -162,6 +163,7 @@ internal sealed class NodeHistory
     {
         var calls = events.Where(happened => happened.Peer is not null)
             .GroupBy(happened => happened.Call, (_, ends) => new Exchange([.. ends]));
+        // A link has the calls of one direction, peer and type, in the order of time.
         var links = calls.GroupBy(call => (call.Request.Event, call.Request.Peer, call.Request.Type), (_, link) => link.ToList()).ToList();
         var repeated = links.SelectMany(link => link.Zip(link.Skip(1)))
             .Where(pair => pair.First.IsSameAs(pair.Second))

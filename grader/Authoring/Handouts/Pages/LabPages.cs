@@ -6,6 +6,9 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Cuts from a lab's pages what a course leaves out: the dropped parts, and the hints.</summary>
+/// <remarks><see cref="Cut"/> comes first, and then <see cref="Tidy"/>, after each removal of dead links. The hints are the folded blocks,
+/// whereas <see cref="Rule.Hints"/> is the anchor of a rule's section in <see cref="Rule.HintsFile"/>, to which its failures
+/// link.</remarks>
 /// <param name="hasHints">Whether students get the hints.</param>
 internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
 {
@@ -19,11 +22,11 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
     public string? Cut(string name, string text)
     {
         var page = new MarkdownText(text);
-        bool hadParts = page.Headings.Any(IsOfDroppedPart);
+        bool hadDroppedParts = page.Headings.Any(IsOfDroppedPart);
         RemoveParts(page, name);
         if (!hasHints) RemoveHints(page, name);
         // A page that has only its title left was an introduction to these parts.
-        if (name != "README.md") return hadParts && page.Headings.Count() <= 1 ? null : page.ToString();
+        if (name != "README.md") return hadDroppedParts && page.Headings.Count() <= 1 ? null : page.ToString();
         if (_suite.DroppedParts.Count > 0)
         {
             string those = _suite.DroppedParts.Count == 1 ? "that part" : "those parts";
@@ -84,11 +87,12 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
 
     private bool IsOfDroppedPart(string heading) => DroppedParts.PartOfHeading(heading) is { } part && _suite.DroppedParts.Contains(part);
 
+    // The kept rules that link to this section.
     private IEnumerable<Rule> RulesOf(string name, string heading) =>
         _suite.KeptRules.Where(rule => name == Rule.HintsFile && rule.Hints == Handout.AnchorOf(heading));
 
     // A failure links to the section of its rule, unless its check names another: then the suite's source has that anchor in quotes.
-    // The files that declare the rules are skipped, because they also have the anchors of dropped rules.
+    // Rules.cs is skipped, because it also has the anchors of dropped rules, and lab.json has no checks.
     private bool CanFailureLinkTo(string name, string heading) => RulesOf(name, heading).Any() || built.Sources
         .Where(file => Path.GetFileName(file.Path) is not ("Rules.cs" or Lab.FileName))
         .Any(file => file.Text().Contains($"\"{Handout.AnchorOf(heading)}\"", StringComparison.Ordinal));
