@@ -3,15 +3,17 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Demands what must hold eventually, and the budgets. It is created when the last fault has ended.</summary>
-/// <remarks>A <i>goal</i> is a property that must hold at each server within a time limit. It can hold by chance before the servers have
-/// settled. So it may break again until its limit, and must then last.
+/// <remarks>A <i>goal</i> is a property that must hold within a time limit, at each server that has not stopped for good. It can hold by
+/// chance before the servers have settled. So it may break again until its limit, and must then last. The limits count from this
+/// object's creation.
 /// Begin with <see cref="SettleAsync"/> or <see cref="OutlastLimitsAsync"/>. <see cref="StayHealthyAsync"/> can only follow them.</remarks>
 /// <param name="cut">A cut that stays, and has its own goals; null if the network works.</param>
 internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cut = null)
 {
     private const int PollsPerTimeout = 5;
 
-    // In timeouts of the protocol: how long the goals must hold, how long budgets are measured, and how long one of zero is measured.
+    // In timeouts of the protocol: how long the goals must hold, how long budgets are measured, and how much longer a trial without
+    // faults measures them if one of them is zero.
     private const int StableTimeouts = 10;
     private const int HealthyTimeouts = 20;
     private const int SilentTimeouts = 240;
@@ -52,6 +54,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
         // A large trial has no budgets, and its limits are far away.
         if (HasGrown)
             return;
+        // The recovery time is the longest limit of any property. Only after it do the servers count as idle.
         await WatchUntilAsync(_start + _properties.RecoveryTime);
         var budgets = _properties.Budgets.FindAll(budget => budget.IsPerSecond && _properties.IsHealthy(Harm.None));
         var totals = budgets.ConvertAll(budget => budget.Total());
@@ -99,7 +102,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             // A check may read more than the logs, so all of them run once more at the end.
             foreach (var goal in _goals.Where(goal => _unmet.Contains(goal) || IsOver()))
                 CheckGoal(goal);
-            // The work of servers that keep all goals is not work without an answer.
+            // AnswerWatch fails a large trial that does much work without a completion. So a poll with all goals met counts as one.
             if (_unmet.Count == 0)
                 _world.Kernel.Progress.Completions++;
         }
@@ -138,6 +141,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             return;
         }
 
+        // The goal holds at all servers. If it has only just begun to, the run notes how much of its limit that took.
         if (_unmet.Contains(goal) && !HasGrown)
             _world.NoteMargin(goal.Rule.Id, _world.Now - _start, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);

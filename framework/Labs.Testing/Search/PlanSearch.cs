@@ -54,7 +54,8 @@ public abstract class PlanSearch
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
 
-        // The parts define their steps in this order, before those of the lab. If a text fits several kinds of step, the first one wins.
+        // If a text fits several kinds of step, the one that was defined first wins. Time, Faults, Messages and _ties define their usual
+        // steps here, before the lab does. The other steps, such as those of Scale and Endings, are defined when the lab asks for them.
         Time = new SearchTime(World, _run, _interceptor, Steps);
         Faults = new SearchFaults(World, _interceptor, Steps, Time);
         Messages = new SearchMessages(World, _run, _interceptor, Steps, Faults, Time);

@@ -176,8 +176,8 @@ public sealed class RandomFaults
 
     private static SimulatedNode OtherEnd(SearchMessage message, SimulatedNode node) => message.To == node ? message.From : message.To;
 
-    // While the clocks stand still, a node that stays down is like one whose messages are held, so a crash takes only a moment. Another
-    // fault that doesn't end at a point lasts forever, except that the copy of a request comes at once unless it was to come late.
+    // While the clocks stand still, a node that stays down is like one whose messages are held, so a crash takes only a moment. Any other
+    // fault that doesn't end at a point lasts forever. But the copy of a request comes at once if its drawn length is less than Long.
     private static Length ForStoppedClocks(Harm harm, Length length) => (harm, length) switch
     {
         (Harm.Crash, _) => Length.Moment,

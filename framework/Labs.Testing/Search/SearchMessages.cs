@@ -5,10 +5,11 @@ namespace Labs.Testing;
 
 /// <summary>The steps of a search that decide the fate of single messages.</summary>
 /// <remarks>While the clocks run, a message arrives unless a step takes it. While they stand still, it is held unless it is part of an
-/// <see cref="Exchange"/>.</remarks>
+/// <see cref="Exchange"/>. A message's <i>point</i> is the moment just before it arrives. A step there <i>takes</i> the message if it
+/// loses or holds it. A message that waits for stopped clocks has no point.</remarks>
 public sealed class SearchMessages
 {
-    // A solution may answer each message with another one, forever.
+    // The most messages in one exchange. A solution may answer each message with another one, forever.
     private const int ExchangedMax = 120;
 
     private readonly World _world;
@@ -93,6 +94,7 @@ public sealed class SearchMessages
     }
 
     /// <summary>Does something, and lets the new messages between some nodes arrive until none is left. Call it inside a step.</summary>
+    /// <param name="group">The nodes. While the clocks stand still, a message from or to any other node is held.</param>
     /// <param name="begin">The action that causes the first messages.</param>
     /// <param name="until">A condition that ends the exchange earlier.</param>
     public void Exchange(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
@@ -136,6 +138,7 @@ public sealed class SearchMessages
     internal void RunTogether(IReadOnlyList<SimulatedNode> group, TimeSpan time, Func<bool> mayGoOn)
     {
         _runningGroup = group;
+        // Each round moves all clocks to the earliest next timer of any of them.
         for (long left = time.Ticks; left > 0 && mayGoOn();)
         {
             var clocks = group.Where(node => !node.IsPaused).Select(node => node.Clock.Stopped).OfType<StoppedClock>().ToList();
@@ -214,7 +217,7 @@ public sealed class SearchMessages
     private bool MayArriveLate(SearchMessage message, Harm harm, TimeSpan duration) =>
         !(harm == Harm.Duplicate && message.IsReply) && CanBeLate(message) && _faults.Allows(harm, message.Caller, duration);
 
-    // Lets only some messages go on in the current exchange. This includes the message of the current point.
+    // Lets only some messages go on in the current exchange; the others wait. That also applies to the message of the current point.
     private void RestrictExchange(Func<SearchMessage, bool> goesOn)
     {
         if (_joinsExchange is not { } before || !_time.AreClocksStopped)

@@ -36,7 +36,7 @@ internal sealed class FinalReads(
         : [.. service.Operations.Where(operation => operation.Role == OperationRole.Update)];
 
     // Calls an operation until it answers as an empty service would, keeps giving the same result, or has had a call for each item that
-    // may be stored, and one more. Returns false if an answer doesn't come.
+    // may be stored, and one more. Unless it may remove items, it is called only once. Returns false if an answer doesn't come.
     private async Task<bool> DrainAsync(ServiceOperation operation, object?[] input)
     {
         var resultsWhenEmpty = operation.Outcomes(service.Initial, input).Select(outcome => outcome.Answer.Text).ToList();

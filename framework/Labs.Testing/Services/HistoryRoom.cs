@@ -5,10 +5,10 @@ namespace Labs.Testing;
 /// <summary>Says when the history of a declared service must stop growing, so that its check can still decide.</summary>
 /// <remarks>
 /// <para>Concurrent changes whose order no result has shown yet, as in a queue, multiply the <i>orders</i> that the check must try. Each
-/// order costs more the larger the state is; that cost is measured in the <i>letters</i> (characters) of the states that the check would
-/// read. For example, three concurrent pushes can leave a queue in six orders.</para>
-/// <para>Counting either is costly. So each call multiplies the last count by the most that it can add, and two estimates decide when to
-/// count again: one for short histories, and one for the long ones that repetitions make.</para>
+/// order costs more the larger the state is; that cost is measured in <i>letters</i>: the characters of states that the check would read if
+/// the history went on to empty each last state. For example, three concurrent pushes can leave a queue in six orders.</para>
+/// <para>Counting either is costly. So each call only multiplies the last count by a rough factor. A short history is counted again when
+/// that product passes a limit. A long history, which only a large trial's repetitions make, is counted only between these.</para>
 /// </remarks>
 internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
 {
@@ -28,7 +28,7 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
     /// <param name="openChanges">The number of changes that have not returned.</param>
     public void Note(OperationRole role, int openChanges)
     {
-        // A new operation can come before or after each open change, and an update may have several outcomes. A read adds no state.
+        // A new operation can come before or after each open change, and an update is assumed to have two outcomes. A read adds no state.
         int places = 1 + openChanges;
         int outcomes = role == OperationRole.Update ? 2 : 1;
         int lettersFactor = role == OperationRole.Read ? 1 : places;
@@ -61,6 +61,7 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
     // Counts as soon as its estimate passes a limit. If the count does so too, the history stays full.
     private sealed class ShortEstimate(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
     {
+        // Both are the last count, times the factors of the calls since then. Before the first count, the letters stay 0.
         public long Orders { get; set; } = 1;
 
         public long Letters { get; set; }

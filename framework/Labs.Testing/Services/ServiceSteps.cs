@@ -107,7 +107,8 @@ internal sealed class ServiceSteps : ICallDraw
     public NodeHandle? AnyReady() => Clients.Except(Reserved).Where(_isReady).ToList() is [_, ..] ready ? _dice.Pick(ready) : null;
 
     /// <summary>Draws a call of a client: a write, an observer, or any if <paramref name="isWrite"/> is null.</summary>
-    /// <remarks>If the call could block the last ready client, it is drawn again, from all kinds of operation.</remarks>
+    /// <remarks>With <see cref="MayBlock"/>, a call that could block the last ready client is drawn again, from all kinds of
+    /// operation.</remarks>
     public void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
     {
         for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)

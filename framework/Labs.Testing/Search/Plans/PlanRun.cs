@@ -6,9 +6,9 @@ namespace Labs.Testing;
 
 /// <summary>Does the steps of a plan, and records them. The plan is either drawn while it runs, or replayed from the schedule.</summary>
 /// <remarks>
-/// <para>A step is one of three kinds. A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous one. A <i>step at a point</i>,
-/// such as <c>lose it</c>, interrupts a main step (<see cref="Reach"/>). A <i>part</i> is a step that another one calls, and is not
-/// recorded.</para>
+/// <para>A step happens in one of three ways. A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous one. A <i>step at a
+/// point</i>, such as <c>lose it</c>, interrupts a main step just before a message arrives, or just after an effect (<see cref="Reach"/>).
+/// A <i>part</i> is a step that another one calls, and is not recorded.</para>
 /// <para>Drawing only looks at the world, and every change is a step. So the recorded steps alone give the same run again.</para>
 /// </remarks>
 /// <param name="drawAt">May do steps at a point of a drawn plan.</param>
@@ -30,7 +30,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     // The built-in effects, and the kinds of point that a replay has reached. The names in its plan are checked against them.
     private readonly HashSet<string> _pointKinds = new(SearchInterceptor.Effects, StringComparer.Ordinal);
 
-    // The kinds of step that are about other steps, and so are neither repeated nor changed.
+    // A large trial can repeat a main step, or lengthen its texts. These kinds are exempt, such as the step that repeats others.
     private readonly HashSet<StepForm> _unrepeatedForms = new(ReferenceEqualityComparer.Instance);
 
     // In a replay, the steps at points that belong to the current main step, and have not happened yet.
@@ -40,7 +40,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private List<string>? _choices;
     private bool _isListing;
 
-    // The hooks of large trials; see AroundSteps and ChangeNext.
+    // The hooks of large trials; see AroundSteps and ChangeNext. After a change, drawn texts are cut to DrawnLettersMax.
     private Action<StepCall, Action>? _around;
     private Func<StepCall, StepCall>? _changeNext;
     private bool _hasChangedTexts;
@@ -67,7 +67,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>Whether the last step is done, so that the trial's ending runs.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>Whether the story mentions the steps that the current step consists of.</summary>
+    /// <summary>Whether the trace also shows the parts that the current main step calls. Each main step begins with false.</summary>
     public bool TellsParts { get; set; }
 
     /// <summary>Whether the schedule gives the plan, so that nothing is drawn.</summary>
@@ -135,7 +135,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             DoDrawn(call);
     }
 
-    /// <summary>Gives a point its number within the current main step.</summary>
+    /// <summary>Numbers a point among the equal ones of the current main step, as in 'the 2nd save of raft/1'.</summary>
     public PointName Count(PointName name) =>
         name with { Ordinal = ++CollectionsMarshal.GetValueRefOrAddDefault(_pointCountsOfStep, name, out _) };
 
@@ -209,7 +209,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private void ReplayAt(SearchPoint point)
     {
         _pointKinds.Add(point.What);
-        // An exhaustive search can add a step only at the points that follow the main step's own steps.
+        // An exhaustive search adds a step only after the plan's steps at the points of this main step have all happened.
         if (_dueAtPoints.Count == 0 && _choices is not null && !point.IsIdle)
         {
             ListChoices(() => listAt(point));
@@ -307,6 +307,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
 
+    // Adds a step to the run's deviations, from which its plan is saved. If the run keeps none, the step is only told in the trace.
     private void Record(int number, string text, StepRole role)
     {
         string told = _kernel.IsTraced ? $"step {number}: {text}" : "";

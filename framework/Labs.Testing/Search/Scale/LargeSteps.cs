@@ -4,13 +4,15 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The steps that make a trial large. They know no lab, only the kinds of value in its steps.</summary>
+/// <remarks>This class only defines and does the steps; <see cref="LargeTrial"/> draws most of them. A step that takes long stops early
+/// when <see cref="WorkCap.MayGrow"/> becomes false. <see cref="SearchScale.Grow"/> gives the trial's later waits more time.</remarks>
 internal sealed class LargeSteps
 {
     public const int RepetitionsMax = 3000;
     public const int LossesMax = 3000;
     public const int LettersMax = 100_000;
 
-    // StepCall.WithTexts puts the keys last. So in put(key, value), this is the value's place.
+    // The place of the value in a write. StepCall.WithTexts counts declared keys last, and KvSearch's steps name the value first.
     private const int FirstText = 0;
 
     // A caller sends again after the default timeout of a call at the latest.
@@ -73,7 +75,7 @@ internal sealed class LargeSteps
         search.Interceptor.MayReachPoint = message => !TryLoseInRow(message) && usualHandling(message);
     }
 
-    /// <summary>The difference between the repetitions of a step.</summary>
+    /// <summary>The difference between the repetitions of a step. New clients are restarted ones, and use new values, too.</summary>
     public enum Change
     {
         Nothing,
@@ -94,7 +96,8 @@ internal sealed class LargeSteps
     /// <summary>The step that lengthens each text of the next step, or else only the first, to a number of letters.</summary>
     public Action<bool, int> Lengthen { get; }
 
-    /// <summary>The step that pauses some nodes for a time. While the clocks stand still, only their clocks skip it instead.</summary>
+    /// <summary>The step that lets a time pass, in which some nodes are paused as far as the fault model allows. While the clocks stand
+    /// still, the clocks of these nodes skip the time instead.</summary>
     public Action<TimeSpan, IReadOnlyList<SimulatedNode>> LetTimePass { get; }
 
     /// <summary>The step that lets some stopped clocks run; null if the search's clocks run anyway.</summary>
@@ -159,7 +162,8 @@ internal sealed class LargeSteps
         bool IsNew(int place) => change == Change.KeysAndValues || (place == FirstText && change != Change.Nothing);
     }
 
-    // A plan at full size ignores the lab's limits. If its history is then too long for the lab's checks, the trial stays unchecked.
+    // At full size, a plan's steps do all that they say, so they ignore the lab's limits on repetitions. If the history is then too long
+    // for the lab's checks, the trial stays unchecked.
     private bool MayRepeat(int done) =>
         _cap.MayGrow && (_search.World.Kernel.Options.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
 

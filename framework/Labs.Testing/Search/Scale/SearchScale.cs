@@ -13,7 +13,7 @@ namespace Labs.Testing;
 /// budgets. If the solution needs much work, the trial stops growing, and goes on to its ending. There, too much work without an answer
 /// fails it.</para>
 /// <para>A trial is <i>drawn</i> as large by <see cref="Allow"/>. It is <i>judged</i> as large once a step has made it so, as through
-/// <see cref="Grow"/>. The methods named <c>Draw</c> let a lab ask for such a step at a moment of its choice.</para>
+/// <see cref="Grow"/>. Methods such as <see cref="DrawNow"/> let a lab ask for a large step at a moment of its choice.</para>
 /// </remarks>
 public sealed class SearchScale
 {
