@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>The kind of an effect, which is a node's action that the simulator sees, such as a send or a save.</summary>
+/// <summary>The kind of an effect, which is an action with consequences beyond the running code, such as a send or a save.</summary>
 /// <remarks>A planned crash happens just before or after an effect.</remarks>
 public enum EffectKind
 {

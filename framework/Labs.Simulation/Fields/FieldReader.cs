@@ -9,7 +9,7 @@ namespace Labs.Simulation;
 /// runs no code of the submission: no getter, <c>ToString</c>, <c>Equals</c>, comparer or enumerator.</para>
 /// <para>If a value is unchanged, return its previous <see cref="FieldValue"/> itself, because comparisons skip what is the same object.
 /// Each kind of value has its own test for that: a <i>frozen</i> (immutable) object is the same object, a scalar is equal, a buffer has the
-/// same bytes, a leaf has the same text, and a composite has the same parts.</para>
+/// same bytes, a leaf has the same text, and a composite has the same parts and, unless it is a struct, is the same object.</para>
 /// </remarks>
 internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, ClockReadings clock)
 {

@@ -3,7 +3,8 @@ namespace Labs.Simulation;
 /// <summary>Finds the event of each step, once the events have their final numbers.</summary>
 /// <remarks>A step is what a node's code has changed in its fields in one go. It belongs to the event that started that code: for example,
 /// a new term belongs to the arrival of the request whose handler has set it. A step without such an event is placed at the next event of
-/// the run. A <see cref="RecordedStep"/> has the numbers from during the run; all other numbers here are final.</remarks>
+/// the run. Each event has two numbers, because the trace is renumbered after the run. A <see cref="RecordedStep"/> and each
+/// <c>numberInRun</c> have those from during the run; all other numbers here are final.</remarks>
 /// <param name="finalNumbers">The final number for each number that an event had during the run.</param>
 internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDictionary<int, int> finalNumbers)
 {
@@ -33,7 +34,8 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
         };
     }
 
-    // In this order: the first event if it has called the code, the cause of the turn, or whatever the node has done first.
+    // 'first' is the first of EventsSinceInput. It wins if it has called the code, except at a node's start. Otherwise the cause of the
+    // turn wins, if that is an event of this node at this instant. Otherwise 'first' is left, which may be null.
     private TraceEvent? StartingEvent(RecordedStep recorded, TraceEvent? first)
     {
         var step = recorded.Step;
@@ -61,9 +63,9 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
     private List<TraceEvent> EventsSinceInput(RecordedStep recorded)
     {
         List<TraceEvent> found = [];
-        for (int number = recorded.NextEvent - 1; number >= recorded.FirstEvent; number--)
+        for (int numberInRun = recorded.NextEvent - 1; numberInRun >= recorded.FirstEvent; numberInRun--)
         {
-            if (FindAtNode(number, recorded.Step) is not { } happened)
+            if (FindAtNode(numberInRun, recorded.Step) is not { } happened)
                 continue;
             found.Add(happened);
             if (IsInput(happened))

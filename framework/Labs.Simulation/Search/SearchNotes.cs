@@ -14,7 +14,7 @@ public sealed record SearchNotes
     /// <summary>Each kind of step of the search; empty unless the run read the probes and reached the end of its plan.</summary>
     public IReadOnlyList<StepNote> Steps { get; init; } = [];
 
-    /// <summary>The ids of a declared protocol's properties whose checks have called <c>Require</c> in the run.</summary>
+    /// <summary>The ids of a declared protocol's properties and budgets that have demanded something of the servers in the run.</summary>
     public IReadOnlyCollection<string> AppliedRules { get; init; } = [];
 
     /// <summary>For each kind of fault or size that a declared lab allows (see <c>PairLog</c>), the kinds that began during it or just

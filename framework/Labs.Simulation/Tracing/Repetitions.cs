@@ -2,7 +2,7 @@ namespace Labs.Simulation;
 
 /// <summary>Finds the events that a full trace misses least: those of a run that has long been sending the same messages.</summary>
 /// <remarks>Such a run is stuck, and the reason is before the repetitions. For example, a leader sends the same rejected entries
-/// 50,000 times. The first and the last of those calls stay, and the ones between them are removed.</remarks>
+/// 50,000 times. The earliest and the latest of those calls stay, and the many between them are removed.</remarks>
 internal static class Repetitions
 {
     private const int EventsOfSample = 2000;

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>Something that happened in a run, as a traced run records it for reports.</summary>
-/// <remarks>Four members depend on the kind of event. They are <see langword="null"/> or 0 where they don't apply.
+/// <remarks>Four members change their meaning with the kind of event. They are <see langword="null"/> or 0 where they don't apply.
 /// <code>
 /// Kind                 Value                      Type                Call                  Wait
 /// a message's events   the message, or why lost   the request's type  the request's Send    at Send, the timeout
@@ -25,6 +25,7 @@ namespace Labs.Simulation;
 public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Text)
 {
     // A new member must also be compared in Equals. If it holds the number of an event, FinalTrace.ToList must translate it.
+
     private static readonly string[] Words = [.. Enum.GetNames<EventKind>().Select(name => name.ToLowerInvariant())];
     private static readonly Dictionary<string, EventKind> Kinds = Enum.GetValues<EventKind>().ToDictionary(kind => Words[(int)kind]);
 
@@ -65,8 +66,8 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
 
     /// <summary>The number of the activity whose code made the event; 0 for a constructor's code, and for no code.</summary>
     /// <remarks>An activity begins when a request arrives, when the scenario calls a node, and when a constructor calls
-    /// <c>INode.Start</c>. It includes the code after each await, the code that it starts, and its timers' callbacks. The event that begins
-    /// a client's operation has the activity that performs it.</remarks>
+    /// <c>INode.Start</c> or creates a timer. It includes the code after each await, the code that it starts, and its timers' callbacks.
+    /// The event that begins a client's operation has the activity that performs it.</remarks>
     public int Activity { get; init; }
 
     /// <summary>The number of the node's incarnation, from 1; 0 if the node itself did nothing.</summary>

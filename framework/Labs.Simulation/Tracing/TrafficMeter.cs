@@ -63,6 +63,7 @@ internal sealed class TrafficMeter(Kernel kernel)
             var end = readings[^1];
             if (BeginOfDifference(readings, amount) is { } begin)
                 return [new Measurement(counter, begin, end)];
+            // Such a measurement begins at the counter's last reading in an earlier turn, or else at the start of the run.
             if (IsOfThisTurn(end) && IsSinceLastCheck(end))
                 justRead.Add(new Measurement(counter, readings.FindLast(reading => reading.Turn < end.Turn), end));
         }
@@ -70,7 +71,7 @@ internal sealed class TrafficMeter(Kernel kernel)
         return justRead;
     }
 
-    // Returns the reading that is lower than the last one by exactly the amount; null if there is none.
+    // Returns the latest reading that is lower than the last one by exactly the amount; null if there is none, or if it may be chance.
     private Reading? BeginOfDifference(List<Reading> readings, long amount)
     {
         var end = readings[^1];
@@ -120,6 +121,7 @@ internal sealed class TrafficMeter(Kernel kernel)
         public static Reading AtStart => default;
     }
 
+    /// <summary>The messages between two readings of a counter. A counter of calls leaves out the replies.</summary>
     private sealed record Measurement(Counter Counter, Reading Begin, Reading End)
     {
         public bool Includes(Message message, int index) => index >= Begin.Messages && index < End.Messages

@@ -2,8 +2,8 @@ namespace Labs.Simulation;
 
 /// <summary>Turns the suite's calls of a submission's methods into events. They are not part of the trace hash.</summary>
 /// <remarks>Woven code begins each method of a contract with <see cref="Begin"/>. If that returns true, it calls <see cref="Add"/> for each
-/// argument, and then <see cref="End"/>, which records an event such as <c>Get(key: "a")</c>. A method can't see who calls it. So a caller
-/// in a submission announces its call just before, and a call that nobody has announced is the suite's.</remarks>
+/// argument that is plain data, and then <see cref="End"/>, which records an event such as <c>Get(key: "a")</c>. A method can't see who
+/// calls it. So a caller in a submission announces its call just before, and a call that nobody has announced is the suite's.</remarks>
 internal sealed class EntryEvents
 {
     private readonly List<string> _arguments = [];

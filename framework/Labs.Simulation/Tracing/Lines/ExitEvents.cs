@@ -13,6 +13,7 @@ internal sealed class ExitEvents(ByteResults results)
     // A stuck server can collect any number of open tasks, and each poll takes time for all of them.
     private const int OpenMax = 1000;
 
+    // For each node, the calls whose tasks had not ended at the last poll, oldest first.
     private readonly Dictionary<Incarnation, List<OpenCall>> _open = [];
     private readonly ConditionalWeakTable<Task, Origin> _handlerReturns = [];
 
@@ -102,7 +103,8 @@ internal sealed class ExitEvents(ByteResults results)
         _hasResumedInTurn = true;
     }
 
-    /// <summary>Adds an event for each task of the running node that has ended since the last poll.</summary>
+    /// <summary>Polls the open tasks of the running node, and stops watching those that have ended.</summary>
+    /// <remarks>Each one that has succeeded becomes an event, except that a handler's task only keeps its line.</remarks>
     public void RecordEnded(Kernel kernel)
     {
         if (SourceTrail.RunningNode(kernel) is not { } node || !_open.TryGetValue(node, out var calls))
@@ -160,7 +162,7 @@ internal sealed class ExitEvents(ByteResults results)
         });
     }
 
-    // A handler has no method's name, because it gets no event.
+    // Method is null for a handler, which gets no event. Began is the time in ticks at which the method returned its task or value.
     private sealed record OpenCall(Callee Callee, string? Method, Task Task, long Began, int Activity)
     {
         public Origin? Origin { get; init; }

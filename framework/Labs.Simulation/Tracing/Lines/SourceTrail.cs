@@ -24,7 +24,7 @@ internal sealed class SourceTrail
     /// <summary>The uses of channels that may lose an item.</summary>
     public ChannelEvents Channels { get; } = new();
 
-    /// <summary>Returns the node whose code is running; null for the scenario, for a probe, and after the run's end.</summary>
+    /// <summary>Returns the node whose code is running; null for the scenario, a probe or a ghost, and after the run's end.</summary>
     public static Incarnation? RunningNode(Kernel kernel) =>
         kernel is { IsOver: false, Current: { IsAlive: true, IsTester: false, Guard.IsInspected: false } node } ? node : null;
 

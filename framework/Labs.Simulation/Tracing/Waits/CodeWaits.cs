@@ -29,11 +29,13 @@ internal sealed class CodeWaits(Kernel kernel)
     // The last delay or timeout of each activity, until a line awaits it directly.
     private readonly Dictionary<(Incarnation Node, int Activity), WaitAlarm> _alarms = [];
 
-    // These two are hints for the next mark, which is a call from woven code. They count only within their own segment.
+    // The wait that was opened last, for SetCallerOfLastAwait. Like the next field, it counts only within its own segment.
     private CodeWait? _lastAwait;
+
+    // The last open task that Promise has got, for Return; null if any line has awaited since.
     private (Task Task, SourceLine Line, int Segment)? _unawaitedPromise;
 
-    // A segment is a turn, or a part of one. So two marks with the same segment come from the same stretch of running code.
+    // A segment is a turn, or a part of one. Two calls in the same segment come from the same stretch of running code.
     private int Segment => kernel.Trace.Causes.Segment;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
@@ -201,7 +203,7 @@ internal sealed class CodeWaits(Kernel kernel)
         return _reported.Events(awaits.Concat(timers), since, Now, activities);
     }
 
-    // The task of an async method has its state machine as a type argument. The framework's own methods have no marks, and don't count.
+    // The task of an async method has its state machine as a type argument. The framework's methods aren't woven, and don't count.
     private static bool IsOfAsyncMethod(Task task) =>
         task.GetType().GenericTypeArguments is [_, var machine] && machine.Assembly != typeof(CodeWaits).Assembly
         && machine.Assembly != typeof(INode).Assembly && typeof(IAsyncStateMachine).IsAssignableFrom(machine);

@@ -6,7 +6,10 @@ namespace Labs.Simulation;
 /// inserts if the run fails for lack of progress.</para>
 /// <para>Just before it fails, the suite gives hints: which wait has run out, which nodes lack something, and which calls are late. For
 /// example, the scenario waits 10 s for a put. The wait runs out, so the trace gets that wait, and the put's open call is marked as late.
-/// Hints about nodes and calls have a time, because they count only for a failure at the same instant.</para>
+/// Hints about nodes and calls have a time, because they count only for a failure at the same instant (but see
+/// <see cref="NoteStuck"/>).</para>
+/// <para>The report is about the <i>overdue</i> wait. The suite names it either by its text, or by the exception that it then throws: see
+/// the two overloads of <c>TimeOut</c>, and <see cref="EndBy"/>. If it names none, <see cref="FailedWait"/> decides.</para>
 /// </remarks>
 internal sealed class OpenWaits(Kernel kernel)
 {
@@ -14,7 +17,8 @@ internal sealed class OpenWaits(Kernel kernel)
     private const int CallsMax = 100;
     private const int WaitsMax = 1000;
 
-    // Each of the scenario's waits is represented by its reserved event.
+    // Each of the scenario's waits is represented by its reserved event. The last table has the task that a wait is for, by that event's
+    // Id.
     private readonly Dictionary<string, TraceEvent> _lastWaitByText = new(StringComparer.Ordinal);
     private readonly Dictionary<Exception, TraceEvent> _waitByTimeout = [];
     private readonly Dictionary<int, Task> _taskByWaitId = [];

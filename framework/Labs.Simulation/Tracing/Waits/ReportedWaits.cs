@@ -7,7 +7,7 @@ internal sealed class ReportedWaits
 {
     private const int OldestPerLine = 8;
 
-    // An ended wait is reported only if it has lasted for more than one such part of the stall.
+    // An ended wait is reported only if it has lasted for more than a fiftieth of the stall.
     private const int PartsOfStall = 50;
 
     // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
