@@ -23,6 +23,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         ["grade-column"] = "grade-file",
     };
 
+    // A quiet run doesn't mention these.
     private static readonly string[] WithoutEffectOnScores = ["feedback", "require-isolation"];
 
     private readonly StoredOption[] _remembered = [.. StoredOption.ReadAll(folder, symbols.Select(NameOf))];
@@ -103,21 +104,24 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         if (result is OptionResult { Option: Option<ulong?> seed }) return [Seeds.Format(result.GetValue(seed)!.Value)];
         // A path into a lab, such as '.', may name another lab or none when the command is resumed elsewhere.
         if (result is ArgumentResult { Argument: Argument<string> argument, Tokens.Count: 1 }) return [result.GetRequiredValue(argument)];
+        // A flag is usually given without a value.
         return result.Tokens.Select(token => token.Value).DefaultIfEmpty("true");
     }
 
+    // An option that is given with another value counts as missing.
     private IEnumerable<StoredOption> RememberedButNotIn(StoredOption[] given) =>
         Remembered.Where(option => !given.Any(other => other.CellsIn(folder).SequenceEqual(option.CellsIn(folder))));
 
     private void PrintIfAny(IEnumerable<StoredOption> options, Func<string, string> sentence)
     {
-        StoredOption[] named = [.. options.Where(option => !IsQuiet || !WithoutEffectOnScores.Contains(option.Name))];
-        if (named.Length > 0) context.Print(sentence(Show(named)));
+        StoredOption[] mentioned = [.. options.Where(option => !IsQuiet || !WithoutEffectOnScores.Contains(option.Name))];
+        if (mentioned.Length > 0) context.Print(sentence(Show(mentioned)));
     }
 
     private bool IsFileGone(StoredOption option) =>
         option.Path is { } path && $"--{option.Name}" != Output?.Name && !Path.Exists(path);
 
+    // Lists what a command line has for some symbols, with one entry for each value. Options that are not given are left out.
     private IEnumerable<StoredOption> ValuesIn(ParseResult parsed, IEnumerable<Symbol> wanted) =>
         from symbol in wanted
         let result = parsed.GetResult(symbol)

@@ -78,10 +78,11 @@ internal sealed class MutantsCommand(CommandContext context)
         string[] labs = parsed.GetRequiredValue(_labs).Split(',');
         if (labs.Length > 1 && Inputs.FirstGiven(parsed, _mutant, _json, _write) is { } single)
             throw new InputException($"{single.Name} works with only one lab; run the command for each");
+        // This only checks that the file can be written, before any trial runs.
         OutputOf(parsed, _json);
         List<BuiltSuite> suites = [.. labs.Select(Catalog.Open)];
         // A failure in one lab doesn't stop the others.
-        var results = suites.ConvertAll(suite => Passes(parsed, suite));
+        var results = suites.ConvertAll(suite => RunLab(parsed, suite));
         return results.TrueForAll(passes => passes) ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
@@ -91,7 +92,8 @@ internal sealed class MutantsCommand(CommandContext context)
             throw new InputException($"{one.Name} and {other.Name} can't be combined; use one of them");
     }
 
-    private bool Passes(ParseResult parsed, BuiltSuite suite)
+    // Returns whether the suite has judged all solutions as expected. With --write, they are only written, and that counts as a pass.
+    private bool RunLab(ParseResult parsed, BuiltSuite suite)
     {
         bool areVariants = parsed.GetValue(_variants) || (PathOf(parsed, _mutant) is { } chosen && MutantBank.IsStub(chosen));
         var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
@@ -108,6 +110,7 @@ internal sealed class MutantsCommand(CommandContext context)
         var plan = Plan(parsed, suite.Suite, stopsAtDeath: parsed.GetValue(_generated) || parsed.GetValue(_untilDead));
         var tested = WithoutUntestedStubs(mutants, suite.Suite, plan, report);
         var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []);
+        // Variants must obey the compiler's rules for students' code. Mutants needn't.
         var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants, models);
         var lab = suite.Suite.Lab;
         string title = models.Count == 0 ? lab.Name : $"{lab.Name} on the model of {string.Join(" and ", models)}";
@@ -115,6 +118,7 @@ internal sealed class MutantsCommand(CommandContext context)
         if (PathOf(parsed, _json) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
         if (areVariants) return matrix.Results.All(result => result.IsJudgedRight);
+        // Each mutant must be detected, and often enough, and the reference solution must not fail.
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
 
         KillMatrix RunVariants()
@@ -165,13 +169,13 @@ internal sealed class MutantsCommand(CommandContext context)
         parsed.GetValue(_best));
 
     private KillMatrix RunAll(
-        ParseResult parsed, Lab lab, MutantPlan plan, CompiledMutant[] compiled, WorkerJob? reference, MutantsReport report, string kind)
+        ParseResult parsed, Lab lab, MutantPlan plan, CompiledMutant[] compiled, WorkerJob? reference, MutantsReport report, string noun)
     {
         MutantResult[] results = [];
         var limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory);
         var runner = new MutantRunner(lab, plan, Inputs.JobsIn(parsed, _jobs), limits);
         report.PrintDetail(
-            $"{Quantity.Count(compiled.Length, kind)}, {Quantity.Count(plan.Scenarios.Count, "scenario")}, "
+            $"{Quantity.Count(compiled.Length, noun)}, {Quantity.Count(plan.Scenarios.Count, "scenario")}, "
             + $"{Quantity.Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");
         report.Watch(plan.TrialsOfAll * compiled.Length, RunTrials);
         return new KillMatrix(plan.Scenarios, results);
@@ -190,6 +194,7 @@ internal sealed class MutantsCommand(CommandContext context)
     private static bool IsStubOfDroppedPart(Mutant mutant, Suite suite) =>
         mutant.Stub is { } stub && suite.DroppedParts.Contains(stub.Part);
 
+    // A stub can only be checked if one of the scenarios that it must lose is chosen.
     private static List<Mutant> WithoutUntestedStubs(IReadOnlyList<Mutant> mutants, Suite suite, MutantPlan plan, MutantsReport report)
     {
         string[] chosen = [.. plan.Scenarios.Select(scenario => scenario.Name)];

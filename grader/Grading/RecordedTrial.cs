@@ -34,6 +34,8 @@ internal sealed partial class RecordedTrial(Scenario scenario, string recordedNa
     }
 
     /// <summary>Returns the caveat for a finished run; null if no release is the cause of a difference.</summary>
+    /// <remarks>If several causes are possible, that of <see cref="CaveatBeforeRun"/> is named. A run with the trace hash of its schedule
+    /// needs no caveat, except for the one about repaired links.</remarks>
     /// <param name="result">Today's result.</param>
     /// <param name="courseRelease">Today's release of the course; null if it has none.</param>
     public string? CaveatAfterRun(TrialResult result, string? courseRelease)
@@ -45,13 +47,14 @@ internal sealed partial class RecordedTrial(Scenario scenario, string recordedNa
         return CaveatBeforeRun() ?? CourseCaveat(schedule.CourseRelease, courseRelease) ?? FirstReleaseCaveat(schedule, result);
     }
 
-    // Returns null if the seed gives the same run as in that release.
+    // Returns null if the seed gives the same run as in that release. A changed search gets the same words as a changed simulation.
     private string? WhySeedGivesOtherRun(string recorded)
     {
         if (Release.HasSameTrials(recorded))
         {
             // The simulation is the same, but this one scenario may have changed. That doesn't matter if the steps are given.
             bool hasGivenSteps = IsPlan || (scenario.IsSearch && schedule is not null);
+            // DrawnSince is the release since which the scenario's seeds give today's trials.
             bool hasScenarioChanged = Release.IsBefore(recorded, scenario.DrawnSince);
             if (hasGivenSteps || !hasScenarioChanged) return null;
             if (!scenario.IsSearch) return $"The scenario has changed in release {scenario.DrawnSince}, so the same seed may give a different run.";
@@ -79,10 +82,10 @@ internal sealed partial class RecordedTrial(Scenario scenario, string recordedNa
 
     // A schedule without a release is of 1.0.0 or 1.1.0. The key of a message ends with a hash, which 1.0.0 calculated in another way.
     // So 1.0.0 is suspected if the run has left keys unused, and has not used the key of any message.
-    private string? FirstReleaseCaveat(ScheduleFile recorded, TrialResult result)
+    private string? FirstReleaseCaveat(ScheduleFile file, TrialResult result)
     {
         if (_statedRelease is not null || result.Run.UnusedKeys.Count == 0) return null;
-        var usedKeys = recorded.Deviations.Select(deviation => deviation.Key).Except(result.Run.UnusedKeys);
+        var usedKeys = file.Deviations.Select(deviation => deviation.Key).Except(result.Run.UnusedKeys);
         if (usedKeys.Any(MessageKey().IsMatch)) return null;
         return "The schedule doesn't name its release, so it is older than 1.2.0. If release 1.0.0 wrote it, that explains the difference: "
             + $"the same seed gives a different run in {Release.Current}.\nIf release 1.1.0 wrote it, the submission has changed; add --release 1.1.0.";

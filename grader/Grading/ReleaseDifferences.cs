@@ -22,6 +22,7 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         Release.IsBefore(file.Framework, "1.16.0") && stored is { Verdict: TestVerdict.Failed, Trials: 3, Failed: 3 };
 
     /// <summary>Returns today's result with the file's value wherever the releases may differ.</summary>
+    /// <remarks>Today's result must have the file's scenarios, in the file's order.</remarks>
     public LabResult Hide(GradeRequest request, LabResult now)
     {
         if (!IsOfEarlierRelease) return now;
@@ -36,6 +37,8 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
     }
 
     /// <summary>Whether a scenario's seeds may give other runs today, so that only its verdict can be compared.</summary>
+    /// <remarks>There are four causes: the scenario itself has changed, its search repairs bad links earlier, an endless loop is stopped
+    /// sooner, or a check has become more patient.</remarks>
     public bool HasOtherTrials(TestResult stored, TestResult now) =>
         Release.IsBefore(file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince)
         || (now.HasRepairedLinksEarly && Release.IsBefore(file.Framework, Release.SameLinkRepairsSince))
@@ -78,6 +81,7 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         return isVerdictEnough ? stored with { Score = scored.Score } : WithWordsOf(stored, scored);
     }
 
+    // Takes from the file what a changed lab may state differently. The score still follows from today's verdict.
     private static TestResult WithSuiteOf(TestResult stored, TestResult now) => now with
     {
         Name = stored.Name,

@@ -35,6 +35,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     /// <exception cref="InputException">Only one of them has the hidden scenarios.</exception>
     public void CheckHidden()
     {
+        // In a result and in a part, HiddenPoints are the points of the hidden scenarios that are absent.
         if (_file.HiddenPoints > 0 && suite.Suite.Scenarios.Any(scenario => scenario.IsHidden))
             throw new InputException("the result was graded in a handout, without the hidden scenarios; verify it in that handout, or grade the submission here without --verify");
         if (_file.Tests.Any(test => test.IsHidden) && suite.Suite.Lab.Parts.Any(part => part.HiddenPoints > 0))
@@ -51,11 +52,14 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     }
 
     /// <summary>Gives a request the file's numbers of trials.</summary>
+    /// <remarks>If the lab has changed since the file's release, each scenario runs as many trials as the file has. Otherwise the first
+    /// grading's plan is inferred, and a scenario that ended early there may end after as many failures again.</remarks>
     /// <exception cref="InputException">The file's numbers of trials are inconsistent.</exception>
     public GradeRequest WithTrialsOfFile(GradeRequest request)
     {
         IEnumerable<(Scenario Scenario, TestResult Stored)> pairs = Scenarios.Zip(_file.Tests);
-        if (_releases.IsOfFormerSuite) return request with { TrialsByScenario = pairs.ToDictionary(pair => pair.Scenario.Name, TrialsOf) };
+        if (_releases.IsOfFormerSuite)
+            return request with { TrialsByScenario = pairs.ToDictionary(pair => pair.Scenario.Name, StoredTrialsOf) };
 
         var planned = request with { Trials = saved.Trials(Scenarios) };
         var endedEarly = pairs.Where(pair => saved.StatesEarlyEnd(pair.Stored, planned.TrialsOf(pair.Scenario)));
@@ -91,6 +95,9 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         return ExitStatus.PointsLost;
     }
 
+    // Both results have the scenarios in the order of the file.
+    private IEnumerable<(TestResult Stored, TestResult Now)> PairedWith(LabResult now) => _file.Tests.Zip(now.Tests);
+
     private void PrintWhatIsNotChecked(LabResult now)
     {
         // A result with a missing scenario looks like one that was made with --part or --scenario.
@@ -103,7 +110,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
 
-        int withOtherTrials = _file.Tests.Zip(now.Tests).Count(pair => _releases.HasOtherTrials(pair.First, pair.Second));
+        int withOtherTrials = PairedWith(now).Count(pair => _releases.HasOtherTrials(pair.Stored, pair.Now));
         if (withOtherTrials > 0)
         {
             output.WriteLine(
@@ -114,19 +121,20 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
 
     private void ExplainDifferences(GradeRequest request, LabResult now, IReadOnlyList<Difference> differences)
     {
-        var otherVerdicts = _file.Tests.Zip(now.Tests)
-            .Where(pair => _releases.IsOfEarlierRelease && pair.First.Verdict != pair.Second.Verdict)
+        var otherVerdicts = PairedWith(now)
+            .Where(pair => _releases.IsOfEarlierRelease && pair.Stored.Verdict != pair.Now.Verdict)
             .ToList();
-        var changed = otherVerdicts.FindAll(pair => _releases.HasOtherTrials(pair.First, pair.Second));
+        var changed = otherVerdicts.FindAll(pair => _releases.HasOtherTrials(pair.Stored, pair.Now));
         // The other figures of a changed scenario say nothing.
-        var shown = differences.Where(difference => !changed.Exists(pair => pair.First.Name == difference.Scenario));
+        var shown = differences.Where(difference => !changed.Exists(pair => pair.Stored.Name == difference.Scenario));
         PrintNotVerified(differences, [.. shown]);
         PrintVerdicts($"These scenarios have changed since release {_file.Framework}, and now give other verdicts:", changed);
         PrintVerdicts("These scenarios give other verdicts, although they are not marked as changed:", [.. otherVerdicts.Except(changed)]);
-        if (differences.Any(difference => difference.Member == Difference.Tests)) PrintAdvice(request, hasChanged: changed.Count > 0);
+        if (differences.Any(difference => difference.Member == Difference.Tests))
+            PrintAdvice(request, haveScenariosChanged: changed.Count > 0);
     }
 
-    private static int TrialsOf((Scenario Scenario, TestResult Stored) pair) => pair.Stored.Trials is > 0 and <= TrialsMax
+    private static int StoredTrialsOf((Scenario Scenario, TestResult Stored) pair) => pair.Stored.Trials is > 0 and <= TrialsMax
         ? pair.Stored.Trials
         : throw new InputException($"the result can't be repeated: it has {pair.Stored.Trials} trials of {pair.Scenario.Name}");
 
@@ -155,16 +163,16 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         static string Word(TestVerdict verdict) => JsonNamingPolicy.CamelCase.ConvertName($"{verdict}");
     }
 
-    private void PrintAdvice(GradeRequest request, bool hasChanged)
+    private void PrintAdvice(GradeRequest request, bool haveScenariosChanged)
     {
         if (MayNeedSecret(request)) output.WriteLine("If the first grading used secret seeds, add --seed-secret.");
-        if (hasChanged)
+        if (haveScenariosChanged)
             output.WriteLine($"To check the file's verdicts, verify with release {_file.Framework}; {Releases}.");
         else if (_releases.IsOfFormerSuite)
             output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
     }
 
-    // A file doesn't say whether its base seed is the id of a secret. But the seed of a failed trial shows that it is not.
+    // A file doesn't say whether its base seed is the id of a secret. But it is not if a failed trial's seed was derived from it.
     private bool MayNeedSecret(GradeRequest request)
     {
         if (request.Secret is not null || BaseSeed == Seeds.OfLab(suite.Suite.Lab.Name)) return false;

@@ -66,22 +66,24 @@ internal sealed class SavedResult
 
     /// <summary>Infers the first grading's <c>--trials</c>, which a file doesn't store; null if it had the numbers in
     /// <c>lab.json</c>.</summary>
-    /// <remarks>Only a scenario that ran all its trials shows that number. So ever fewer scenarios are asked, until they agree. For
-    /// example, if two scenarios passed 20 trials each, and a third failed and has 7, the answer is 20, unless the lab gives both
-    /// 20.</remarks>
+    /// <remarks>Only a scenario that ran all its trials shows that number. So this tries three sets of scenarios, which leave out those
+    /// that may have stopped sooner, and takes the first set that agrees. For example, if two scenarios passed 20 trials each, and a third
+    /// failed and has 7, the answer is 20, unless the lab gives both 20.</remarks>
     /// <exception cref="InputException">The numbers are neither equal nor those of the lab.</exception>
     public int? Trials(IReadOnlyList<Scenario> scenarios)
     {
-        var notAbandoned = Result.Tests.Zip(scenarios).Where(pair => pair.Second.Plan is null && !IsAbandoned(pair.First)).ToList();
+        IEnumerable<(TestResult Stored, Scenario Scenario)> pairs = Result.Tests.Zip(scenarios);
+        // A plan always has one trial.
+        var notAbandoned = pairs.Where(pair => pair.Scenario.Plan is null && !IsAbandoned(pair.Stored)).ToList();
         // The file has only the first failures, so a scenario with that many may have been abandoned, too.
-        var surelyNotAbandoned = notAbandoned.Where(pair => pair.First.Failures.Count < TestResult.FailuresMax).ToList();
+        var surelyNotAbandoned = notAbandoned.Where(pair => pair.Stored.Failures.Count < TestResult.FailuresMax).ToList();
         // In a student's own grade, any scenario that failed may have ended early.
-        var notFailed = notAbandoned.Where(pair => pair.First.Verdict != TestVerdict.Failed).ToList();
+        var notFailed = notAbandoned.Where(pair => pair.Stored.Verdict != TestVerdict.Failed).ToList();
         foreach (var tests in new[] { notAbandoned, surelyNotAbandoned, notFailed })
         {
-            if (tests.All(pair => StatedTrials(pair.First) == pair.Second.Trials)) return null;
-            int[] counts = [.. tests.Select(pair => StatedTrials(pair.First)).Distinct()];
-            if (counts is [> 0 and var trials] && notAbandoned.TrueForAll(pair => StatedTrials(pair.First) <= trials)) return trials;
+            if (tests.All(pair => StatedTrials(pair.Stored) == pair.Scenario.Trials)) return null;
+            int[] counts = [.. tests.Select(pair => StatedTrials(pair.Stored)).Distinct()];
+            if (counts is [> 0 and var trials] && notAbandoned.TrueForAll(pair => StatedTrials(pair.Stored) <= trials)) return trials;
         }
 
         throw new InputException($"{_path} can't be repeated: its numbers of trials differ from the lab's");
@@ -105,7 +107,7 @@ internal sealed class SavedResult
         using var stream = new MemoryStream();
         ResultFile.Write(stream, now);
         var root = JsonElement.Parse(stream.ToArray());
-        return [.. Compared(_root, root).SelectMany(name => DifferencesIn(name, Member(_root, name), Member(root, name)))];
+        return [.. ComparedNames(_root, root).SelectMany(name => DifferencesIn(name, Member(_root, name), Member(root, name)))];
     }
 
     private IEnumerable<Difference> DifferencesIn(string member, JsonElement kept, JsonElement now)
@@ -120,10 +122,11 @@ internal sealed class SavedResult
     private static IEnumerable<string> Compare(string at, JsonElement kept, JsonElement now)
     {
         if (kept.ValueKind == JsonValueKind.Object && now.ValueKind == JsonValueKind.Object)
-            return Compared(kept, now).SelectMany(name => Compare($"{at}.{name}", Member(kept, name), Member(now, name)));
+            return ComparedNames(kept, now).SelectMany(name => Compare($"{at}.{name}", Member(kept, name), Member(now, name)));
 
         if (kept.ValueKind == JsonValueKind.Array && now.ValueKind == JsonValueKind.Array && kept.GetArrayLength() == now.GetArrayLength())
-            return kept.EnumerateArray().Zip(now.EnumerateArray()).SelectMany((pair, i) => Compare($"{at}[{i}]", pair.First, pair.Second));
+            return kept.EnumerateArray().Zip(now.EnumerateArray())
+                .SelectMany((items, i) => Compare($"{at}[{i}]", items.First, items.Second));
         return kept.ValueKind == now.ValueKind && JsonElement.DeepEquals(kept, now) ? [] : [$"{at}: {Short(kept)} in the file, {Short(now)} now"];
     }
 
@@ -135,7 +138,7 @@ internal sealed class SavedResult
     private static bool IsAbandoned(TestResult test) =>
         test.Failures.Count(failure => Costly.Contains(failure.Kind)) >= ScenarioProgress.CostlyMax;
 
-    private static IEnumerable<string> Compared(JsonElement kept, JsonElement now) =>
+    private static IEnumerable<string> ComparedNames(JsonElement kept, JsonElement now) =>
         kept.EnumerateObject().Concat(now.EnumerateObject()).Select(member => member.Name).Except(Ignored);
 
     private static JsonElement Member(JsonElement element, string name) => element.TryGetProperty(name, out var value) ? value : default;

@@ -31,7 +31,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     // A student's own tests give no points, and are not optional parts.
     private readonly bool _isMine = request.Scenarios is [{ IsMine: true }, ..];
 
-    private readonly Dictionary<string, int> _planned =
+    private readonly Dictionary<string, int> _plannedTrials =
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
 
     // A secret seed must not get into a picture or another file.
@@ -56,8 +56,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     /// <param name="replay">Runs a trial again, traced.</param>
     public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
+        // The scenario is still running, so the report is made from this one trial, and has no count of failed trials.
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
-        _earlyFailure = Explain(FailureOf(test) with { Count = "" }, replay);
+        _earlyFailure = Explain(ReportOf(test) with { Count = "" }, replay);
         _earlyFailure.StartHere();
         var lines = _earlyFailure.Lines("First failure: ", IsVerbose);
         string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
@@ -135,7 +136,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private void PrintEarlyEnds(LabResult result)
     {
-        int ended = result.Tests.Count(test => SavedResult.HasEndedEarly(test, _planned[test.Name]));
+        int ended = result.Tests.Count(test => SavedResult.HasEndedEarly(test, _plannedTrials[test.Name]));
         if (!request.EndsLostScenarios || ended == 0) return;
         string count = ended == 1 ? "counts" : "count";
         PrintText($"{Quantity.Count(ended, "failed scenario")} ended early, and {count} as lost. --trials N runs all N.");
@@ -155,10 +156,11 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (string line in ReportLine.Prose(text)) PrintText(line);
     }
 
-    private FailureOverview? Overview(LabResult result)
+    // Returns null if no scenario that has run is lost.
+    private FailureOverview? OverviewOf(LabResult result)
     {
         var tests = result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0);
-        FailureReport[] lost = [.. tests.Select(test => _place.Adapt(ScenarioOf(test.Name), FailureOf(test)))];
+        FailureReport[] lost = [.. tests.Select(test => _place.Adapt(ScenarioOf(test.Name), ReportOf(test)))];
         if (lost.Length == 0) return null;
         // The overview begins with the early failure if its scenario is lost, and otherwise with the first bug.
         int earlyIndex = Array.FindIndex(lost, report => report.Scenario == _earlyFailure?.Report.Scenario);
@@ -172,12 +174,13 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         return new FailureOverview(lost) { First = lost[earlyIndex] };
     }
 
+    // Without 'replay', no trial is run again, so the reports made here have no events.
     private void PrintFailures(LabResult result, Func<TrialRequest, TrialResult>? replay)
     {
         // Scenarios without lost points come first, so that the report ends with the failure to fix next.
         foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
-            PrintText($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {FailureOf(test).Headline}");
-        if (Overview(result) is not { } overview) return;
+            PrintText($"{test.Name.Replace('_', ' ')} ({test.Part}): {DescribeRate(test)}: {ReportOf(test).Headline}");
+        if (OverviewOf(result) is not { } overview) return;
         var first = LinesOfFirst(TestOf(overview.First, result), replay);
         _reminder = ReminderOf(first);
         _rowsSinceReason = 0;
@@ -192,13 +195,13 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         if (_earlyFailure is null || _earlyFailure.Report.Scenario != test.Name)
         {
-            var shown = Explain(FailureOf(test), replay);
+            var shown = Explain(ReportOf(test), replay);
             shown.StartHere();
             return shown.Lines(FailureOverview.StartHere, IsVerbose);
         }
 
-        var lines = _earlyFailure.Lines(FailureOverview.StartHere, IsVerbose, Rate(test));
-        return IsTerminal ? ReminderOf(lines, $"{Rate(test)}. ") : lines;
+        var lines = _earlyFailure.Lines(FailureOverview.StartHere, IsVerbose, DescribeRate(test));
+        return IsTerminal ? ReminderOf(lines, $"{DescribeRate(test)}. ") : lines;
     }
 
     private static List<ReportLine> ReminderOf(List<ReportLine> report, string rate = "") =>
@@ -215,7 +218,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (var (index, alike) in overview.OtherBugs().Index())
         {
             bool hasEvidence = index + 1 < FailureGroup.ExplainedMax;
-            var shown = Explain(FailureOf(TestOf(alike.First(), result)), hasEvidence ? replay : null);
+            var shown = Explain(ReportOf(TestOf(alike.First(), result)), hasEvidence ? replay : null);
             PrintLines(shown.Lines("Then: ", IsVerbose));
             PrintAlike(alike.Count() - 1);
             PrintText("");
@@ -237,8 +240,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private Scenario ScenarioOf(string name) => request.Scenarios.First(scenario => scenario.Name == name);
 
-    private FailureReport FailureOf(TestResult test) =>
-        StoredFailures.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = Rate(test) };
+    private FailureReport ReportOf(TestResult test) =>
+        StoredFailures.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = DescribeRate(test) };
 
     private void PrintText(string line) => PrintRows(console.Fit(line).Split(Environment.NewLine));
 
@@ -253,13 +256,13 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         }
     }
 
-    private string Rate(TestResult test)
+    private string DescribeRate(TestResult test)
     {
         string rate = test.Failed == 0
             ? $"{test.Inconclusive:N0} of {test.Trials:N0} trials were not checked"
             : $"{test.Failed:N0} of {test.Trials:N0} trials failed";
         if (test.Verdict == TestVerdict.Passed) rate += "; within its tolerance";
-        int left = _planned[test.Name] - test.Trials;
+        int left = _plannedTrials[test.Name] - test.Trials;
         if (left == 1) return $"{rate} (the other one was not run)";
         return left == 0 ? rate : $"{rate} (the other {left:N0} were not run)";
     }

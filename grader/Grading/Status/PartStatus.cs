@@ -24,7 +24,7 @@ internal sealed class PartStatus
         var watched = new WatchFindings(catalog, lab.Name).Find(part.Name);
         var tested = TestedPart.Find(catalog, lab, part.Name);
         Grade = watched is { Outcome: WatchOutcome.AllTrials } ? null : grade;
-        Watched = watched is not null && AddsTo(Grade, watched) ? watched : null;
+        Watched = watched is not null && AddsToGrade(Grade, watched) ? watched : null;
         Tested = tested is not null && AddsToGradeAndWatch(tested) ? tested : null;
     }
 
@@ -41,7 +41,7 @@ internal sealed class PartStatus
     /// <summary>What <c>dotnet test</c> has found; null if nothing, or nothing new. It never gives points.</summary>
     public TestedPart? Tested { get; }
 
-    /// <summary>The points that the part has got.</summary>
+    /// <summary>The points that the part has got, either in <c>watch</c> or in the grade. At most one of them has any.</summary>
     public int Score => (Watched?.Points ?? 0) + (Grade?.Score ?? 0);
 
     /// <summary>The points that the part could have got; 0 if it was not graded.</summary>
@@ -73,18 +73,21 @@ internal sealed class PartStatus
     }
 
     // For the same sources, only a failure that the grade has missed is new.
-    private static bool AddsTo(LabResult? grade, WatchFinding watched)
+    private static bool AddsToGrade(LabResult? grade, WatchFinding watched)
     {
         if (grade is null || watched.SourceHash != grade.SubmissionHash) return true;
         return watched.Outcome != WatchOutcome.OneTrial && !grade.Tests.Any(test => test.IsOpen);
     }
 
+    // A failure of today's sources always adds something. Any other result does only if the one before it is missing, stale or had
+    // few trials.
     private bool AddsToGradeAndWatch(TestedPart tested)
     {
         bool failsToday = tested is { Outcome.HasFailed: true, Change: null };
         if (failsToday) return true;
         if (Watched is not null) return Watched.Outcome == WatchOutcome.OneTrial || _staleness.ReasonFor(Watched) is not null;
         if (Grade is null || !_staleness.HasSameSources(Grade) || _staleness.IsBeforeUpdate(Grade)) return true;
+        // The sources and the lab are the same, so the only reason left is that the grade had few trials.
         bool hasPassedFewTrials = Grade.Score == Grade.MaxScore && _staleness.ReasonFor(Grade) is not null;
         return hasPassedFewTrials && tested.IsDone;
     }

@@ -14,8 +14,11 @@ internal sealed class WatchSession : IDisposable
 {
     private readonly Compiler _compiler;
     private readonly WorkerPool _pool;
-    private readonly PassedParts _passed = new();
+    private readonly PassedParts _passedParts = new();
+
+    // The optional parts that this round has found to be not written yet.
     private readonly SortedSet<string> _leftOutParts = [];
+
     private readonly BuiltSuite _suite;
     private readonly SubmissionChoice _choice;
     private readonly IReadOnlyList<Scenario> _scenarios;
@@ -91,19 +94,19 @@ internal sealed class WatchSession : IDisposable
         // Tests that don't compile must not hide what a change of the sources does.
         bool doOwnTestsKeepScreen = _areOwnTestsFirst && _ownTests is not null;
         _areOwnTestsFirst = _scenarios.Count == 0 || areOwnTestsSaved || doOwnTestsKeepScreen;
-        bool needNewSubmission = _submission is null && _ownTests is { UsesSubmission: true };
-        if (areOwnTestsSaved || needNewSubmission) _ownTests = null;
+        bool doOwnTestsUseOldCode = _submission is null && _ownTests is { UsesSubmission: true };
+        if (areOwnTestsSaved || doOwnTestsUseOldCode) _ownTests = null;
     }
 
     private void RunRound(CancellationToken cancel)
     {
         _leftOutParts.Clear();
-        _report.Passed = [.. _passed.Lines(sourceHash: null)];
+        _report.Passed = [.. _passedParts.Lines(sourceHash: null)];
         try
         {
             _submission ??= LoadedSubmission.ForTerminal(_suite, _choice, () => LoadedSubmission.Load(_compiler, _suite, _choice, cancel));
             _report.WarnOf(_submission);
-            _report.Passed = [.. _passed.Lines(_submission.SourceHash)];
+            _report.Passed = [.. _passedParts.Lines(_submission.SourceHash)];
             if (_areOwnTestsFirst) ShowOwnTestsFirst(_submission, cancel);
             else ShowLab(_submission, alsoRunsOwnTests: true, cancel);
         }
@@ -130,6 +133,7 @@ internal sealed class WatchSession : IDisposable
         if (alsoRunsOwnTests) AddLineOnOwnTests(submission, isQuick: false, cancel);
         if (_files.HaveChanged) return;
 
+        // Only the scenarios of optional parts have Needs. The quick run has shown which of those parts are not written yet.
         Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOutParts.Contains(scenario.Part))];
         var full = RunLab(submission, written, isQuick: false, cancel);
         if (full is Failed rare) ShowFailure(submission, rare, cancel);
@@ -224,7 +228,7 @@ internal sealed class WatchSession : IDisposable
         foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
         {
             if (!part.All(passed.Contains) || _leftOutParts.Contains(part.Key)) continue;
-            _passed.Add(part.Key, submission.SourceHash, isQuick);
+            _passedParts.Add(part.Key, submission.SourceHash, isQuick);
             if (isQuick) Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
             else Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
         }
@@ -233,10 +237,10 @@ internal sealed class WatchSession : IDisposable
         {
             var found = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
             Findings?.Keep(failed.Part, submission.SourceHash, found, failed.Name);
-            _passed.Remove(failed.Part);
+            _passedParts.Remove(failed.Part);
         }
 
-        _report.Passed = [.. _passed.Lines(submission.SourceHash)];
+        _report.Passed = [.. _passedParts.Lines(submission.SourceHash)];
     }
 
     private bool AreOwnTestsExamples() =>
