@@ -6,7 +6,6 @@ internal sealed class InputException(string message) : Exception(message)
 {
     /// <summary>Does some work with the user's files, and reports an error of the file system as the user's error.</summary>
     /// <param name="problem">The words before the system's message, such as <c>FILE can't be read</c>.</param>
-    /// <param name="work">The work.</param>
     public static T OnFileError<T>(string problem, Func<T> work)
     {
         try

@@ -1,7 +1,6 @@
 namespace Labs.Checking;
 
 /// <summary>The result of a check.</summary>
-/// <param name="Verdict">The verdict.</param>
 /// <param name="Contradictions">The evidence for each key whose history is illegal.</param>
 /// <param name="States">The number of visited configurations.</param>
 /// <param name="OutOf">The undecided keys, with the limit that was reached: states, time or memory.</param>

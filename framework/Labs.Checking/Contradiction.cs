@@ -1,7 +1,6 @@
 namespace Labs.Checking;
 
 /// <summary>The reason why a key's history is not linearizable.</summary>
-/// <param name="Key">The key.</param>
 /// <param name="Prefix">
 /// The longest legal beginning of the key's history. It contains all operations that returned before <paramref name="Blocked"/>, and others
 /// that must have happened by then.

@@ -30,7 +30,6 @@ public sealed class LinearizabilityChecker(ServiceModel model)
     }
 
     /// <summary>Checks a history.</summary>
-    /// <param name="history">The history.</param>
     /// <param name="limit">The limits of the check; none by default.</param>
     /// <returns>The verdict and the evidence. They don't depend on the number of jobs, unless the jobs together reach
     /// <see cref="CheckLimit.BytesMax"/>.</returns>

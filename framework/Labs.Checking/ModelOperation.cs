@@ -16,7 +16,6 @@ public sealed class ModelOperation<TInput, TResult>
 
     /// <summary>Creates the entry for a call that has returned.</summary>
     /// <param name="client">The client's number.</param>
-    /// <param name="input">The input.</param>
     /// <param name="result">The result that the client got.</param>
     /// <param name="called">The time of the call, in any unit.</param>
     /// <param name="returned">The time of the return.</param>
@@ -25,7 +24,6 @@ public sealed class ModelOperation<TInput, TResult>
 
     /// <summary>Creates the entry for a call that has never returned. It may take effect at any later time, or not at all.</summary>
     /// <param name="client">The client's number.</param>
-    /// <param name="input">The input.</param>
     /// <param name="called">The time of the call, in any unit.</param>
     public Operation Pending(long client, TInput input, long called)
     {

@@ -6,7 +6,6 @@ namespace Labs.Checking;
 /// <param name="Client">The client's number. In each <see cref="Line"/>, a client starts an operation only when the one before has
 /// returned, or was given up.</param>
 /// <param name="Kind">The kind of operation.</param>
-/// <param name="Key">The key.</param>
 /// <param name="Call">The time of the call, in any unit.</param>
 /// <param name="Return">
 /// The time of the return; null if the operation never returned. Then it may have taken effect at any time after its call, or not at all.

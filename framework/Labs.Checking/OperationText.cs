@@ -22,7 +22,6 @@ internal static class OperationText
         $"{WithoutTimes(operation, beside)}, {Span(operation, time)}";
 
     /// <summary>Describes what a client asked for, and the result.</summary>
-    /// <param name="operation">The operation.</param>
     /// <param name="beside">The value with which the message contrasts the operation's <see cref="Observed"/> value, if any.</param>
     public static string WithoutTimes(Operation operation, string? beside = null) =>
         $"client {operation.Client} {DescribeAction(operation, beside)}";
@@ -34,7 +33,6 @@ internal static class OperationText
     public static string Call(Operation operation) => $"{operation.Name}({ContentText.Short(operation.Input ?? "")})";
 
     /// <summary>Quotes a value in one line, and shortens a long one in the middle.</summary>
-    /// <param name="value">The value.</param>
     /// <param name="beside">The value with which the message contrasts it, if any. Their first difference stays visible.</param>
     public static string Quote(string? value, string? beside = null)
     {

@@ -35,7 +35,6 @@ public abstract class SequentialModel : ServiceModel
     public abstract KeyState? Apply(KeyState state, Operation operation);
 
     /// <summary>Describes the state of a key, for the end of a sentence that begins with 'the key'.</summary>
-    /// <param name="state">The state.</param>
     /// <param name="beside">The value with which the sentence contrasts the state's value, if any.</param>
     internal abstract string Describe(KeyState state, string? beside);
 

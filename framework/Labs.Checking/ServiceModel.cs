@@ -24,7 +24,6 @@ public abstract class ServiceModel
     internal virtual ISearchModel? Orders => null;
 
     /// <summary>Returns the problem of an operation that no history can contain; null if there is none.</summary>
-    /// <param name="operation">The operation.</param>
     public string? Objection(Operation operation) => Kinds.Contains(operation.Kind)
         ? Misuse(operation)
         : $"{Name} has no operation {OperationText.Name(operation.Kind)}, only {string.Join(", ", Kinds.Select(OperationText.Name))}";

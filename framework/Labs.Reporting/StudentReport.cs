@@ -5,7 +5,6 @@ namespace Labs.Reporting;
 /// <remarks>A hidden scenario is <i>concealed</i>, unless <see cref="ShowsHidden"/> is set: it appears under a name such as
 /// <c>Hidden_scenario_1</c>, with only its part, points and verdict. <see cref="Result"/> still has everything, so a report file must take
 /// names and failures from <see cref="Tests"/> and <see cref="Bugs"/>.</remarks>
-/// <param name="Result">The result.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StudentReport(LabResult Result)
 {

@@ -74,7 +74,6 @@ public static class MessageCodec
     }
 
     /// <summary>Computes a hash of encoded messages, which is the same in every process and on every machine.</summary>
-    /// <param name="bytes">The bytes.</param>
     /// <param name="before">The hash of what came before them.</param>
     public static ulong Hash(ReadOnlySpan<byte> bytes, ulong before = 0) => XxHash3.HashToUInt64(bytes, (long)before);
 

@@ -27,7 +27,6 @@ public abstract class Shape<T>
 
     /// <summary>Writes the value as MessagePack.</summary>
     /// <param name="writer">The writer; the value is appended.</param>
-    /// <param name="value">The value.</param>
     /// <exception cref="ContentException">The value can't be sent. The record around it adds the member's name.</exception>
     internal abstract void Write(ref ContentWriter writer, T value);
 

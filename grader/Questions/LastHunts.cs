@@ -24,7 +24,6 @@ internal sealed class LastHunts(LabCatalog catalog, string lab)
         : [.. Read().Select(words => words[1]).Reverse().TakeWhile(mark => mark != Exhausted).Distinct().Take(AvoidedMax)];
 
     /// <summary>Adds a hunt.</summary>
-    /// <param name="seed">Its seed.</param>
     /// <param name="change">Its bug; null if there was no new one.</param>
     /// <param name="avoided">The fingerprints that it avoided.</param>
     public void Add(ulong seed, CodeChange? change, IReadOnlyList<string> avoided)

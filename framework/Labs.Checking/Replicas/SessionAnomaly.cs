@@ -1,7 +1,6 @@
 namespace Labs.Checking.Replicas;
 
 /// <summary>A violation of a session guarantee in a history.</summary>
-/// <param name="Guarantee">The guarantee.</param>
 /// <param name="Summary">The problem, in one sentence without a full stop.</param>
 /// <param name="Operations">The operations that show it, in the order in which they matter.</param>
 public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, IReadOnlyList<Operation> Operations)

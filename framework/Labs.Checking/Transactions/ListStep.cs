@@ -16,12 +16,10 @@ public sealed record ListStep
     public IReadOnlyList<long>? List { get; private init; }
 
     /// <summary>Creates a step that appends a value to the end of a key's list.</summary>
-    /// <param name="key">The key.</param>
     /// <param name="value">The value. No other step of the history appends it to the same key.</param>
     public static ListStep Append(string key, long value) => new(key) { Appended = value };
 
     /// <summary>Creates a step that reads a key's list.</summary>
-    /// <param name="key">The key.</param>
     /// <param name="list">The result, oldest value first; null if it is not known.</param>
     public static ListStep Read(string key, IReadOnlyList<long>? list) => new(key) { List = list };
 }

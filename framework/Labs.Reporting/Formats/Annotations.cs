@@ -14,7 +14,6 @@ public static partial class Annotations
 
     /// <summary>Writes an annotation for the first bug, and for each of the next that has a timeline or a line of code.</summary>
     /// <param name="output">The job's log.</param>
-    /// <param name="report">The report.</param>
     /// <param name="folder">The sources' folder relative to the repository's root, such as <c>labs</c>; null if it is outside.</param>
     public static void Write(TextWriter output, StudentReport report, string? folder)
     {

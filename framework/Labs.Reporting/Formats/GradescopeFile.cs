@@ -12,7 +12,6 @@ public static class GradescopeFile
 
     /// <summary>Writes the file.</summary>
     /// <param name="stream">The stream to write to.</param>
-    /// <param name="report">The report.</param>
     /// <param name="withholdsHidden">Whether the results of hidden scenarios show only after the grades are published. Gradescope then
     /// withholds its total, too.</param>
     public static void Write(Stream stream, StudentReport report, bool withholdsHidden)

@@ -26,7 +26,6 @@ public sealed partial class SharedFiles
     {
     }
 
-    /// <param name="directory">The directory.</param>
     /// <param name="keepsNames">Whether the file system distinguishes case, and accepts all characters.</param>
     internal SharedFiles(string directory, bool keepsNames) => (_directory, _keepsNames) = (directory, keepsNames);
 

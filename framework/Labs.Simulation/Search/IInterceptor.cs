@@ -12,7 +12,6 @@ internal interface IInterceptor
     bool Admits(Transit message);
 
     /// <summary>Notes an effect of a node, whose code is still running.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="effect">The effect; null if the node has read a file.</param>
     void AfterEffect(SimulatedNode node, EffectKind? effect);
 }

@@ -40,7 +40,6 @@ public sealed class SharedFolder(World world)
 
     /// <summary>Lets the current incarnation of a node use the folder.</summary>
     /// <remarks>Call this method inside the group's program.</remarks>
-    /// <param name="node">The node.</param>
     public ISharedFolder Open(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);

@@ -54,15 +54,12 @@ public class ClientHistory
     private protected Func<string, Rule>? Rules { get; init; }
 
     /// <summary>Records that a client is about to call an operation.</summary>
-    /// <param name="client">The client.</param>
     /// <param name="kind">The kind of operation.</param>
-    /// <param name="key">The key.</param>
     /// <param name="value">The value that it puts or appends.</param>
     public ClientOperation Begin(NodeHandle client, OperationKind kind, string key, string? value = null) =>
         Add(new ClientOperation(client, TakeSlot(client), kind, key, _world.NextMoment()) { Value = value });
 
     /// <summary>Records that an operation has returned.</summary>
-    /// <param name="operation">The operation.</param>
     /// <param name="value">The result of a get; ignored for other operations.</param>
     /// <returns>The value.</returns>
     /// <exception cref="FailureException">A get returned <see langword="null"/>.</exception>
@@ -141,7 +138,6 @@ public class ClientHistory
 
     /// <summary>Describes the last answer that one of these clients got, and marks it in the picture of the run.</summary>
     /// <remarks>Call it for the message of a failure about that answer.</remarks>
-    /// <param name="clients">The clients.</param>
     public string LastAnswer(params IReadOnlyList<NodeHandle> clients)
     {
         var last = _operations.Where(operation => operation.Returned is not null && clients.Contains(operation.Client))

@@ -33,7 +33,6 @@ public abstract partial class Cluster
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
     /// by it.</param>
     /// <param name="of">The client, server or key that the wait is about.</param>
-    /// <param name="task">The task.</param>
     public Task WithinAsync(TimeRule rule, string what, string of, Task task)
     {
         var limit = StartLimit(rule);
@@ -82,7 +81,6 @@ public abstract partial class Cluster
 
     /// <summary>Whether all of these nodes have what the scenario waits for. Call it in the condition of a wait.</summary>
     /// <remarks>If the wait takes too long, its explanation then begins at the nodes that are late.</remarks>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="has">Whether a node has it.</param>
     /// <param name="state">The names of the values of <c>World.ShowState</c> that the wait is about. The report compares them.</param>
     public bool AllHave<TNode>(IEnumerable<TNode> nodes, Func<TNode, bool> has, params IReadOnlyList<string> state)

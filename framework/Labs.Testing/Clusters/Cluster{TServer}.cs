@@ -31,7 +31,6 @@ public abstract class Cluster<TServer> : Cluster
     }
 
     /// <summary>Creates a cluster without servers, on a network that the lab chooses.</summary>
-    /// <param name="trial">The trial.</param>
     /// <param name="reliable">The network's behaviour without faults.</param>
     /// <param name="unreliable">The network's behaviour when it loses and delays messages.</param>
     protected Cluster(Trial trial, NetworkProfile reliable, NetworkProfile unreliable)

@@ -63,7 +63,6 @@ public abstract class VersionedClient<TReply, TResult>(
     }
 
     /// <summary>Gets a key with the student's clerk.</summary>
-    /// <param name="key">The key.</param>
     /// <param name="get">Calls the clerk on the client's node.</param>
     protected async Task<TReply> GetAsync<TProgram>(string key, Func<TProgram, Task<TReply>> get)
         where TProgram : class
@@ -81,8 +80,6 @@ public abstract class VersionedClient<TReply, TResult>(
     }
 
     /// <summary>Puts a value with the student's clerk.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
     /// <param name="version">The version that it replaces.</param>
     /// <param name="put">Calls the clerk on the client's node.</param>
     protected async Task<TResult> PutAsync<TProgram>(string key, string value, long version, Func<TProgram, Task<TResult>> put)

@@ -50,7 +50,6 @@ public abstract class Workload<TClient>(Cluster cluster)
     protected virtual Task PauseAsync(Random random) => Task.CompletedTask;
 
     /// <summary>Whether a client should do an operation. It always should, except while a failure is being shrunk.</summary>
-    /// <param name="client">The client.</param>
     /// <param name="what">The operation, as in <c>gets "k"</c>.</param>
     /// <param name="isNeeded">Whether the scenario relies on the operation.</param>
     protected bool ShouldInclude(TClient client, string what, bool isNeeded = true)

@@ -31,7 +31,6 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     /// <summary>Runs a scenario to its end.</summary>
     /// <param name="scenario">One of the deployment's scenarios.</param>
     /// <param name="seed">The seed of the scenario's random numbers. The processes behave differently each time.</param>
-    /// <param name="cancel">Cancels the run.</param>
     /// <returns>The result. It is <see cref="Verdict.Failed"/> only if a client got a wrong answer, or a process failed.</returns>
     public TrialResult Run(Scenario scenario, ulong seed, CancellationToken cancel)
     {

@@ -12,7 +12,6 @@ namespace Labs.Testing;
 /// points.</para>
 /// </remarks>
 /// <param name="Image">The compiled scenarios; null if the folder has no C# file.</param>
-/// <param name="Plans">The plans.</param>
 public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Plans)
 {
     /// <summary>The folder's name.</summary>
@@ -47,7 +46,6 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     }
 
     /// <summary>Reads the plans in a lab's folder <c>my-tests</c>.</summary>
-    /// <param name="folder">The folder.</param>
     /// <param name="lab">The lab's name.</param>
     /// <exception cref="LabException">A file can't be read.</exception>
     public static IReadOnlyList<MyPlan> ReadPlans(string folder, string lab) => [.. FilesIn(folder, PlanFile.Extension).Select(file =>

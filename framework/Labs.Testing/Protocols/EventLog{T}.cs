@@ -43,7 +43,6 @@ public sealed class EventLog<T> : IReadOnlyList<ProtocolEvent<T>>
     }
 
     /// <summary>Finds the first event whose value has the same content; returns null if there is none.</summary>
-    /// <param name="value">The value.</param>
     /// <param name="at">The number of the event's server; by default, any.</param>
     public ProtocolEvent<T>? Find(T value, int? at = null) => _first.GetValueOrDefault((at, ContentOf(value)));
 

@@ -68,7 +68,6 @@ public abstract partial class Protocol<TServer>
     /// <summary>Declares how much a trial without faults may use for each request, on average.</summary>
     /// <param name="id">The name of the rule.</param>
     /// <param name="sentence">The demand, with <c>{}</c> for the limit.</param>
-    /// <param name="limit">The limit.</param>
     /// <param name="unit">What is counted, such as <c>calls</c>.</param>
     /// <param name="total">Returns the amount so far, such as <c>Network.Calls</c>.</param>
     protected void BudgetPerRequest(string id, string sentence, long limit, string unit, Func<long> total) =>

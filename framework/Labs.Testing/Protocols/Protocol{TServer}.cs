@@ -23,7 +23,6 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     private readonly ProtocolDeclaration _declared;
 
     /// <summary>Begins a declaration.</summary>
-    /// <param name="trial">The trial.</param>
     /// <param name="path">The source file of the caller, which the compiler fills in.</param>
     protected Protocol(Trial trial, [CallerFilePath] string path = "")
         : base(trial)

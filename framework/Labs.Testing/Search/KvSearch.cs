@@ -23,7 +23,6 @@ public abstract class KvSearch : PlanSearch
     /// <summary>Creates a search that allows no faults yet.</summary>
     /// <param name="cluster">The cluster. Its operations get no time limit.</param>
     /// <param name="servers">The nodes that answer operations.</param>
-    /// <param name="clients">The clients.</param>
     /// <param name="history">The history of the clients.</param>
     protected KvSearch(Cluster cluster, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<KvClient> clients, ClientHistory history)
         : base(cluster)
@@ -102,7 +101,6 @@ public abstract class KvSearch : PlanSearch
     protected void DrawOperation() => DrawOperation(AnyReady());
 
     /// <summary>Draws an operation of a client, if it is ready.</summary>
-    /// <param name="client">The client.</param>
     /// <param name="isWrite">Whether it is a write or a get; by default, any.</param>
     /// <param name="within">The time for which the plan waits for the answer.</param>
     protected void DrawOperation(KvClient? client, bool? isWrite = null, TimeSpan within = default)

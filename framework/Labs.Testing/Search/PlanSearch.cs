@@ -213,7 +213,6 @@ public abstract class PlanSearch
     }
 
     /// <summary>Reaches a point of the lab's own, such as a call of the application. Call it while the node's code runs.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="what">The point's name in plans, as in 'after the 2nd <c>map</c> of worker/0'.</param>
     protected void Reach(SimulatedNode node, string what)
     {

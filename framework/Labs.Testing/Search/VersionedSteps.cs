@@ -49,7 +49,6 @@ public sealed class VersionedSteps<TReply, TResult>
     /// <param name="faults">The search's faults. If a request is duplicated during a put, a mismatch counts as a maybe.</param>
     /// <param name="dice">The search's random choices.</param>
     /// <param name="history">The history of the clients.</param>
-    /// <param name="clients">The clients.</param>
     /// <param name="operate">Begins an operation of a client, as <see cref="PlanSearch.Operate"/> does.</param>
     public VersionedSteps(
         StepKinds steps,
@@ -98,7 +97,6 @@ public sealed class VersionedSteps<TReply, TResult>
     }
 
     /// <summary>Draws a get or a put of a client. Call <see cref="DrawStyle"/> first.</summary>
-    /// <param name="client">The client.</param>
     /// <param name="key">The key; by default, one of those that <see cref="DrawStyle"/> has drawn.</param>
     public void Draw(VersionedClient<TReply, TResult> client, string? key = null)
     {

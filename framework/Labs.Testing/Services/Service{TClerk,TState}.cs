@@ -43,7 +43,6 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     private readonly Declaration _declared;
 
     /// <summary>Begins a declaration.</summary>
-    /// <param name="trial">The trial.</param>
     /// <param name="initial">The model's state before the first operation.</param>
     /// <param name="path">The source file of the caller, which the compiler fills in.</param>
     protected Service(Trial trial, TState initial, [CallerFilePath] string path = "")

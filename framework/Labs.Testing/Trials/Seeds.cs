@@ -24,7 +24,6 @@ public static partial class Seeds
     /// <c>mix(base + mix(fnv1a(scenario)) + i * 0x9E3779B97F4A7C15)</c> modulo 2^64, where <c>fnv1a</c> is the 64-bit FNV-1a hash
     /// of the scenario's name in UTF-8 and <c>mix</c> the finalizer of SplitMix64.
     /// </remarks>
-    /// <param name="baseSeed">The base seed.</param>
     /// <param name="scenario">The scenario's <see cref="Scenario.SeedName"/>.</param>
     /// <param name="trial">The trial's number, from 0.</param>
     public static ulong Derive(ulong baseSeed, string scenario, int trial)

@@ -39,7 +39,6 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
 
     /// <summary>Describes a trial that was run.</summary>
     /// <param name="lab">The lab's name.</param>
-    /// <param name="scenario">The scenario.</param>
     /// <param name="result">The trial, traced if possible.</param>
     /// <param name="attempt">The shrunk or planned run; null for the trial of the seed.</param>
     public static ShownTrial Of(string lab, Scenario scenario, TrialResult result, Attempt? attempt = null)

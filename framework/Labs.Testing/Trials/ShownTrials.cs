@@ -37,7 +37,6 @@ public sealed partial class ShownTrials(string root)
     public void Show(ShownTrial trial) => StartWith(Keep(trial));
 
     /// <summary>Makes a trial that was kept the one that was shown last, in any lab.</summary>
-    /// <param name="trial">The trial.</param>
     /// <param name="stop">The number of the event before which a debugger stops; 0 for none.</param>
     public void StartWith(ShownTrial trial, int stop = 0)
     {

@@ -149,7 +149,6 @@ internal sealed class SingleRun
 }
 
 /// <summary>The result of a <see cref="SingleRun"/>, with the facts that decide whether it is repeated.</summary>
-/// <param name="Result">The result.</param>
 /// <param name="SuiteError">The exception of the suite that has ended the run; null if there was none.</param>
 /// <param name="HasMetLoop">Whether the simulation has stopped a loop as endless. The result alone doesn't show this, because such a
 /// loop in a crashed node doesn't fail the run.</param>

@@ -5,7 +5,6 @@ namespace Labs.Testing;
 
 /// <summary>The result of one trial.</summary>
 /// <param name="Seed">The trial's seed.</param>
-/// <param name="Verdict">The verdict.</param>
 /// <param name="Run">The run, with its failure, figures and trace.</param>
 /// <param name="Console">The submission's console output, up to 64 KiB.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -34,7 +33,6 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
 
     /// <summary>Creates the result of a trial that failed without a complete run, and so has no figures and no events.</summary>
     /// <param name="seed">The trial's seed.</param>
-    /// <param name="failure">The failure.</param>
     public static TrialResult WithoutRun(ulong seed, Failure failure) =>
         new(seed, Verdict.Failed, new RunResult(failure, null, TimeSpan.Zero, 0, 0, 0, 0, [], []));
 }

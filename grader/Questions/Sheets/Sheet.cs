@@ -1,7 +1,6 @@
 namespace Labs.Grader.Questions;
 
 /// <summary>One student's sheet.</summary>
-/// <param name="Student">The student.</param>
 /// <param name="Id">A code that the sheet shares with its key. It changes with the secret and the sources, and reveals neither.</param>
 internal sealed record Sheet(Examinee Student, string Id)
 {

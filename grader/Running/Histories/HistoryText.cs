@@ -47,7 +47,6 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     /// <summary>Reads all operations or transactions, each with the number of its line.</summary>
     /// <param name="fromLine">Reads one from a line of the grader's format.</param>
     /// <param name="fromCall">Reads one from a call of Jepsen's; returns null if it had no effect.</param>
-    /// <param name="cancel">Cancels the reading.</param>
     /// <exception cref="InputException">The file is invalid.</exception>
     public IEnumerable<(int Line, T Item)> Items<T>(Func<HistoryLine, T> fromLine, Func<JepsenCall, T?> fromCall, CancellationToken cancel)
         where T : class

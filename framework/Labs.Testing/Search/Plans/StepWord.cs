@@ -71,7 +71,6 @@ public static partial class StepWord
 
     /// <summary>Creates a word for one of some values.</summary>
     /// <param name="name">The placeholder in the list of all steps.</param>
-    /// <param name="values">The values.</param>
     /// <param name="write">Returns the text of a value.</param>
     public static StepWord<T> Choice<T>(string name, IReadOnlyList<T> values, Func<T, string> write) => new(
         name,

@@ -109,7 +109,6 @@ public sealed class SearchScale
 
     /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
     /// no other node runs.</summary>
-    /// <param name="nodes">The nodes.</param>
     /// <param name="most">The longest time. The shortest is a hundredth of it.</param>
     public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => Steps.LetTimePass(LargeTrial.DrawTime(_dice, most), nodes);
 
