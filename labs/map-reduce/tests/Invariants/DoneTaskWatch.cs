@@ -82,7 +82,8 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
             worker.WrittenAt ??= world.Now;
     }
 
-    // A worker that only polls has reported its last task, too. It can't have asked for its next task before the last few requests.
+    // A worker that only polls has reported its last task, too, unless it has missed a reply. It can't have asked for its next task before
+    // the last few requests.
     private void NoteReply(Worker worker)
     {
         worker.AnsweredRequests.Enqueue(worker.WaitsSince ?? worker.EarliestRequestForTask);

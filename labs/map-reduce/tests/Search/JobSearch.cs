@@ -32,7 +32,8 @@ internal sealed class JobSearch : PlanSearch
     private int _failuresLeft;
     private bool _failsAtWrite;
 
-    // Set when a task is repeated, and counted down at later points, also below 0. At exactly 0, a worker that seemed dead may come back.
+    // Set at a point of a repeated task, and counted down from that point on, also below 0. Idle points don't count. At exactly 0, a worker
+    // that seemed dead may come back.
     private int _pointsUntilReturn;
 
     public JobSearch(JobCluster cluster, Harm harms)
@@ -49,6 +50,7 @@ internal sealed class JobSearch : PlanSearch
         cluster.Start(job, pollInterval: 500.Milliseconds());
         _attempts = new AttemptWatch(cluster, job);
         cluster.Watch.Ending = _attempts.CheckEnd;
+        // Each call of the application is a point, named "map" or "reduce". The framework adds others, such as "write".
         cluster.Watch.Begun = task =>
         {
             _attempts.Check(task);
@@ -109,7 +111,8 @@ internal sealed class JobSearch : PlanSearch
         if (--_pointsUntilReturn != 0)
             return;
 
-        // A worker that seemed dead returns: a paused one resumes, or else a held message arrives. Otherwise, this worker may be paused.
+        // A worker that seemed dead returns: a paused one resumes, and this point's node may pause instead. If none is paused, a held
+        // message arrives. If none is held, this point's node may pause.
         if (Faults.InForce.FirstOrDefault(fault => fault.Harm == Harm.Pause).Node is { } paused)
         {
             Faults.Recover(paused);
@@ -181,6 +184,7 @@ internal sealed class JobSearch : PlanSearch
             return FinishJobAsync(Rules.JobWithFaults, "the rest of the job while one worker has a bad link");
         });
 
+        // Only a plan that stops early draws one of these endings.
         int Share(int percent) => _stopsEarly ? percent : 0;
     }
 
@@ -233,6 +237,7 @@ internal sealed class JobSearch : PlanSearch
         List<JobInput> large = harms == Harm.None ? [.. JobInput.Large] : [.. JobInput.Large, JobInput.LongMap];
         var drawn = DrawInput(large, busy, harms);
         _hasManyKeys = drawn == JobInput.Middling;
+        // This input gets more time like the large ones, but DrawInput must not pick it as one of them.
         large.Add(JobInput.Middling);
         var job = usual;
         foreach (var input in large.Append(JobInput.Unusual).Append(busy))

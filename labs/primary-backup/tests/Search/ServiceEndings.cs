@@ -3,10 +3,10 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>The ways in which the search of parts B and C ends. None demands an answer if crashes may have stopped the service.</summary>
 /// <remarks>The search first runs at most one of the endings with faults or without operations, then <see cref="FinishAsync"/>, and last
 /// perhaps the healthy ending.</remarks>
-/// <param name="views">The observer of its views.</param>
+/// <param name="views">The observer of the service's views.</param>
 /// <param name="asynchronous">The checks of part C; <see langword="null"/> in part B.</param>
 /// <param name="operations">Returns the operations under way.</param>
-/// <param name="readAll">Waits for them, and then gets each key.</param>
+/// <param name="readAll">Waits for those operations, and then gets each key.</param>
 internal sealed class ServiceEndings(
     Service service, ViewObserver views, AsynchronousWatch? asynchronous, Func<Task> operations, Func<Task> readAll)
 {
@@ -39,7 +39,8 @@ internal sealed class ServiceEndings(
     /// <summary>Lets the usual end check the limits under single faults, too.</summary>
     public void CheckFaultsAtEnd() => _checksFaults = true;
 
-    /// <summary>Runs the usual end.</summary>
+    /// <summary>Runs the usual end: it checks the history, repairs all faults, and reads each key. Part B may then check the limits under
+    /// single faults. Part C crashes a first primary that is still in office, and demands that no write is lost.</summary>
     /// <param name="repair">Ends all faults.</param>
     public async Task FinishAsync(Action repair)
     {
@@ -91,6 +92,7 @@ internal sealed class ServiceEndings(
         await Cluster.PassAsync(2 * Pace.Ping);
     }
 
+    // Demands that the pending operations return, and then a new get, while the links are bad or one server stays away.
     private async Task ServeAsync(TimeRule rule, SimulatedNode? away = null)
     {
         if (!await AwaitUnlessStoppedAsync(rule, operations(), away))
@@ -139,6 +141,7 @@ internal sealed class ServiceEndings(
         return task.IsCompleted;
     }
 
+    // Reads each key, and checks the history. Returns false if the reads are still under way, because the service may have stopped.
     private async Task<bool> TryReadAllAsync()
     {
         var reads = Cluster.RunAsync(readAll);
@@ -150,6 +153,7 @@ internal sealed class ServiceEndings(
         return reads.IsCompleted;
     }
 
+    // Polls until the task has ended, the service may have stopped, or the server that stays away is the primary.
     private async Task UntilStoppedAsync(Task task, SimulatedNode? away)
     {
         do

@@ -85,7 +85,7 @@ internal sealed class LeaseSearch : PlanSearch
             if (others.Any(HasHeldRequests))
                 Messages.DeliverAmong(Nodes(others));
 
-            // 4. A successor commits, and the old leader is asked. If it answers from its lease, the answer is stale.
+            // 4. A successor commits, if one is elected in time. After that, an answer from the old leader's lease would be stale.
             if (Dice.Chance(LeaseOdds.SuccessorIsAsked))
                 AskSuccessor(term);
             _commitAfterTerm(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());

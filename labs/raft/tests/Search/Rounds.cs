@@ -7,8 +7,8 @@ namespace Labs.RaftLab.Tests;
 /// witness, 1 and 2 are the active side, and 3 and 4 wait. Neither side has a majority without the witness, so only what the witness
 /// remembers keeps them from contradicting each other. With an even number of servers, the sides share one more server.</para>
 /// <para>In a <i>turn</i>, the active side tries to win an election and to lead. Each round assigns new sides and draws a new style. It is
-/// of one of six kinds: <see cref="OpenElections"/>, or one of five methods below. A step's list of servers names those that it reaches, so
-/// <c>Steps.TimeOut(leader, [])</c> sends requests that stay held.</para>
+/// of one of six kinds: <see cref="OpenElections"/>, or one of the five methods from which <see cref="Draw"/> chooses. A step's list of
+/// servers names those that it reaches, so <c>Steps.TimeOut(leader, [])</c> sends requests that stay held.</para>
 /// <para>The order of the calls to <c>Dice</c> decides the trials, so a change of it needs a release mark.</para>
 /// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
@@ -61,7 +61,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         Steps.SnapshotEvery(bytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
     }
 
-    // Both sides have the same log, so only the witness's vote keeps them from leading in the same term.
+    // Both sides have the same log, so only the witness's vote keeps them from leading in the same term. Odds calls this round Ballots.
     private void CompeteForVote()
     {
         if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
@@ -76,7 +76,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.RunInTheLeadersTerm(Sides.Active[0]);
     }
 
-    // The sides get different entries, and only the witness's log keeps one from replacing what the other has committed.
+    // The sides get different entries, and only the witness's log keeps one from replacing what the other has committed. Odds calls
+    // this round Duel.
     private void CompeteWithEntries()
     {
         for (int left = Dice.Pick(Odds.Duel.Turns); left > 0; left--)
@@ -103,6 +104,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     }
 
     // One leader keeps its term. The witness falls behind, and then gets what it has missed, one type of request after the other.
+    // isLast says that no further round follows, so the leader can stay in office until the repair.
     private void LaggingWitness(bool isLast)
     {
         var leader = _turns.AnyLeader(Drawing.Leader ?? Sides.Active[0]);

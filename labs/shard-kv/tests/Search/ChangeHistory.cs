@@ -104,7 +104,8 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     /// <summary>Whether some attempts lead from one configuration to another. It tries them breadth first, one number at a time.</summary>
     /// <param name="required">A change that must be in effect in some configuration on the way; null for none.</param>
-    /// <param name="isPossible">Whether an attempt can have turned the first configuration into the second.</param>
+    /// <param name="isPossible">Gets an attempt, and the configurations before and after it. Returns whether that can have
+    /// happened.</param>
     private static bool CanReach(
         Configuration from,
         Configuration to,

@@ -187,8 +187,8 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         return Begin(Controllers, Dice.Pick(Odds.RequestsOfJoin), controller => step(controller, group));
     }
 
-    /// <summary>Begins an operation of any caller that is ready, and may plan to interrupt it at a request or a reply.</summary>
-    /// <remarks>The interruption is at one of the first <paramref name="requests"/>. Returns null if no caller is ready.</remarks>
+    /// <summary>Begins an operation of any caller that is ready, and may plan to interrupt it. Returns null if none is ready.</summary>
+    /// <remarks>An interruption is at one of the first <paramref name="requests"/> or replies; in an interleaving, at the first.</remarks>
     private DrawnOperation? Begin<T>(IReadOnlyList<T> callers, int requests, Action<T> step)
         where T : NodeHandle
     {
@@ -230,6 +230,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             EndFaultsAndContinue(caller.Node);
     }
 
+    // Acts while an operation is interrupted or a server is harmed. These actions may overdraw _actionsLeft by ExtraMovesMax.
     private void ActMeanwhile()
     {
         if (Dice.Chance(_percent.OldRequests))
@@ -479,7 +480,6 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private DrawnOperation? LastOf(SimulatedNode node) => _drawn.FindLast(operation => operation.Caller.Node == node);
 
-    /// <summary>An operation that was drawn.</summary>
     private sealed record DrawnOperation(NodeHandle Caller)
     {
         /// <summary>Its requests to groups, without repetitions.</summary>
