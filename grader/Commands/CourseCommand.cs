@@ -100,7 +100,7 @@ internal sealed class CourseCommand(CommandContext context)
             Context.Print($"The suite or lab.json of {lab} has changed since {results.Folder} was graded. If the change should count, run its 'labs batch' with --regrade.");
     }
 
-    // Notes the totals in a lab's results, so that its next batch can say when they are out of date.
+    // Notes the file of the totals in a lab's results, so that its next batch can say when they are out of date.
     private void RegisterTotals(ResultsFolder results, UserPath totals)
     {
         try

@@ -50,6 +50,8 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     public string? ValueOf(Argument argument) => _remembered.FirstOrDefault(option => option.Name == argument.Name)?.Value;
 
     /// <summary>Adds the remembered options that are neither given nor switched off, and says which they are.</summary>
+    /// <remarks>For example, a folder remembers <c>--roster</c> and <c>--deadline</c>. A line with a new deadline keeps the roster. One
+    /// with <c>--forget roster</c> keeps the deadline.</remarks>
     /// <param name="parsed">The command line as the user typed it.</param>
     /// <param name="arguments">The words that replace its arguments.</param>
     /// <param name="forget">The names of the options to switch off.</param>
@@ -104,7 +106,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         if (result is OptionResult { Option: Option<ulong?> seed }) return [Seeds.Format(result.GetValue(seed)!.Value)];
         // A path into a lab, such as '.', may name another lab or none when the command is resumed elsewhere.
         if (result is ArgumentResult { Argument: Argument<string> argument, Tokens.Count: 1 }) return [result.GetRequiredValue(argument)];
-        // A flag is usually given without a value.
+        // A flag that is given without a value is stored as "true".
         return result.Tokens.Select(token => token.Value).DefaultIfEmpty("true");
     }
 

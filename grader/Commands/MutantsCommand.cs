@@ -118,7 +118,7 @@ internal sealed class MutantsCommand(CommandContext context)
         if (PathOf(parsed, _json) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
         if (areVariants) return matrix.Results.All(result => result.IsJudgedRight);
-        // Each mutant must be detected, and often enough, and the reference solution must not fail.
+        // Each mutant must lose points (be "dead"), and fail often enough. The reference solution must not fail.
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
 
         KillMatrix RunVariants()
@@ -143,6 +143,7 @@ internal sealed class MutantsCommand(CommandContext context)
         }
     }
 
+    // Loads the solutions that the options name, and filters them. The sample is drawn last, from those that would otherwise all be used.
     private IReadOnlyList<Mutant> Select(ParseResult parsed, Suite suite, MutantBank bank, MutantsReport report, bool isWritten)
     {
         var all = Load(parsed, bank, isWritten);

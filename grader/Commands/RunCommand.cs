@@ -153,7 +153,7 @@ internal sealed partial class RunCommand(CommandContext context)
     {
         if (plan.History is null)
         {
-            // Without --history, the file is among the disks, and must be kept from there.
+            // Without --history, the file is in the folder of the disks. If that is temporary, it must not be deleted.
             path = disks.Keep(path);
             Context.Print($"The history is in {path}.");
         }

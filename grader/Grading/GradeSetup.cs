@@ -5,8 +5,8 @@ namespace Labs.Grader.Grading;
 /// <summary>Turns the options of a grade into the objects that <see cref="GradingRun"/> runs: the trials, and the workers.</summary>
 /// <remarks>
 /// <para>For example, a request with two scenarios and 100 trials each gives a table of 200 trials, each with its seed. It also gives a
-/// pool of workers. All trials share a time limit, the <i>total time</i>. Unless
-/// the user has set it, it is calculated generously from the number of trials.</para>
+/// pool of workers. All trials share a time limit, the <i>total time</i>. Unless the user has set it, it is calculated generously from the
+/// number of trials.</para>
 /// <para>A change must preserve this: the trials, their seeds and their limits don't depend on the number of workers. So a grade can be
 /// repeated on another machine.</para>
 /// </remarks>

@@ -85,7 +85,6 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     }
 
     /// <summary>Compiles an instructor's sources, with the reference solutions of lower labs.</summary>
-    /// <param name="files">Its files.</param>
     /// <param name="below">The compiled reference solutions of the labs that it builds on.</param>
     /// <param name="hasRules">Whether the rules for students apply.</param>
     /// <param name="models">The lower labs that the suite's models replace.</param>

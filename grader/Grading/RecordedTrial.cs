@@ -5,9 +5,9 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Warns that a trial from a replay line or a schedule may run differently today, because another release recorded it.</summary>
-/// <remarks>For example, a report of release 1.0.0 names a seed, but that seed gives another run today. The user then gets a
-/// <i>caveat</i>: a text that names the cause, and says what to do. Releases before 1.2.0 didn't name themselves, so they can only be
-/// recognized by a scenario's retired name, or by the deviations of a schedule.</remarks>
+/// <remarks>For example, a seed is replayed with <c>--release 1.0.0</c>, but gives another run today. The user then gets a <i>caveat</i>: a
+/// text that names the cause, and says what to do. Releases before 1.2.0 didn't name themselves. So unless the user names one, it can only
+/// be recognized by a scenario's retired name, or by the deviations of a schedule.</remarks>
 /// <param name="scenario">Today's scenario.</param>
 /// <param name="recordedName">The scenario's name in the line or the schedule.</param>
 /// <param name="release">The release on the command line; null if there is none.</param>

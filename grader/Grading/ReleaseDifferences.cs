@@ -66,7 +66,7 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         return now with
         {
             Failures = hasOnlySentences ? [.. failures.Select(AsSentence)] : [.. failures],
-            // Only 1.4.0 counted early ends among the passes.
+            // Only 1.4.0 has this count, of the passed trials that did not reach the end of their scenario.
             EndedEarly = stored.EndedEarly,
             // The framework words some advice, so its text can change although the suite has not.
             Advice = stored.Advice is not null && now.Advice is not null ? stored.Advice : now.Advice,

@@ -8,8 +8,9 @@ namespace Labs.Grader.Grading;
 /// <summary>The result file of an earlier grading, to compare with a new one.</summary>
 /// <remarks>
 /// <para>Its <i>receipt</i> says what was graded: the lab, the hashes of suite and submission, the release, and the models.</para>
-/// <para>A scenario can have fewer trials than planned for two reasons. It is <i>abandoned</i> after three costly trials
-/// (<see cref="ScenarioProgress"/>). Or, in a student's own grade, it has <i>ended early</i> because its points were lost.</para>
+/// <para>A scenario can have fewer trials than planned for two reasons. It is <i>abandoned</i> after three costly trials. Or, in a
+/// student's own grade, it has <i>ended early</i> because its points were lost. <see cref="ScenarioProgress"/> calls both an early
+/// end.</para>
 /// </remarks>
 internal sealed class SavedResult
 {

@@ -95,6 +95,7 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     /// <summary>Writes the command that lists all errors and warnings.</summary>
     public string Check() => WithOptions($"check {Lab}");
 
+    // ReplayCommand is the class of Labs.Reporting, not the grader's command.
     private string ReplayArguments(string scenario, ulong seed) => Plans.FirstOrDefault(plan => plan.Name == scenario) is { } found
         ? $"replay {Lab} --plan {ShellWord.Quote(found.Path)}"
         : ReplayCommand.Arguments("replay", Lab, scenario, seed, NamedRelease);

@@ -33,8 +33,8 @@ internal static class BugOrder
     }
 
     /// <summary>Returns the failure that stands for a scenario.</summary>
-    /// <remarks>A failure with stored evidence keeps its place. Otherwise the easiest to fix is taken: one in written code, then one that
-    /// names a line, then a short one.</remarks>
+    /// <remarks>A failure with stored evidence is preferred, because it was chosen when the result was made. Otherwise the easiest to fix
+    /// is taken: one in written code, then one that names a line, then a short one.</remarks>
     /// <param name="test">A scenario with failures.</param>
     public static TrialFailure FailureOf(TestResult test)
     {

@@ -30,18 +30,18 @@ internal sealed class WorkEstimate(GradeRequest request)
         work.Add(result);
         if (_begun.Count == 0) return;
 
-        double done = _begun.Sum(other => other.EventsDone);
-        double total = done + _begun.Sum(other => other.EventsLeft) + EventsNotBegun();
+        double done = _begun.Sum(begun => begun.EventsDone);
+        double total = done + _begun.Sum(begun => begun.EventsLeft) + EventsNotBegun();
         Share = Math.Max(Share, done / total);
     }
 
-    // Averages one guess for each neighbour. If that will end early, each waiting scenario costs as much as it does in all. Otherwise, each
-    // waiting run costs as much as its mean trial.
+    // Averages one guess for each neighbour. If the neighbour will end early, each waiting scenario costs as much as that whole scenario.
+    // Otherwise, each waiting run costs as much as the neighbour's mean trial.
     private double EventsNotBegun()
     {
         if (_begun.Count == _scenarios.Count) return 0;
-        var waiting = _scenarios.Values.Where(other => other.Trials == 0).ToList();
-        int runs = waiting.Sum(other => other.RunsLeft);
+        var waiting = _scenarios.Values.Where(work => work.Trials == 0).ToList();
+        int runs = waiting.Sum(work => work.RunsLeft);
         return _begun.TakeLast(Neighbours)
             .Average(like => like.WillEndEarly ? waiting.Count * (like.EventsDone + like.EventsLeft) : runs * like.EventsPerTrial);
     }
@@ -61,7 +61,7 @@ internal sealed class WorkEstimate(GradeRequest request)
 
         public double EventsPerTrial => EventsDone / Trials;
 
-        // Whether the scenario will probably stop before its last trial, because it has failed often enough.
+        // Whether the scenario will probably stop before its last trial, because it has lost its points or has only long failures.
         public bool WillEndEarly { get; private set; }
 
         public double EventsLeft

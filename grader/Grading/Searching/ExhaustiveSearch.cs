@@ -6,8 +6,8 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>A <i>start</i> is a situation that a scenario can play. A <i>point</i> is a moment of its run, such as the arrival of a message,
 /// and a <i>choice</i> is a fault at a point. No state is copied: a run lists the choices after its last fault, and each of these gives a
-/// longer plan, which runs from the beginning. For example, if a start's run lists 40 choices, the next <i>level</i> has 40 plans with one
-/// fault. The properties show the progress in the current level.</para>
+/// longer plan, which runs from the beginning. For example, if a start's run lists 40 choices, the next <i>level</i> has 40 plans with that
+/// start and one fault. The properties show the progress in the current level.</para>
 /// <para>This search gives no points, because that would be unfair: a solution that sends more messages has more places for faults, and
 /// would have to pass more runs.</para>
 /// </remarks>

@@ -6,6 +6,7 @@ namespace Labs.Grader.Grading;
 internal static class ShrinkDoubts
 {
     /// <summary>Returns a warning and an empty line if the shrunk run may show another bug. Otherwise returns no lines.</summary>
+    /// <param name="before">The trial before it was shrunk.</param>
     /// <param name="after">The shrunk run.</param>
     /// <param name="original">The explanation of the trial; null unless it stalled.</param>
     /// <param name="shrunk">The explanation of the shrunk run; null unless it stalled.</param>

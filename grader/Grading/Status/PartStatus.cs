@@ -4,9 +4,9 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>What is known about one part of a lab, from three sources: the last grade, <c>watch</c>, and <c>dotnet test</c>.</summary>
+/// <summary>What is known about one part of a lab, from three commands: the last grade, <c>watch</c>, and <c>dotnet test</c>.</summary>
 /// <remarks>
-/// <para>Each source stores one result for each part, without a time. Their order follows from which files exist: a grade deletes the
+/// <para>Each command stores one result for each part, without a time. Their order follows from which files exist: a grade deletes the
 /// other two (<see cref="LastGrades.Keep"/>), and <c>watch</c> usually deletes that of <c>dotnet test</c>
 /// (<see cref="WatchFindings.Keep"/>). So the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
 /// <para>The latest result decides, unless an older one says more about the same sources. For example, one passed trial of each scenario
@@ -72,7 +72,7 @@ internal sealed class PartStatus
         return Grade is null ? "not graded" : DescribeGrade(Grade);
     }
 
-    // For the same sources, only a failure that the grade has missed is new.
+    // For the same sources, only a failure is new, and only if the grade has left the student nothing to fix.
     private static bool AddsToGrade(LabResult? grade, WatchFinding watched)
     {
         if (grade is null || watched.SourceHash != grade.SubmissionHash) return true;

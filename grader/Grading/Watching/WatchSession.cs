@@ -8,7 +8,8 @@ namespace Labs.Grader.Grading;
 /// <para>Each save starts a <i>round</i>, and the next save supersedes it. The compiler and the workers stay warm in between, and only
 /// what was saved is compiled. A round is of one of two kinds.</para>
 /// <para>Usually the lab's scenarios get the screen (<see cref="ShowLab"/>), and a failure of the student's own tests gets one line. But
-/// from when the own tests are saved until they pass, it is the other way round (<see cref="ShowOwnTestsFirst"/>).</para>
+/// from when the own tests are saved until they pass, it is the other way round (<see cref="ShowOwnTestsFirst"/>). Own tests that don't
+/// compile get the screen only for one round, unless there are no scenarios of the lab to run.</para>
 /// </remarks>
 internal sealed class WatchSession : IDisposable
 {
