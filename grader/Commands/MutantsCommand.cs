@@ -118,7 +118,7 @@ internal sealed class MutantsCommand(CommandContext context)
         if (PathOf(parsed, _json) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
         if (areVariants) return matrix.Results.All(result => result.IsJudgedRight);
-        // Each mutant must lose points (be "dead"), and fail often enough. The reference solution must not fail.
+        // Each mutant must fail a scenario (be "dead"), and often enough. The reference solution must not fail.
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
 
         KillMatrix RunVariants()
