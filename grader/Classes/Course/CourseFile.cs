@@ -85,11 +85,25 @@ internal sealed class CourseFile
         if (NumberIn(cell) is not { } weight || weight < 0 || hasExtraCells)
             throw Wrong(row, $"the weight '{PlainText.Line(cell)}' is not one number; write one such as 20 or 12.5");
 
+        if (SplitOffDecimals(row) is { } decimals)
+            throw Wrong(row, $"the weight '{cell}' and the next cell '{decimals}' may be one number with a decimal comma; write it as in 12.5, or correct that cell");
+
         bool hasPercentages = _columns.Rows.Any(other => _columns.Cell(other, "weight", "weights").EndsWith('%'));
         if (hasPercentages && weight is > 0 and < 1 && !cell.EndsWith('%'))
             throw Wrong(row, $"the weight '{PlainText.Line(cell)}' may be a share or a percentage, because other weights have a %; write all weights in the same way");
 
         return weight;
+    }
+
+    // In 'raft,12,5,', the 5 may belong to the weight. But a name or a remark may be a number, too. So digits after a whole weight
+    // count only under 'repeat', or if the row has more cells than the header. Zeros wouldn't change the weight.
+    private string? SplitOffDecimals(TableRow row)
+    {
+        if (_columns.Table.Separator != ',' || _columns.IndexOf("weight", "weights") is not { } column) return null;
+        string next = row[column + 1].Trim();
+        bool formsOneNumber = row[column].Trim().All(char.IsAsciiDigit) && next.TrimEnd('%', ' ').All(char.IsAsciiDigit);
+        bool isOutOfPlace = column + 1 == _columns.IndexOf(RepeatedParts.Column) || row.Cells.Count > _columns.Head.Cells.Count;
+        return formsOneNumber && isOutOfPlace && NumberIn(next) > 0 ? next : null;
     }
 
     private InputException Wrong(TableRow row, string problem) => new($"{_path}, line {row.Line}: {problem}");

@@ -220,6 +220,9 @@ public sealed class CourseTests
 
     [TestCase("results,weight\none,", "course.csv, line 2: the weight '' is not one number; ")]
     [TestCase("results,weight\none,12,5", "course.csv, line 2: the weight '12' is not one number; ")]
+    [TestCase("results,weight,repeat\none,12,5,", "course.csv, line 2: the weight '12' and the next cell '5' may be one number ")]
+    [TestCase("results,weight,repeat\none,12,5%", "course.csv, line 2: the weight '12' and the next cell '5%' may be one number ")]
+    [TestCase("results,weight,name\none,12,5,", "course.csv, line 2: the weight '12' and the next cell '5' may be one number ")]
     [TestCase("results,weight\none,0.3\ntwo,70%", "course.csv, line 2: the weight '0.3' may be a share or a percentage, ")]
     [TestCase("results,wieght\none,1", "course.csv has numbers in the column 'wieght'; ")]
     [TestCase("results\none\none", "course.csv, line 3: one is listed twice; ")]
@@ -230,6 +233,18 @@ public sealed class CourseTests
         _folder.Write("course.csv", course);
 
         Assert.That(Run().Error, Does.StartWith($"labs: {message}"));
+    }
+
+    [TestCase("results,weight,name\none,12,5")]
+    [TestCase("results,weight,repeat\none,12,0")]
+    [TestCase("results,weight,repeat\none,12,,")]
+    [TestCase("results;weight;name\none;12;5;")]
+    public void A_whole_weight_may_stand_before_another_cell(string course)
+    {
+        AddLab("one", new([], Submissions("ana")));
+        _folder.Write("course.csv", course);
+
+        Assert.That(CourseFile.Read(Path.Combine(_folder.Path, "course.csv")).Single().Weight, Is.EqualTo(12));
     }
 
     [Test]
