@@ -118,9 +118,10 @@ internal sealed class ExtensionReader
         }
 
         // Under the heading 'Unit', an unknown unit is returned too, so that the parser refuses it and doesn't assume days. That holds for
-        // any single word right after the number, such as 'months', and in any column for a text that contains a known unit, such as
+        // any single word right after the number, such as 'ore', and in any column for a text with a word of time, such as 'months' or
         // 'working days'. Other texts are ignored, because 'Unit' may also mean a course.
-        bool isLikeUnit = (followsNumber && cell.All(char.IsLetter)) || Names.Words(cell).Any(word => TimeUnit.Of(word) is not null);
+        bool hasWordOfTime = ExtensionHeading.NamesOtherTimeUnit(cell) || Names.Words(cell).Any(word => TimeUnit.Of(word) is not null);
+        bool isLikeUnit = hasWordOfTime || (followsNumber && cell.All(char.IsLetter));
         return isHeadedUnit && isLikeUnit && row.HasValue(column) ? cell : null;
     }
 }

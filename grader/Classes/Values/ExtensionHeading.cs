@@ -17,6 +17,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     private const string OneDay = "day|tag|jour|día";
     private const string Work = "lab|hw|homework|project|assignment|exercise|part|pa|mp|aufgabe|blatt|teil|tp";
     private const string Noun = "extension|verlängerung|prolongation|prórroga|延期";
+    private const string OtherTimeUnits = "months?|monaten?|mois|meses|fortnights?|seconds|secs|sekunden|secondes|segundos";
 
     // A shorter word is a part of too many others.
     private const int InnerWordLengthMin = 4;
@@ -54,6 +55,9 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
             || OtherMeasure().IsMatch(text);
         return suggestsOtherUnit ? new(Unit: null) : new(TimeUnit.Day) { IsQuestion = Question().IsMatch(text) };
     }
+
+    /// <summary>Whether a text names a unit of time that is no <see cref="TimeUnit"/>, such as 'months' or 'workdays'.</summary>
+    public static bool NamesOtherTimeUnit(string text) => OtherTimeUnit().IsMatch(Spaced(text)) || OtherDays().IsMatch(Spaced(text));
 
     // 'ExtraHours_week2' becomes 'extra hours week 2'.
     private static string Spaced(string heading)
@@ -131,9 +135,12 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex OtherDays();
 
+    [GeneratedRegex($@"\b({OtherTimeUnits}|monat|mes|[个個]?月|秒)\b", Options, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex OtherTimeUnit();
+
     // A measure that is no TimeUnit, as in 'Extension (months)', 'Extension (%)' or 'Number of extensions'.
     [GeneratedRegex(
-        @"\b(months?|monaten?|mois|meses|fortnights?|seconds|secs|sekunden|secondes|segundos|percent(age)?|prozent|points|factor"
+        $@"\b({OtherTimeUnits}|percent(age)?|prozent|points|factor"
         + @"|multiplier|tokens?|number of|count|anzahl)\b|[%×秒]|#(?! ?[0-9])|[个個]月|[月次][数數]|\(月\)",
         Options,
         matchTimeoutMilliseconds: 60_000)]

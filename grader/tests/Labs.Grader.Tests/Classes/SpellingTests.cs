@@ -46,6 +46,10 @@ public sealed class SpellingTests
     [TestCase("Extension,Sex", "2,w", "of 2 days")]
     [TestCase("Extension,Unit", "48,ore", Refused)]
     [TestCase("Extension,Unit", "2,working days", Refused)]
+    [TestCase("Unit,Extension", "months,2", Refused)]
+    [TestCase("Unit,Extension", "Werktage,2", Refused)]
+    [TestCase("Extension,Room,Unit", "2,H1,month(s)", Refused)]
+    [TestCase("Unit,Extension", "Networks,2", "of 2 days")]
     public void A_unit_in_its_own_column_is_never_skipped(string headings, string cells, string meaning) =>
         Assert.That(OrRefused(() => string.Concat(Read($"login,{headings}\nana,{cells}").Members[0].Extensions)), Is.EqualTo(meaning));
 
