@@ -11,6 +11,9 @@ internal sealed partial class PartMentions
     // An assignment's number has at most this many digits. A longer one is a course's code, as in 'CS101A'.
     private const int AssignmentDigitsMax = 2;
 
+    // A word begins where no Latin letter precedes it, or at a capital as in 'MyRaft' and 'KVRaft'. So 'draft' doesn't contain 'raft'.
+    private const string WordStart = "(?:(?<![A-Za-z])|(?<=[a-z])(?=[A-Z])|(?=[A-Z][a-z]))";
+
     private static readonly string[] PartWords = ["part", "parts", "pt", "teil", "partie", "parte", "deel"];
     private static readonly string[] WeekWords = ["week", "wk", "woche", "semaine", "semana"];
     private static readonly string[] GroupWords = ["section", "sec", "group", "gruppe", "class", "track", "team", "term", "semester"];
@@ -80,8 +83,8 @@ internal sealed partial class PartMentions
     private static string WithLabAsPartWord(string name, string lab)
     {
         string spellings = string.Join("[ _-]?", Names.Letters(lab).Select(letter => $"{letter}"));
-        return Regex.Replace(
-            Names.Narrow(name), $"(?i:{spellings}|parts?)(?![a-z])", " part ", RegexOptions.CultureInvariant, TimeSpan.FromMinutes(1));
+        string labOrPart = $"(?:{WordStart}(?i:{spellings})|(?i:parts?))(?![a-z])";
+        return Regex.Replace(Names.Narrow(name), labOrPart, " part ", RegexOptions.CultureInvariant, TimeSpan.FromMinutes(1));
     }
 
     // 'AB' stands for two parts.

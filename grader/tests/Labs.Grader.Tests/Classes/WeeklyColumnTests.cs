@@ -82,6 +82,12 @@ public sealed class WeeklyColumnTests
         Assert.That(roster.Members.Select(one => (one.Login, one.Extensions.Count)), Is.EqualTo(new[] { ("ana", 1), ("ben", 0) }));
     }
 
+    [TestCase("Raft draft|Raft Draft|RAFT DRAFT|Raft craft", "")]
+    [TestCase("Raft D|Lab3RaftD|MyRaftD|KVRaftD|lab_raft_d|实验raftD", "D")]
+    public void The_lab_s_name_is_not_found_at_the_end_of_another_word(string names, string letters) => Assert.That(
+        names.Split('|').Select(name => string.Concat(new PartMentions(name, "raft", [.. Parts, new("D", "Snapshots")]).ByLetter())),
+        Is.All.EqualTo(letters));
+
     private static string[] Fitting(string graded, params string[] names)
     {
         var parts = new GradedParts(Parts, [.. graded.Select(letter => $"{letter}")], IsWhole: graded.Length == Parts.Length);
