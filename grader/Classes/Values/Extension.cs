@@ -12,6 +12,9 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     /// <summary>The advice about a text that is no extension.</summary>
     public const string Forms = "write days as in 2 or 1.5, hours as in 48h, or a date as in 2026-10-18 23:59";
 
+    private static readonly string[] SecondWords =
+        "s sec secs second seconds sek sekunde sekunden seconde secondes segundo segundos 秒".Split(' ');
+
     /// <summary>Parses a duration such as <c>2</c>, <c>1.5 days</c> or <c>48h</c>, or a date.</summary>
     /// <param name="heading">The heading of its column, which may name the unit of a plain number.</param>
     /// <param name="order">The order of day and month.</param>
@@ -47,7 +50,9 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
         WrittenDuration.Read(text.Trim().TrimEnd('.')) is { IsLikely: true } || Moment.TryParse(text) is not null;
 
     /// <summary>Adds up the durations in a text such as "1 day 10 hours late"; null if one has an unknown unit.</summary>
+    /// <remarks>Seconds are left out, as they are in the times of Moodle's worksheet.</remarks>
     public static TimeSpan? SumIn(string text) => Amount().Matches(text)
+        .Where(amount => !SecondWords.Contains(amount.Groups["unit"].Value, StringComparer.OrdinalIgnoreCase))
         .Select(amount => WrittenDuration.Read(amount.Value))
         .Aggregate((TimeSpan?)TimeSpan.Zero, (sum, amount) => sum + amount?.Unit?.Times(amount.Count));
 
@@ -63,6 +68,6 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     private static partial Regex Year();
 
     // For example, '10 hours' or '48h'.
-    [GeneratedRegex(@"[0-9]+ ?\p{L}+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex(@"[0-9]+ ?(?<unit>\p{L}+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Amount();
 }

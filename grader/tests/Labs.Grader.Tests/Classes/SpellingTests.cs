@@ -53,6 +53,11 @@ public sealed class SpellingTests
     public void A_unit_in_its_own_column_is_never_skipped(string headings, string cells, string meaning) =>
         Assert.That(OrRefused(() => string.Concat(Read($"login,{headings}\nana,{cells}").Members[0].Extensions)), Is.EqualTo(meaning));
 
+    [TestCase("3 mins 20 secs late", ExpectedResult = 3)]
+    [TestCase("1 Sek. verspätet", ExpectedResult = 0)]
+    [TestCase("1 year 2 days late", ExpectedResult = null)]
+    public double? A_delay_is_read_in_whole_minutes(string remark) => Extension.SumIn(remark)?.TotalMinutes;
+
     [TestCase("Accommodation", "✓")]
     [TestCase("Other", "18.10.")]
     public void An_unclear_cell_in_an_unknown_column_is_a_question(string heading, string cell) =>

@@ -32,6 +32,8 @@ public sealed class UnresolvedTests
         TestName = "A_French_worksheet_has_the_time")]
     [TestCase($"{Worksheet}Remis{OfInes}", Ines, 4, "but Moodle doesn't mark it as late", TestName = "A_time_and_Moodle_s_mark_are_compared")]
     [TestCase($"{Worksheet}Remis - En retard de 10 heures{OfInes}", Ines, 4, "but Moodle says 'En retard de 10 h", TestName = "A_time_and_Moodle_s_delay_are_compared")]
+    [TestCase($"{Worksheet}Remis - 3 mins 20 secs late{OfInes}", Ines, 4, "but Moodle says '3 mins 20 secs late'",
+        TestName = "A_delay_with_seconds_is_compared")]
     [TestCase("login,submitted,Extension (lab 2)\nana,2026-10-16 08:00,2\n", "ana.zip", 4, "ana is late, but .*'Extension .lab 2.'",
         TestName = "A_remark_in_a_heading_is_not_dropped")]
     [TestCase("login,submitted,Extension (RL)\nana,2026-10-16 08:00,2\n", "ana.zip", 4, "ana is late, but .*'Extension .RL.'", TestName = "An_abbreviation_in_a_heading_is_not_taken_for_a_zone")]
