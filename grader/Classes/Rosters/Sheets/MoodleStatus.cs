@@ -29,16 +29,24 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
 
     private IEnumerable<string> Parts => Columns.SelectMany(PartsIn);
 
+    private string DueCell => sheet is MoodleSheet { DueColumn: { } due } ? row[due] : "";
+
     /// <summary>Lists the extensions in the status, and then the student's own due date, if the assignment has overrides.</summary>
     public IEnumerable<Extension> Extensions()
     {
-        var dueDate = sheet is MoodleSheet { DueColumn: { } due } ? Moment.TryParse(row[due]) : null;
-        var ends = Parts.Where(RosterCell.HasYear).Select(DateAfterWords).Append(dueDate);
+        var ends = Parts.Where(RosterCell.HasYear).Select(DateAfterWords).Append(Moment.TryParse(DueCell));
         return ends.OfType<Moment>().Select(end => new Extension(TimeSpan.Zero, end));
     }
 
-    /// <summary>Lists the remarks that have a year, but no extension's date that can be read.</summary>
-    public IEnumerable<string> UnreadRemarks() => Parts.Where(part => RosterCell.HasYear(part) && DateAfterWords(part) is null);
+    /// <summary>Lists the remarks that have a year, but no extension's date that can be read, and a due date that can't be.</summary>
+    public IEnumerable<string> UnreadRemarks()
+    {
+        var remarks = Parts.Where(part => RosterCell.HasYear(part) && DateAfterWords(part) is null);
+
+        // The column of due dates is found by its place, so it may have something else.
+        bool looksLikeDate = RosterCell.HasYear(DueCell) || RosterCell.HasTimeOfDay(DueCell);
+        return looksLikeDate && Moment.TryParse(DueCell) is null ? remarks.Union([RosterCell.Text(DueCell)]) : remarks;
+    }
 
     /// <summary>Lists the remarks in a column that name an extension, or say how late the submission is.</summary>
     /// <remarks>Other remarks change by themselves, such as "Graded", or the time for which missing work has been overdue.</remarks>

@@ -63,6 +63,15 @@ public sealed class SpellingTests
     public void An_unclear_cell_in_an_unknown_column_is_a_question(string heading, string cell) =>
         Assert.That(Read($"login,{heading}\nana,{cell}\nben,").Members[0].UnreadExtensions.Single().Value, Is.Null);
 
+    [TestCase("9 marraskuuta 2026 23:59", ExpectedResult = 1)]
+    [TestCase("9 November 2026 11:59 PM", ExpectedResult = 0)]
+    [TestCase("-", ExpectedResult = 0)]
+    public int A_due_date_in_Moodle_that_cannot_be_read_is_a_question(string due) => Read(
+        "Identifier,Full name,Email address,Status,Alkaen,Palautettava,Viimeistään,Grade,Maximum Grade,"
+        + "Grade can be changed,Last modified (submission),Last modified (grade)\n"
+        + $"Participant 501,Ana Roth,ana@uni.example,Submitted for grading,-,{due},-,,30.00,Yes,7 November 2026 10:00 AM,-\n")
+        .Members[0].UnreadExtensions.Count;
+
     [Test]
     public void A_refusal_has_the_line_the_two_meanings_and_the_fix() => Assert.That(
         () => Read("login,extension\nana,\nben,18.10"),
