@@ -19,8 +19,12 @@ internal static class FormerGradeFileCells
     private static IEnumerable<string> GrantsIn(GradeSheet sheet, string gradeColumn) =>
         from column in sheet.Columns.Head.Cells.Index()
         let scores = sheet.Assignments.FirstOrDefault(one => one.Index == column.Index)
-        where scores is null ? RosterWords.SuggestsExtension(column.Item, cell: "") : PlainText.Line(scores.Heading) == gradeColumn
+        where scores is null ? WasTakenForExtensions(column.Item) : PlainText.Line(scores.Heading) == gradeColumn
         from row in sheet.Columns.Rows
         where scores is null ? row[column.Index].Trim().Length > 0 : GradeSheet.IsExcused(row[column.Index])
         select $"{row[0]}|{row[1]}|{column.Item}|{row[column.Index]}";
+
+    // Those releases found 'due' also inside a word, as in 'Purdue ID'.
+    private static bool WasTakenForExtensions(string heading) =>
+        RosterWords.SuggestsExtension(heading.Replace("due", " due", StringComparison.OrdinalIgnoreCase), cell: "");
 }

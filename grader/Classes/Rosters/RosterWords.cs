@@ -21,7 +21,7 @@ internal static class RosterWords
 
     private static readonly string[] ExtensionStems = Split("exten verläng prolong prórrog prorog uitstel 延期 延长 延長");
 
-    private static readonly string[] MoreTimeStems = Split("extra accommod nachteil frist grace slip due deadline fällig échéance 延 截止");
+    private static readonly string[] MoreTimeStems = Split("extra accommod nachteil frist grace slip duedate deadline fällig échéance 延 截止");
 
     private static readonly string[] PointStems = Split("credit score point");
 
@@ -116,12 +116,17 @@ internal static class RosterWords
 
     /// <summary>Whether a cell in an unknown column may grant an extension, judging by its heading or its words.</summary>
     public static bool SuggestsExtension(string heading, string cell) =>
-        HasAny($"{heading} {cell}", ExtensionStems) || (HasAny(heading, MoreTimeStems) && !HasAny(heading, PointStems))
+        HasAny($"{heading} {cell}", ExtensionStems) || (SpeaksOfMoreTime(heading) && !HasAny(heading, PointStems))
         || Remarks.Contains(Names.Letters(heading))
         || Names.Words(cell).Any(word => word is "day" or "days" or "week" or "weeks" or "until");
 
     /// <summary>Whether Moodle's status says that the student has not submitted the files.</summary>
     public static bool IsUnsent(string status) => HasAny(status, Drafts);
+
+    // 'due' must begin a word, as in 'due_on' or 'NewDue', because 'Purdue' contains it, too.
+    private static bool SpeaksOfMoreTime(string heading) =>
+        HasAny(heading, MoreTimeStems) || heading.Contains("Due", StringComparison.Ordinal)
+        || Names.Words(heading).Any(word => word.StartsWith("due", StringComparison.Ordinal));
 
     private static bool HasAny(string text, string[] words) =>
         Array.Exists(words, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));

@@ -78,6 +78,12 @@ public sealed class SpellingTests
         Throws.TypeOf<InputException>().With.Message.Contains(
             "roster.csv, line 3: the extension of ben can't be read: '18.10' may be a date or a number of days; add the unit, "));
 
+    [TestCase("Purdue ID|PURDUE ID|Residue", 0)]
+    [TestCase("Due|New due|NewDue|due_on|newduedate", 1)]
+    public void Due_suggests_an_extension_only_at_the_start_of_a_word(string headings, int doubts) => Assert.That(
+        headings.Split('|').Select(heading => Read($"login,{heading}\nana,x17").Members[0].UnreadExtensions.Count),
+        Is.All.EqualTo(doubts));
+
     [TestCase("extra days=Proroga (ore)", "'Proroga (ore)' as extra days (plain numbers count as days)")]
     [TestCase("extra days=Mehr Stunden", "'Mehr Stunden' as extra days (plain numbers count as hours)")]
     [TestCase("submitted=Pacific time", "'Pacific time' as submitted (plain times are in the deadline's zone)")]

@@ -74,6 +74,14 @@ public sealed class ChangedGradeFileTests
     public bool Extensions_and_excuses_count_but_scores_and_new_students_do_not(string rows) =>
         IsOutdated(Gradebook("Quiz (8),extension", ",1"), $"{Canvas},Quiz (8),extension\n{rows}\n");
 
+    [Test]
+    public void The_record_of_an_older_release_covers_a_heading_with_due_inside_a_word()
+    {
+        var table = Files.Table.Parse("export.csv", System.Text.Encoding.UTF8.GetBytes(Gradebook("Purdue ID", "17")));
+
+        Assert.That(FormerGradeFileCells.In(GradeSheet.Of(table)!, "Lab"), Is.EqualTo(new[] { "Ana Roth|11|Purdue ID|17" }));
+    }
+
     private static string Gradebook(string headings, string cells) => $"{Canvas},{headings}\nAna Roth,11,ana,,{cells}\n";
 
     private static string Worksheet(string headings, string cells) =>
