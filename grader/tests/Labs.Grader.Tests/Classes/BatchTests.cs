@@ -158,6 +158,7 @@ public sealed partial class BatchTests
         Assert.That(first.Output, Does.Contain("Grading 3 submissions").And.Not.Contains("resubmitted"));
         Assert.That(first.Output, Does.Contain("The seeds are the lab's default ones (0x"));
         Assert.That(second.Output, Does.Contain("Grading 3 submissions"), "the results folder does not count as a submission");
+        Assert.That(second.Output, Does.Contain("The gradebook will show the previous run until the whole batch has finished."));
         Assert.That(second.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
         Assert.That(second.Output, Does.Match(@"\nbob resubmitted, and previously had 5 points. Now: 0 \(doesn't compile, or breaks a rule; bob~\w{7} \(graded earlier\) would get up to 5 points\).\n"));
         Assert.That(second.Output, Does.Contain("\ncarol had 0 points, and is no longer in the gradebook.\n"));
