@@ -65,7 +65,11 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         if (scenario.Length > 0 && (add.Length > 0 || !decimal.IsInteger(points)))
             throw Wrong(row.Line, "write a scenario's new points in 'set', as a whole number; 0 drops it");
         if (reason.Length == 0) throw Wrong(row.Line, "the reason is missing; write one sentence, which the report will show");
-        return new Adjustment(row.Line, student, scenario, points, IsOverride: set.Length > 0, reason) { Excuses = excuses };
+        return new Adjustment(row.Line, student, scenario, points, IsOverride: set.Length > 0, reason)
+        {
+            Excuses = excuses,
+            FileName = System.IO.Path.GetFileName(Path),
+        };
     }
 }
 
@@ -80,8 +84,11 @@ internal sealed record Adjustment(int Line, string Student, string Scenario, dec
     /// <summary>Whether the student needn't do the lab, and so has no score in it.</summary>
     public bool Excuses { get; init; }
 
+    /// <summary>The name of the file that has the row, without its folder.</summary>
+    public required string FileName { get; init; }
+
     /// <summary>The change with its reason and its source, as a clause.</summary>
-    public string Fact => $"{ToString().TrimEnd('.')} ({ResultsLayout.Adjustments}, line {Line})";
+    public string Fact => $"{ToString().TrimEnd('.')} ({FileName}, line {Line})";
 
     /// <summary>Describes the change of a score, with its reason.</summary>
     public override string ToString()

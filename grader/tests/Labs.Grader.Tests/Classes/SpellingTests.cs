@@ -116,6 +116,16 @@ public sealed class SpellingTests
     }
 
     [Test]
+    public void An_adjustment_cites_its_own_file()
+    {
+        var table = Files.Table.Parse("", "student,add,reason\nana,1,Bonus"u8.ToArray());
+
+        var file = AdjustmentFile.Read("out/adjustments.xlsx", table);
+
+        Assert.That(file.Rows.Single().Fact, Is.EqualTo("1 point added: Bonus (adjustments.xlsx, line 2)"));
+    }
+
+    [Test]
     public void Any_spelling_of_a_duration_gives_that_duration_or_a_refusal()
     {
         var units = Gen.OneOf<(int Minutes, string Word)>(
