@@ -12,7 +12,8 @@ public static class Handout
     public static string See(string anchor, [CallerFilePath] string path = "")
     {
         ArgumentNullException.ThrowIfNull(path);
-        return $"see labs/{Rule.LabOf(path)}/README.md#{anchor}";
+        string[] folders = path.Split('/', '\\');
+        return $"see labs/{folders[Array.LastIndexOf(folders, "labs") + 1]}/README.md#{anchor}";
     }
 
     /// <summary>Returns the anchor of a heading in Markdown, as GitHub makes it; <see langword="null"/> for any other line.</summary>

@@ -36,9 +36,6 @@ internal sealed partial record BatchSettings(
             : null;
     }
 
-    /// <summary>Whether a text begins like a line of settings, even if the rest can't be parsed.</summary>
-    public static bool BeginsLikeSettings(string text) => Beginning().IsMatch(text);
-
     /// <summary>Whether other settings have the same release and the same suite, except for its points.</summary>
     public bool HasSameReleaseAndCode(BatchSettings other) => Release == other.Release && (Suite == other.Suite || Code == other.Code);
 
@@ -68,9 +65,6 @@ internal sealed partial record BatchSettings(
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
-
-    [GeneratedRegex(@"^\S+ suite [0-9a-f]+ framework ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Beginning();
 
     [GeneratedRegex("[0-9a-f]{64}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ReferenceHash();

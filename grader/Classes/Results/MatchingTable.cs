@@ -9,7 +9,7 @@ namespace Labs.Grader.Classes;
 internal sealed class MatchingTable
 {
     /// <summary>The file's name in the results.</summary>
-    public const string FileName = "matching.csv";
+    public const string FileName = ResultsLayout.Matching;
 
     /// <summary>The source of a row about an entry of the download.</summary>
     public const string OfDownload = "download";

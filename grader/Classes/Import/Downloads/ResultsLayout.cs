@@ -1,8 +1,13 @@
+using System.Text.RegularExpressions;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>The names in a folder of results. A download's reader needs them to tell results from submissions.</summary>
-internal sealed class ResultsLayout(UserPath path)
+internal sealed partial class ResultsLayout(UserPath path)
 {
+    /// <summary>The name of the table that shows which submission counts for whom.</summary>
+    public const string Matching = "matching.csv";
+
     /// <summary>The name of the file with the instructor's adjustments.</summary>
     public const string Adjustments = "adjustments.csv";
 
@@ -47,7 +52,7 @@ internal sealed class ResultsLayout(UserPath path)
     private const string CopiesName = "submissions";
 
     private static readonly string[] ToCopy = [Decisions.FileName, Adjustments, AdjustmentsWorkbook, Times, Versions, Attempts, CopiesName];
-    private static readonly string[] Early = [MatchingTable.FileName, Options, Dropped, .. ToCopy];
+    private static readonly string[] Early = [Matching, Options, Dropped, .. ToCopy];
 
     private static readonly string[] Reserved =
         [SettingsFile, Inputs, Outputs, PageName, GradebookName, .. GradeSheet.FileNames, .. Early];
@@ -108,6 +113,10 @@ internal sealed class ResultsLayout(UserPath path)
     /// <summary>Whether the results are inside a folder, directly or deeper.</summary>
     public bool IsIn(string folder) => RealPath.IsIn(path, folder);
 
+    // Has the form of BatchSettings.
+    [GeneratedRegex(@"^\S+ suite [0-9a-f]+ framework ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Settings();
+
     private bool ContainsOnlyResults(string folder, int depth)
     {
         if (depth == 0 || !Directory.Exists(folder)) return false;
@@ -117,7 +126,7 @@ internal sealed class ResultsLayout(UserPath path)
             // A student's folder may have a file of this name, too, and it may be a link.
             var settings = new FileInfo(Path.Combine(folder, SettingsFile));
             bool isPlain = settings is { Exists: true, LinkTarget: null, Length: > 0 and < SettingsBytesMax };
-            if (isPlain && BatchSettings.BeginsLikeSettings(File.ReadAllText(settings.FullName))) return true;
+            if (isPlain && Settings().IsMatch(File.ReadAllText(settings.FullName))) return true;
             string[] entries = [.. Directory.EnumerateFileSystemEntries(folder).Where(entry => !Litter.Is(entry))];
             return entries.Length > 0 && entries.All(entry => ContainsOnlyResults(entry, depth - 1));
         }
