@@ -24,7 +24,7 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
         var startingEvent = StartingEvent(recorded, sinceInput.FirstOrDefault());
 
         // A node's steps must keep their order, even if their causes came in another one.
-        int number = Math.Max(startingEvent?.Id ?? FinalNumberAfter(recorded), _lastEventOfNode.GetValueOrDefault(step.Node));
+        int number = Math.Max(startingEvent?.Id ?? FinalNumberFollowing(recorded), _lastEventOfNode.GetValueOrDefault(step.Node));
         _lastEventOfNode[step.Node] = number;
         return step with
         {
@@ -88,7 +88,7 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
     }
 
     // Returns the event after the last one that preceded the step's end. If that one was dropped, the step's time decides.
-    private int FinalNumberAfter(RecordedStep recorded)
+    private int FinalNumberFollowing(RecordedStep recorded)
     {
         while (_firstNotEarlier < events.Count - 1 && events[_firstNotEarlier].At < recorded.Step.At)
             _firstNotEarlier++;

@@ -50,7 +50,7 @@ internal sealed record GradedParts(IReadOnlyList<LabPart> All, IReadOnlyList<str
         if (byLetter.Length > 0)
         {
             // If one assignment has several parts, the letter of 'Project 2A' may count the assignments.
-            bool mayCountAssignments = Graded.Count > 1 && mentions.HasLetterAfterNumber && !mentions.HasLetterAfterPartWord;
+            bool mayCountAssignments = Graded.Count > 1 && mentions.HasLetterBehindNumber && !mentions.HasLetterBehindPartWord;
             return AreCoveredBy(byLetter) || (mayCountAssignments && MayNumberThisAssignment(byLetter));
         }
 
@@ -68,14 +68,14 @@ internal sealed record GradedParts(IReadOnlyList<LabPart> All, IReadOnlyList<str
     public string[] ClearlyNamedIn(string heading, string lab)
     {
         var mentions = new PartMentions(heading, lab, All);
-        return mentions.HasLetterAfterPartWord ? mentions.ByLetter() : [];
+        return mentions.HasLetterBehindPartWord ? mentions.ByLetter() : [];
     }
 
     /// <summary>Whether a word of a heading is 'part', or the letter of a graded part.</summary>
     public bool IsWordForThem(string word) => PartMentions.IsPartWord(word) || Graded.Contains(word, StringComparer.OrdinalIgnoreCase);
 
     // If the whole lab is graded, the letter of 'Lab 2A' is not believed to be a part, but that of 'Raft A' is.
-    private string[] BelievedLetters(PartMentions mentions) => !IsWhole || mentions.HasLetterAfterPartWord ? mentions.ByLetter() : [];
+    private string[] BelievedLetters(PartMentions mentions) => !IsWhole || mentions.HasLetterBehindPartWord ? mentions.ByLetter() : [];
 
     // Whether a name mentions the last graded part, and no part that is not graded.
     private bool AreCoveredBy(string[] mentioned)

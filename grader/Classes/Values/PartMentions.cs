@@ -36,10 +36,10 @@ internal sealed partial class PartMentions
     }
 
     /// <summary>Whether a part's letter follows the word 'part' or the lab's name, as in 'Raft B'.</summary>
-    public bool HasLetterAfterPartWord => Neighbors.Any(pair => IsPartWord(pair.First) && IsPartLetter(pair.Second));
+    public bool HasLetterBehindPartWord => Neighbors.Any(pair => IsPartWord(pair.First) && IsPartLetter(pair.Second));
 
     /// <summary>Whether a part's letter follows a number, as in 'Project 2A'.</summary>
-    public bool HasLetterAfterNumber => Neighbors.Any(pair => pair.First.All(char.IsAsciiDigit) && IsPartLetter(pair.Second));
+    public bool HasLetterBehindNumber => Neighbors.Any(pair => pair.First.All(char.IsAsciiDigit) && IsPartLetter(pair.Second));
 
     private IEnumerable<(string First, string Second)> Neighbors => _tokens.Zip(_tokens.Skip(1));
 
@@ -75,7 +75,7 @@ internal sealed partial class PartMentions
     [
         .. from part in _parts.Index()
            let number = part.Index + 1
-           where HasNumberAfter(PartWords, number) || (number <= lastWeek && HasNumberAfter(WeekWords, number))
+           where HasNumberBehind(PartWords, number) || (number <= lastWeek && HasNumberBehind(WeekWords, number))
            select part.Item.Name,
     ];
 
@@ -108,7 +108,7 @@ internal sealed partial class PartMentions
         return !isArticle;
     }
 
-    private bool HasNumberAfter(string[] words, int number) => Neighbors
+    private bool HasNumberBehind(string[] words, int number) => Neighbors
         .Where(pair => words.Contains(pair.First))
         .Any(pair => pair.Second.TrimStart('0') == $"{number}" || pair.Second == Numerals.ElementAtOrDefault(number - 1));
 
