@@ -95,7 +95,7 @@ internal sealed class CourseFile
         return weight;
     }
 
-    // In 'raft,12,5,', the 5 may belong to the weight. But a name or a remark may be a number, too. So digits after a whole weight
+    // In 'lab1,12,5,', the 5 may belong to the weight. But a name or a remark may be a number, too. So digits after a whole weight
     // count only under 'repeat', or if the row has more cells than the header. Zeros wouldn't change the weight.
     private string? SplitOffDecimals(TableRow row)
     {

@@ -11,7 +11,7 @@ internal sealed partial class PartMentions
     // An assignment's number has at most this many digits. A longer one is a course's code, as in 'CS101A'.
     private const int AssignmentDigitsMax = 2;
 
-    // A word begins where no Latin letter precedes it, or at a capital as in 'MyRaft' and 'KVRaft'. So 'draft' doesn't contain 'raft'.
+    // A word begins where no Latin letter precedes it, or at a capital as in 'MyLock' and 'KVLock'. So 'clock' doesn't contain 'lock'.
     private const string WordStart = "(?:(?<![A-Za-z])|(?<=[a-z])(?=[A-Z])|(?=[A-Z][a-z]))";
 
     private static readonly string[] PartWords = ["part", "parts", "pt", "teil", "partie", "parte", "deel"];
