@@ -79,7 +79,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     }
 
     // An incomplete grade must not reach the platform.
-    private FinalScore[] ScoresForGradeFile(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> withoutSubmission) =>
+    private FinalScore[] ScoresForGradeFile(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> withoutSubmission) =>
     [
         .. rows.Where(row => !row.IsIncomplete).SelectMany(row => row.Grades).Concat(request.MissingPoints > 0 ? [] : withoutSubmission)
             .Where(grade => grade.Score is not null)
@@ -157,10 +157,11 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             yield return "Students' reports show the names and failures of the hidden scenarios, because of \"releaseHidden\" in lab.json.";
     }
 
-    private IReadOnlyList<Grade> GradesWithoutSubmission(IReadOnlyList<GradedSubmission> rows) =>
+    private IReadOnlyList<StudentGrade> GradesWithoutSubmission(IReadOnlyList<GradedSubmission> rows) =>
         request.Rules.GradesWithoutSubmission(rows.Max(row => row.Result?.MaxScore));
 
-    private string Overview(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, string[] notices, FilledGradeFile? filled) =>
+    private string Overview(
+        IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, string[] notices, FilledGradeFile? filled) =>
         new OverviewPage(request.Suite.Suite.Lab, rows, others, request.Rules)
         {
             Notices = [.. Warnings, .. notices, .. Incomplete(rows), .. new ReleaseNotices(request, results).AfterGrading(rows)],

@@ -9,12 +9,12 @@ namespace Labs.Grader.Classes;
 /// <item>Each version gets its time. An instructor's override comes first, then the roster, the download, a receipt and a commit's date
 /// (<see cref="VersionTimes"/>). A team's copies count from the earliest time (<see cref="TeamTimes"/>).</item>
 /// <item><see cref="GradeAndChoose"/> finds the version that counts (<see cref="CountedWork"/>).</item>
-/// <item><see cref="Apply"/> gives each author a <see cref="Grade"/>, with the late penalty and the instructor's adjustments. Late days
+/// <item><see cref="Apply"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the instructor's adjustments. Late days
 /// that all labs share are spent later, by <c>labs course</c>.</item>
 /// <item><see cref="BetterWork"/> names all graded work that would get more points.</item>
 /// </list>
 /// <para>A change must preserve this: if information is missing, the instructor is told, usually by an <see cref="OpenQuestion"/>, which
-/// leaves the score empty. <see cref="Grade.Of"/> calculates every score that is entered in a gradebook, and it keeps the facts behind it
+/// leaves the score empty. <see cref="StudentGrade.Of"/> calculates every score that is entered in a gradebook, and it keeps the facts behind it
 /// (<see cref="ScoreFacts"/>), so the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on randomly
 /// generated semesters.</para>
 /// </remarks>
@@ -117,7 +117,7 @@ internal sealed class CourseRules
         string stateWithoutScore = row.Absence ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
         var grades =
             from author in authors
-            select Grade.Of(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore);
+            select StudentGrade.Of(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore);
         return row with { Grades = [.. grades.Select(grade => WithBetterWork(grade, work))] };
     }
 
@@ -126,7 +126,7 @@ internal sealed class CourseRules
 
     /// <summary>Lists the grades of the students for whom no submission counts. They get points only by an adjustment.</summary>
     /// <param name="maxScore">The maximum points of the other students' results; null for those of the lab.</param>
-    public IReadOnlyList<Grade> GradesWithoutSubmission(int? maxScore = null) =>
+    public IReadOnlyList<StudentGrade> GradesWithoutSubmission(int? maxScore = null) =>
         [.. StudentsWithoutSubmission.Select(student => WithBetterWork(GradeWithoutWork(student, maxScore ?? MaxScore), work: null))];
 
     /// <summary>Lists all that the instructor must decide: first the authors, then the scores, and then work that has vanished.</summary>
@@ -234,24 +234,24 @@ internal sealed class CourseRules
         return !holdsBackSubmission && affected.All(student => student.IsSet);
     }
 
-    private Grade GradeWithoutWork(Recipient student, int maxScore)
+    private StudentGrade GradeWithoutWork(Recipient student, int maxScore)
     {
         if (student.Question is not null || Authorship.HasUnmatchedWork)
         {
             string text = student.Question is null
                 ? "unresolved: a submission whose author is unknown may be theirs"
                 : GradeState.Unresolved;
-            return Grade.Of(student, points: null, maxScore, work: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
+            return StudentGrade.Of(student, points: null, maxScore, work: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
         }
 
         // An adjustment is added to 0 points. Without one, the score stays empty.
         int? points = student.Adjustments.Count > 0 ? 0 : null;
         var fact = new Fact(GradeState.NoSubmission, Reasons.NoPoints);
-        return Grade.Of(student, points, maxScore, work: null, [fact], GradeState.NoSubmission);
+        return StudentGrade.Of(student, points, maxScore, work: null, [fact], GradeState.NoSubmission);
     }
 
     // Every grade passes through here, whatever has decided it. A student without a submission has 0 in the total.
-    private Grade WithBetterWork(Grade grade, CountedWork? work)
+    private StudentGrade WithBetterWork(StudentGrade grade, CountedWork? work)
     {
         if (grade.State is not (GradeState.Graded or GradeState.NoSubmission))
             return grade;

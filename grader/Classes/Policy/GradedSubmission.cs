@@ -37,7 +37,7 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     public IReadOnlyList<Fact> Facts { get; init; } = [];
 
     /// <summary>The final score of each author; none if it is not settled who they are.</summary>
-    public IReadOnlyList<Grade> Grades { get; init; } = [];
+    public IReadOnlyList<StudentGrade> Grades { get; init; } = [];
 
     /// <summary>Why the points don't count yet; null if they do.</summary>
     public OpenQuestion? Question { get; init; }

@@ -41,7 +41,7 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
             yield return $"This was graded with release {result.Framework} of Labs. Other releases may have different scenarios, points and trials.";
     }
 
-    private string PointsOrExcuse(Grade grade) => grade.State == GradeState.Excused ? GradeState.Excused : Points(grade.Score);
+    private string PointsOrExcuse(StudentGrade grade) => grade.State == GradeState.Excused ? GradeState.Excused : Points(grade.Score);
 
     private string Points(decimal? score)
     {

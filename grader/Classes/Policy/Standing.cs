@@ -27,7 +27,7 @@ internal static class Standing
     public static string NotChecked(int trials) => trials == 1 ? "1 trial was not checked" : $"{trials:N0} trials were not checked";
 
     /// <summary>Says why a student of the roster has no submission that counts.</summary>
-    public static string Of(Grade grade) => grade switch
+    public static string Of(StudentGrade grade) => grade switch
     {
         { State: GradeState.Unresolved, Recipient.Question: { } open } => $"unresolved: {open.Problem}",
         { State: GradeState.Excused } => GradeState.Excused,

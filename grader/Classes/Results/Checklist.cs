@@ -3,7 +3,7 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>Lists each student whose score is not simply the points of their own work, handed in on time. It blocks nothing.</summary>
-internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others)
+internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others)
 {
     /// <summary>Sentences that say where the scores go, and what the grader can't see.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -36,12 +36,12 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
             .Select(note => $"{note} Such a trial has neither passed nor failed. If it makes a scenario inconclusive, that scenario gives no points.");
     }
 
-    private static Line LineOf(IEnumerable<Grade> grades) =>
+    private static Line LineOf(IEnumerable<StudentGrade> grades) =>
         new(string.Join("; ", grades.Select(grade => PlainText.Line(grade.Recipient.Name))), grades.First());
 
     /// <summary>The students who are listed for one reason.</summary>
     internal sealed record Group(string Heading, IReadOnlyList<Line> Lines);
 
     /// <summary>Students with their score, and the facts behind it.</summary>
-    internal sealed record Line(string Names, Grade Grade);
+    internal sealed record Line(string Names, StudentGrade Grade);
 }

@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 internal static class Gradebook
 {
     /// <summary>Writes the table.</summary>
-    public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<Grade> others)
+    public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<StudentGrade> others)
     {
         var parts = graded.SelectMany(row => row.Result?.Tests ?? []).Select(test => test.Part).Distinct().Order(StringComparer.Ordinal);
         // Scripts depend on the names and the order, so a new column goes to the end.
@@ -55,7 +55,7 @@ internal static class Gradebook
     }
 
     // A submission without a student has no grade, and a student without a submission has no row.
-    private sealed record Line(GradedSubmission? Row, Grade? Grade)
+    private sealed record Line(GradedSubmission? Row, StudentGrade? Grade)
     {
         public LabResult? Result => Row?.Result;
 

@@ -20,19 +20,19 @@ internal sealed class CountedWork
 {
     private const int LateDaysMax = 60;
 
-    private readonly Choice _choice;
+    private readonly Selection _selection;
     private readonly VersionResults _results;
     private readonly AttemptPolicy _policy;
 
-    private CountedWork(Choice choice, VersionResults results, AttemptPolicy policy)
+    private CountedWork(Selection selection, VersionResults results, AttemptPolicy policy)
     {
-        _choice = choice;
+        _selection = selection;
         _results = results;
         _policy = policy;
     }
 
     /// <summary>The version that counts without shared late days.</summary>
-    public WorkVersion Counted => _choice.Counted;
+    public WorkVersion Counted => _selection.Counted;
 
     /// <summary>The versions that it was chosen from.</summary>
     public required VersionList Versions { get; init; }
@@ -54,20 +54,20 @@ internal sealed class CountedWork
     {
         // The order of these steps matters: they share one limit of graded commits, and each sees which results are still missing.
         var questions = new VersionQuestions(submission, versions, results, policy, othersHaveTimes);
-        var choice = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
-        var question = questions.GradeAndAskAboutOverride(choice) ?? questions.GradeAndAsk(choice, lateDays: 0);
+        var selection = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
+        var question = questions.GradeAndAskAboutOverride(selection) ?? questions.GradeAndAsk(selection, lateDays: 0);
         var withLateDays = question is null ? GradeWithLateDays(versions, policy, questions) : LateDayScores.None;
 
         // A question about late days holds back only the total. But a 0 is not final while another version could get points.
-        if (withLateDays.HasRivals && choice.Counted.RecallPoints(lateDays: 0) == 0)
+        if (withLateDays.HasRivals && selection.Counted.RecallPoints(lateDays: 0) == 0)
             question = withLateDays.Question;
 
-        return new CountedWork(choice, results, policy) { Versions = versions, Question = question, WithLateDays = withLateDays };
+        return new CountedWork(selection, results, policy) { Versions = versions, Question = question, WithLateDays = withLateDays };
     }
 
     /// <summary>Says what the instructor should know about the versions that don't count.</summary>
     public IEnumerable<Fact> FactsAboutOtherVersions() =>
-        new[] { VersionText.WhyThisVersion(Versions, _choice, _policy), VersionText.AboutLaterWork(Versions, Counted) }.OfType<Fact>();
+        new[] { VersionText.WhyThisVersion(Versions, _selection, _policy), VersionText.AboutLaterWork(Versions, Counted) }.OfType<Fact>();
 
     // Repeats the choice with one late day, with two, and so on, until more days can't help, or until a question arises.
     private static LateDayScores GradeWithLateDays(VersionList versions, AttemptPolicy policy, VersionQuestions questions)
@@ -76,15 +76,15 @@ internal sealed class CountedWork
         List<decimal> points = [];
         for (int days = 1; days <= usefulDays; days++)
         {
-            var choice = VersionChoice.GradeAndChoose(versions, policy, days);
-            var question = questions.GradeAndAsk(choice, days);
+            var selection = VersionChoice.GradeAndChoose(versions, policy, days);
+            var question = questions.GradeAndAsk(selection, days);
             if (question is not null)
             {
                 string problem = $"with {Count(days, "shared late day")}, {question.Problem}";
-                return new LateDayScores(points, question with { Problem = problem }) { HasRivals = choice.Rivals.Count > 0 };
+                return new LateDayScores(points, question with { Problem = problem }) { HasRivals = selection.Rivals.Count > 0 };
             }
 
-            points.Add(choice.Counted.RecallPoints(days) ?? 0);
+            points.Add(selection.Counted.RecallPoints(days) ?? 0);
         }
 
         return new LateDayScores(points, Question: null);

@@ -7,27 +7,27 @@ internal static class VersionChoice
 {
     /// <summary>Grades the versions that matter, and chooses one.</summary>
     /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
-    public static Choice GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
+    public static Selection GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
         var search = SearchIn(versions, policy, lateDays);
-        var choice = policy == AttemptPolicy.Best ? GradeAndChooseBest(search) : GradeAndChooseLatest(search);
+        var selection = policy == AttemptPolicy.Best ? GradeAndChooseBest(search) : GradeAndChooseLatest(search);
 
         // Without a result, as in a dry run, nothing can be compared yet.
-        if (choice.Counted.RecallPoints(lateDays) is not { } points)
-            return choice;
+        if (selection.Counted.RecallPoints(lateDays) is not { } points)
+            return selection;
 
         // If there are rivals, the instructor must choose anyway, so better work on branches is offered, too. A submission gets one
         // question at a time, so earlier answers are checked for newer work only if there are no rivals.
-        if (choice.Rivals.Count > 0)
-            return choice with { Rivals = [.. choice.Rivals.Union(search.GradeForWinners(search.GradeBranches(points), points))] };
+        if (selection.Rivals.Count > 0)
+            return selection with { Rivals = [.. selection.Rivals.Union(search.GradeForWinners(search.GradeBranches(points), points))] };
 
         foreach (var answer in versions.Answers)
         {
-            var rivals = GradeNewerWork(answer, SearchIn(answer.LeftOut, policy, lateDays), choice.Counted, points);
-            if (rivals.Count > 0) return choice with { Rivals = rivals, OvertakenAnswer = answer };
+            var rivals = GradeNewerWork(answer, SearchIn(answer.LeftOut, policy, lateDays), selection.Counted, points);
+            if (rivals.Count > 0) return selection with { Rivals = rivals, OvertakenAnswer = answer };
         }
 
-        return choice;
+        return selection;
     }
 
     private static VersionSearch SearchIn(VersionList versions, AttemptPolicy policy, int lateDays) =>
@@ -43,7 +43,7 @@ internal static class VersionChoice
         return newer.GradeForWinners(tried.Union(onBranches).Union(earlier), points);
     }
 
-    private static Choice GradeAndChooseLatest(VersionSearch search)
+    private static Selection GradeAndChooseLatest(VersionSearch search)
     {
         var latest = search.Versions.Latest;
         decimal? points = latest.GradeForPoints(search.LateDays);
@@ -56,23 +56,23 @@ internal static class VersionChoice
 
         // Without a result, as in a dry run, the points are null. The latest version is then expected to get some.
         if (points is not 0)
-            return new Choice(latest, rivals) { BestWouldSettle = true };
+            return new Selection(latest, rivals) { BestWouldSettle = true };
 
         // The latest version gets nothing. So the best version and its rivals become rivals, if they may get points.
         var best = GradeAndChooseBest(search);
         var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
-        return new Choice(latest, [.. rivals.Union(withPoints)])
+        return new Selection(latest, [.. rivals.Union(withPoints)])
         {
             Tried = best.Tried,
             BestWouldSettle = best.Rivals.All(rival => rival.Recall().Stage == VersionStage.NotGradedYet),
         };
     }
 
-    private static Choice GradeAndChooseBest(VersionSearch search)
+    private static Selection GradeAndChooseBest(VersionSearch search)
     {
         var (best, tried) = search.GradeContenders(chosen: null);
         if (best.RecallPoints(search.LateDays) is not { } points)
-            return new Choice(best, Rivals: []);
+            return new Selection(best, Rivals: []);
 
         // A version can still beat the best one for four reasons: it can't be opened, it has no result, its time is unclear, or it counts
         // only if the instructor says so.
@@ -81,7 +81,7 @@ internal static class VersionChoice
         if (ignoresUngradedCommits)
             rivals.RemoveAll(rival => rival.Recall().Stage == VersionStage.BeyondLimit);
 
-        return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new Choice(best, rivals);
+        return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new Selection(best, rivals);
     }
 
     // Only a few commits are graded (VersionResults.CommitsMax). In the two situations below, the ungraded ones raise no question.
@@ -96,21 +96,21 @@ internal static class VersionChoice
     }
 
     // A 0 is final if no attempt, no branch and none of the latest commits could get points.
-    private static Choice GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
+    private static Selection GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
     {
         var onBranches = search.GradeBranches(points: 0);
         var rivals = search.GradeForWinners(search.Versions.HandedIn.Concat(onBranches).Except([best]), points: 0);
         if (rivals.Count > 0)
-            return new Choice(best, rivals);
+            return new Selection(best, rivals);
 
         var earlier = search.GradeEarlier(points: 0);
-        return new Choice(best, search.GradeForWinners(earlier, points: 0)) { Tried = [.. tried.Union(onBranches).Union(earlier)] };
+        return new Selection(best, search.GradeForWinners(earlier, points: 0)) { Tried = [.. tried.Union(onBranches).Union(earlier)] };
     }
 }
 
-/// <summary>The outcome of a choice among versions.</summary>
+/// <summary>The version that counts, as <see cref="VersionChoice"/> has selected it.</summary>
 /// <param name="Rivals">The versions that should perhaps count instead. If there are any, the instructor must decide.</param>
-internal sealed record Choice(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
+internal sealed record Selection(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
 {
     /// <summary>The instructor's answer that the rivals are newer than; null if there are no rivals, or if they have another
     /// cause.</summary>

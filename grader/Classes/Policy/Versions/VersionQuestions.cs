@@ -1,6 +1,6 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides what the instructor must be asked about a <see cref="Choice"/>. <see cref="VersionText"/> words the
+/// <summary>Decides what the instructor must be asked about a <see cref="Selection"/>. <see cref="VersionText"/> words the
 /// questions.</summary>
 /// <remarks>A submission gets one question at a time, so each method returns the first one that applies, or null.</remarks>
 /// <param name="submission">The submission's name.</param>
@@ -9,7 +9,7 @@ internal sealed class VersionQuestions(
     string submission, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
 {
     /// <summary>Asks which version a <see cref="SubmissionOverride"/> is for, if that matters. A dry run can't know this yet.</summary>
-    public OpenQuestion? GradeAndAskAboutOverride(Choice choice)
+    public OpenQuestion? GradeAndAskAboutOverride(Selection selection)
     {
         foreach (var clone in versions.Clones)
         {
@@ -19,7 +19,7 @@ internal sealed class VersionQuestions(
 
         foreach (var attempt in versions.HandedIn)
         {
-            var attempts = CandidateAttempts.Grade(attempt, versions.HandedIn, choice.Counted);
+            var attempts = CandidateAttempts.Grade(attempt, versions.HandedIn, selection.Counted);
             if (attempts.Count > 0 && !results.IsWaiting) return VersionText.WhichAttemptHasTime(submission, attempts, policy);
         }
 
@@ -28,43 +28,43 @@ internal sealed class VersionQuestions(
 
     /// <summary>Asks about a clone that needs a pull, an unclear time, the rivals, or sources that can't be opened.</summary>
     /// <param name="lateDays">The shared late days with which the choice was made.</param>
-    public OpenQuestion? GradeAndAsk(Choice choice, int lateDays)
+    public OpenQuestion? GradeAndAsk(Selection selection, int lateDays)
     {
-        var aboutPull = GradeAndAskAboutPull(choice, lateDays);
+        var aboutPull = GradeAndAskAboutPull(selection, lateDays);
         if (aboutPull is not null)
             return aboutPull;
 
-        bool asksAboutRivals = choice.Rivals.Count > 0 && !ResultsMaySettle(choice);
+        bool asksAboutRivals = selection.Rivals.Count > 0 && !ResultsMaySettle(selection);
 
         // The answer about a rival's time may settle the choice, so it comes first. But if the rivals are only newer
         // than an answer, their times are not asked for, so that one new row can confirm the answer.
-        var needTimes = asksAboutRivals && choice.OvertakenAnswer is null ? choice.Rivals : [];
-        var aboutTime = GradeAndAskAboutTime(needTimes.Prepend(choice.Counted), lateDays);
+        var needTimes = asksAboutRivals && selection.OvertakenAnswer is null ? selection.Rivals : [];
+        var aboutTime = GradeAndAskAboutTime(needTimes.Prepend(selection.Counted), lateDays);
         if (aboutTime is not null)
             return aboutTime;
 
         if (asksAboutRivals)
         {
-            return choice.OvertakenAnswer is { } answer
-                ? VersionText.WhichCountsNow(submission, choice, answer, lateDays)
-                : VersionText.WhichCounts(submission, choice, policy, lateDays);
+            return selection.OvertakenAnswer is { } answer
+                ? VersionText.WhichCountsNow(submission, selection, answer, lateDays)
+                : VersionText.WhichCounts(submission, selection, policy, lateDays);
         }
 
-        var counted = choice.Counted.Open();
+        var counted = selection.Counted.Open();
         return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.Unopened(submission, counted);
     }
 
     // With --attempts best, or after an answer, a rival is just a version that could get more points. A result that is still missing, as
     // in a dry run, may rule it out.
-    private bool ResultsMaySettle(Choice choice) =>
-        results.IsWaiting && (policy == AttemptPolicy.Best || choice.OvertakenAnswer is not null);
+    private bool ResultsMaySettle(Selection selection) =>
+        results.IsWaiting && (policy == AttemptPolicy.Best || selection.OvertakenAnswer is not null);
 
-    private OpenQuestion? GradeAndAskAboutPull(Choice choice, int lateDays)
+    private OpenQuestion? GradeAndAskAboutPull(Selection selection, int lateDays)
     {
         foreach (var clone in versions.Clones)
         {
-            var unpulled = new UnpulledCommits(clone, choice.Counted, lateDays).Grade(policy);
-            if (unpulled.Count > 0) return VersionText.OutOfDate(submission, clone.Head, choice, unpulled, lateDays);
+            var unpulled = new UnpulledCommits(clone, selection.Counted, lateDays).Grade(policy);
+            if (unpulled.Count > 0) return VersionText.OutOfDate(submission, clone.Head, selection, unpulled, lateDays);
         }
 
         return null;

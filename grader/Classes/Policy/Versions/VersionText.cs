@@ -26,9 +26,9 @@ internal static class VersionText
     }
 
     /// <summary>Asks about the commits of a clone's upstream branch that would change its score.</summary>
-    public static OpenQuestion OutOfDate(string name, CloneState head, Choice choice, List<WorkVersion> unpulled, int lateDays)
+    public static OpenQuestion OutOfDate(string name, CloneState head, Selection selection, List<WorkVersion> unpulled, int lateDays)
     {
-        List<WorkVersion> all = [.. unpulled.Prepend(choice.Counted).Union(choice.Rivals)];
+        List<WorkVersion> all = [.. unpulled.Prepend(selection.Counted).Union(selection.Rivals)];
         string problem = $"the clone of {name} is out of date, and its upstream branch {PlainText.Line($"{head.Unpulled?.Name}")} could "
             + $"change the score: {Outcomes(all, NameOf, lateDays)}";
         string fix = $"run 'git pull --ff-only' in the clone; or, {Choose}";
@@ -56,12 +56,13 @@ internal static class VersionText
     }
 
     /// <summary>Asks which version of a submission counts.</summary>
-    public static OpenQuestion WhichCounts(string name, Choice choice, AttemptPolicy policy, int lateDays)
+    public static OpenQuestion WhichCounts(string name, Selection selection, AttemptPolicy policy, int lateDays)
     {
-        var all = choice.Rivals.Prepend(choice.Counted).DistinctBy(version => version.Open().Label).ToList();
+        var all = selection.Rivals.Prepend(selection.Counted).DistinctBy(version => version.Open().Label).ToList();
         bool hasCommits = all.Exists(version => version.Open().IsOtherCommit);
         var lost = all.FindAll(CannotBeChosen);
-        bool mayComplete = policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.MayComplete(other, choice.Counted));
+        bool mayComplete = policy != AttemptPolicy.Best
+            && selection.Rivals.Any(other => UploadDoubts.MayComplete(other, selection.Counted));
 
         string fix = Choose;
         if (lost.Exists(version => version.Recorded is null)) fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
@@ -70,21 +71,21 @@ internal static class VersionText
         if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
         string problem = $"it is not clear which version of {name} counts: {Outcomes(all, RowOf, lateDays)}";
-        bool areAllEligible = choice.Rivals.All(rival => rival.Branch is null && rival.Open().Refusal is null);
+        bool areAllEligible = selection.Rivals.All(rival => rival.Branch is null && rival.Open().Refusal is null);
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(lost).Select(RowOf)])
         {
             IsRepeated = all.Exists(version => version.Recorded is not null),
-            IsSettledByBest = policy == AttemptPolicy.Ask && choice.BestWouldSettle && areAllEligible && !mayComplete,
+            IsSettledByBest = policy == AttemptPolicy.Ask && selection.BestWouldSettle && areAllEligible && !mayComplete,
         };
 
         string RowOf(WorkVersion version) => hasCommits ? NameOf(version) : version.Open().Label;
     }
 
     /// <summary>Asks whether an answer still holds, now that there is newer work.</summary>
-    public static OpenQuestion WhichCountsNow(string name, Choice choice, Answer answer, int lateDays)
+    public static OpenQuestion WhichCountsNow(string name, Selection selection, Answer answer, int lateDays)
     {
-        var newer = choice.Rivals.DistinctBy(NameOf).ToList();
-        string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(choice.Counted, lateDays)}";
+        var newer = selection.Rivals.DistinctBy(NameOf).ToList();
+        string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(selection.Counted, lateDays)}";
         string problem = $"{name} has newer work than your answer: {old}, but {Outcomes(newer, NameOf, lateDays)}";
         var rows = newer.Where(version => !CannotBeChosen(version)).Select(version => answer.Submission ?? NameOf(version));
         string[] rowNames = [.. rows.Prepend(answer.RowName).Distinct()];
@@ -93,9 +94,9 @@ internal static class VersionText
 
     /// <summary>Names the earlier version that counts, the commits that were tried for a 0, or those with a smaller penalty.</summary>
     /// <returns>The fact; null if there are no such versions.</returns>
-    public static Fact? WhyThisVersion(VersionList versions, Choice choice, AttemptPolicy policy)
+    public static Fact? WhyThisVersion(VersionList versions, Selection selection, AttemptPolicy policy)
     {
-        var counted = choice.Counted;
+        var counted = selection.Counted;
         if (versions.IsChosenByInstructor)
             return new Fact($"{NameOf(counted)} counts ({Decisions.FileName})", Reasons.Version);
 
@@ -105,7 +106,7 @@ internal static class VersionText
         if (counted.Open().IsOtherCommit)
             return new Fact($"{counted.Open().Label} counts, because it gets more points than the latest work", Reasons.Version);
 
-        var tried = choice.Tried.Where(version => version.Open().IsOtherCommit && version.Recall().HasResult).ToList();
+        var tried = selection.Tried.Where(version => version.Open().IsOtherCommit && version.Recall().HasResult).ToList();
         if (tried.Count > 0)
             return new Fact(HowFar(tried), Reasons.Version);
 

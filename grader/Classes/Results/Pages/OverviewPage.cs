@@ -6,7 +6,7 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>The page of a class: what to check, points by part, each student's scenarios, and similar failures.</summary>
-internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, CourseRules rules)
+internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, CourseRules rules)
 {
     private const int AlikeMax = 50;
     private const int NamesMax = 80;
@@ -14,7 +14,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
 
     private readonly GradedSubmission[] _graded = [.. rows.Where(row => row.Result is not null)];
     private readonly LabResult[] _run = [.. rows.Select(row => row.Result).OfType<LabResult>().Where(result => result.Refusal is null)];
-    private readonly Grade[] _final = [.. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)];
+    private readonly StudentGrade[] _final = [.. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)];
     private readonly Dictionary<string, string> _names = rows.ToDictionary(row => row.Submission.Name, row => row.Names);
 
     /// <summary>Messages at the top, for example that the results are preliminary.</summary>

@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>The table of a class, with a map of each student's scenarios whose cells link to the failures.</summary>
 internal sealed class StudentTable(
-    IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, IReadOnlyList<ScenarioColumn> scenarios)
+    IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, IReadOnlyList<ScenarioColumn> scenarios)
 {
     /// <summary>The number of equal ranges of points in the histogram. Each range has a bar, and one more bar is for students with full
     /// points.</summary>
@@ -15,7 +15,8 @@ internal sealed class StudentTable(
     private readonly string[] _parts = [.. scenarios.Select(scenario => scenario.Test.Part).Distinct()];
 
     /// <summary>Returns the index of a final score's bar in the histogram.</summary>
-    public static int ShareOf(Grade grade) => grade.MaxScore > 0 ? (int)Math.Min(Shares, (grade.Score ?? 0) * Shares / grade.MaxScore) : 0;
+    public static int ShareOf(StudentGrade grade) =>
+        grade.MaxScore > 0 ? (int)Math.Min(Shares, (grade.Score ?? 0) * Shares / grade.MaxScore) : 0;
 
     /// <summary>Returns what the template shows.</summary>
     public object Model()
@@ -38,7 +39,7 @@ internal sealed class StudentTable(
     private object RowOf(Line line)
     {
         var (work, result, folder) = (line.Work, line.Work?.Result, line.Work?.Submission.Name ?? "");
-        Grade[] final = [.. line.Grades.Where(grade => grade.Score is not null)];
+        StudentGrade[] final = [.. line.Grades.Where(grade => grade.Score is not null)];
         var sums = final.Where(grade => grade.Reason is not null).Select(grade => grade.Arithmetic).Distinct();
         var tests = (result?.Tests ?? []).Index().ToLookup(test => test.Item.Name);
         return new
@@ -76,7 +77,7 @@ internal sealed class StudentTable(
     };
 
     // A submission with its authors, or a student without one.
-    private sealed record Line(GradedSubmission? Work, IReadOnlyList<Grade> Grades)
+    private sealed record Line(GradedSubmission? Work, IReadOnlyList<StudentGrade> Grades)
     {
         public string Name => Work?.Names ?? Grades[0].Recipient.Name;
 

@@ -75,7 +75,7 @@ public sealed class TruthTests
     }
 
     // Everything is as in a batch, except that the sources say their result. The grades are in the order of the students.
-    private static (Grade[] Grades, string[] Questions) Grade(TrueClass truth, int seed)
+    private static (StudentGrade[] Grades, string[] Questions) Grade(TrueClass truth, int seed)
     {
         using var folder = new ScratchFolder();
         folder.Write("roster.csv", truth.Roster);
@@ -97,7 +97,7 @@ public sealed class TruthTests
             : rules.Apply(one, ResultOf(rules.GradeAndChoose(one, ResultOf).Counted.Open()), ResultOf)).ToList();
         var byPlace = rows.SelectMany(row => row.Grades).Concat(rules.GradesWithoutSubmission())
             .ToDictionary(grade => grade.Recipient.Member!.Place);
-        Grade[] grades = [.. roster.Members.Select(member => byPlace[member.Place])];
+        StudentGrade[] grades = [.. roster.Members.Select(member => byPlace[member.Place])];
         if (truth.HasUngraded || truth.Assignments.Length > 0 || truth.Students.Any(one => one.IsExcused))
             CheckUpload(truth, folder, Gradebook.Write(rows, rules.GradesWithoutSubmission()), grades);
         return (grades, [.. rules.Questions(rows).Select(question => question.Problem)]);
@@ -143,7 +143,7 @@ public sealed class TruthTests
     }
 
     // The scores go only into the lab's own column. The course has a second lab, in which all have 70 of 70 points.
-    private static void CheckUpload(TrueClass truth, ScratchFolder folder, string gradebook, Grade[] grades)
+    private static void CheckUpload(TrueClass truth, ScratchFolder folder, string gradebook, StudentGrade[] grades)
     {
         folder.Write("echo/batch.txt", $"{new BatchSettings("echo", "a", Release.Current, "seed 0x1", "own", "3 a", "", "30", "a")}\n");
         folder.Write("echo/gradebook.csv", gradebook);

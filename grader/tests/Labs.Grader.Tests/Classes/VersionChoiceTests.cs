@@ -108,9 +108,9 @@ public sealed class VersionChoiceTests
             };
         }
 
-        var choice = VersionChoice.GradeAndChoose(versions, policy, lateDays);
+        var selection = VersionChoice.GradeAndChoose(versions, policy, lateDays);
 
-        return (NameOf(choice.Counted), string.Join(' ', choice.Rivals.Select(NameOf)), string.Join(' ', graded));
+        return (NameOf(selection.Counted), string.Join(' ', selection.Rivals.Select(NameOf)), string.Join(' ', graded));
 
         WorkVersion[] Of(string kinds) => [.. all.Where(version => kinds.Contains(NameOf(version)[0], StringComparison.Ordinal))];
     }

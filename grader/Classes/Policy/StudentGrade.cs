@@ -3,7 +3,7 @@ namespace Labs.Grader.Classes;
 /// <summary>The points that count for one student, and how they come about.</summary>
 /// <param name="Score">The points after the penalty and the adjustments; null if none can be entered.</param>
 /// <param name="State">Why there is a score or none; one of <see cref="GradeState"/>.</param>
-internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, string State)
+internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int MaxScore, string State)
 {
     /// <summary>The scores that the student would have with one more free late day, with two, and so on while they help.</summary>
     public IReadOnlyList<decimal> WithLateDays { get; init; } = [];
@@ -38,10 +38,10 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <param name="work">The work that counts; null if there is none.</param>
     /// <param name="facts">What else is known about the work.</param>
     /// <param name="state">The state if there is no score.</param>
-    public static Grade Of(Recipient recipient, int? points, int maxScore, CountedWork? work, IEnumerable<Fact> facts, string state)
+    public static StudentGrade Of(Recipient recipient, int? points, int maxScore, CountedWork? work, IEnumerable<Fact> facts, string state)
     {
         if (recipient.Excuse is { } excuse)
-            return new Grade(recipient, null, maxScore, GradeState.Excused) { Facts = [new Fact(excuse, Reasons.Excused)] };
+            return new StudentGrade(recipient, null, maxScore, GradeState.Excused) { Facts = [new Fact(excuse, Reasons.Excused)] };
 
         // A score that the instructor has set doesn't depend on the work, or on its time.
         decimal[] added = [.. recipient.Adjustments.Where(one => !one.IsOverride).Select(one => one.Points)];
@@ -49,7 +49,7 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
             return Graded(recipient, new ScoreSum(set.Points, AfterPenalty: set.Points, added), maxScore, facts: []);
 
         if (points is not { } earned)
-            return new Grade(recipient, null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
+            return new StudentGrade(recipient, null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
 
         var sum = new ScoreSum(earned, AfterPenalty: work?.Counted.Lateness.ScoreOf(earned) ?? earned, added);
         var later = work?.WithLateDays ?? LateDayScores.None;
@@ -61,14 +61,14 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     }
 
     /// <summary>Names the work that would get more points. A set score sets no work aside, because it may be older than the work.</summary>
-    public Grade With(IReadOnlyList<BetterWork> better)
+    public StudentGrade With(IReadOnlyList<BetterWork> better)
     {
         var facts = better.Select(work =>
             new Fact(work.Text, work.IsLeftOutOnPurpose && Recipient.ScoreOverride is null ? null : Reasons.Better));
         return this with { Facts = [.. Facts, .. facts], BetterPoints = better.Max(work => (decimal?)work.Points) };
     }
 
-    private static Grade Graded(Recipient recipient, ScoreSum sum, int maxScore, IEnumerable<Fact> facts) =>
+    private static StudentGrade Graded(Recipient recipient, ScoreSum sum, int maxScore, IEnumerable<Fact> facts) =>
         new(recipient, sum.Total, maxScore, GradeState.Graded)
         {
             Sum = sum.ToString(),
