@@ -1,8 +1,17 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Decides which version of a submission counts, or which other versions the instructor must be asked about.</summary>
-/// <remarks>The policies <see cref="AttemptPolicy.Ask"/> and <see cref="AttemptPolicy.Latest"/> both choose the latest version, and look
-/// for rivals in the same way. They differ only in where they look: the second one doesn't see earlier attempts and commits.</remarks>
+/// <remarks>
+/// <para>The choice has three steps:</para>
+/// <list type="number">
+/// <item>The <see cref="AttemptPolicy"/> selects the latest version or the <see cref="BestVersion"/>, and names its <i>rivals</i>: versions
+/// that should perhaps count instead. For example, Ana's latest upload doesn't compile, but the one before it would get points.</item>
+/// <item>If there are rivals, better work on unmerged branches is added to them.</item>
+/// <item>If there are none, better work that has arrived since the instructor last chose a version becomes a rival.</item>
+/// </list>
+/// <para>The policies <see cref="AttemptPolicy.Ask"/> and <see cref="AttemptPolicy.Latest"/> both select the latest version. They differ
+/// only in where they look for rivals: the second one doesn't see earlier attempts and commits.</para>
+/// </remarks>
 internal static class VersionChoice
 {
     /// <summary>Grades the versions that matter, and chooses one.</summary>
@@ -10,16 +19,15 @@ internal static class VersionChoice
     public static Selection GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
         var search = SearchIn(versions, policy, lateDays);
-        var selection = policy == AttemptPolicy.Best ? GradeAndChooseBest(search) : GradeAndChooseLatest(search);
+        var selection = policy == AttemptPolicy.Best ? BestVersion.GradeAndChoose(search) : GradeAndChooseLatest(search);
 
         // Without a result, as in a dry run, nothing can be compared yet.
         if (selection.Counted.RecallPoints(lateDays) is not { } points)
             return selection;
 
-        // If there are rivals, the instructor must choose anyway, so better work on branches is offered, too. A submission gets one
-        // question at a time, so earlier answers are checked for newer work only if there are no rivals.
+        // A submission gets one question at a time, so earlier answers are checked for newer work only if there are no rivals.
         if (selection.Rivals.Count > 0)
-            return selection with { Rivals = [.. selection.Rivals.Union(search.GradeForWinners(search.GradeBranches(points), points))] };
+            return GradeToAddBranches(selection, search, points);
 
         foreach (var answer in versions.Answers)
         {
@@ -28,6 +36,13 @@ internal static class VersionChoice
         }
 
         return selection;
+    }
+
+    // The instructor must choose anyway, so better work on branches is offered, too.
+    private static Selection GradeToAddBranches(Selection selection, VersionSearch search, decimal points)
+    {
+        var onBranches = search.GradeForWinners(search.GradeBranches(points), points);
+        return selection with { Rivals = [.. selection.Rivals.Union(onBranches)] };
     }
 
     private static VersionSearch SearchIn(VersionList versions, AttemptPolicy policy, int lateDays) =>
@@ -59,52 +74,13 @@ internal static class VersionChoice
             return new Selection(latest, rivals) { BestWouldSettle = true };
 
         // The latest version gets nothing. So the best version and its rivals become rivals, if they may get points.
-        var best = GradeAndChooseBest(search);
+        var best = BestVersion.GradeAndChoose(search);
         var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
         return new Selection(latest, [.. rivals.Union(withPoints)])
         {
             Tried = best.Tried,
             BestWouldSettle = best.Rivals.All(rival => rival.Recall().Stage == VersionStage.NotGradedYet),
         };
-    }
-
-    private static Selection GradeAndChooseBest(VersionSearch search)
-    {
-        var (best, tried) = search.GradeContenders(chosen: null);
-        if (best.RecallPoints(search.LateDays) is not { } points)
-            return new Selection(best, Rivals: []);
-
-        // A version can still beat the best one for four reasons: it can't be opened, it has no result, its time is unclear, or it counts
-        // only if the instructor says so.
-        var rivals = search.GradeForWinners(tried.Except([best]), points);
-        bool ignoresUngradedCommits = GradeToSeeIfLimitIsHarmless(search.Versions.Latest, points);
-        if (ignoresUngradedCommits)
-            rivals.RemoveAll(rival => rival.Recall().Stage == VersionStage.BeyondLimit);
-
-        return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new Selection(best, rivals);
-    }
-
-    // Only a few commits are graded (VersionResults.CommitsMax). In the two situations below, the ungraded ones raise no question.
-    private static bool GradeToSeeIfLimitIsHarmless(WorkVersion latest, decimal bestPoints)
-    {
-        // The student is on time. The limit was then reached only because a long extension spans many of the class's penalty periods.
-        if (bestPoints > 0)
-            return latest.Lateness.Days == 0;
-
-        // The student has skipped the graded parts: even without a penalty, the latest work gets nothing.
-        return latest.Grade().Score == 0;
-    }
-
-    // A 0 is final if no attempt, no branch and none of the latest commits could get points.
-    private static Selection GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
-    {
-        var onBranches = search.GradeBranches(points: 0);
-        var rivals = search.GradeForWinners(search.Versions.HandedIn.Concat(onBranches).Except([best]), points: 0);
-        if (rivals.Count > 0)
-            return new Selection(best, rivals);
-
-        var earlier = search.GradeEarlier(points: 0);
-        return new Selection(best, search.GradeForWinners(earlier, points: 0)) { Tried = [.. tried.Union(onBranches).Union(earlier)] };
     }
 }
 

@@ -3,10 +3,11 @@ namespace Labs.Grader.Classes;
 /// <summary>Lists the versions of a submission, and sets those aside that the instructor's answers leave out.</summary>
 /// <remarks>
 /// <para>The import has already applied the answers that choose one of the downloaded attempts or folders
-/// (<see cref="ClassSubmission.Choice"/>). This class adds the commits and the replaced uploads, which an answer can choose, too.</para>
+/// (<see cref="ClassSubmission.Choice"/>). This class adds the commits and the replaced uploads, which an answer can choose, too
+/// (<see cref="InstructorChoices"/>).</para>
 /// <para>Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round (<see cref="SeenWork"/>). For
 /// example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A third upload gets round 2, so it is
-/// newer than the answer. If two answers differ, the one of the later round holds.</para>
+/// newer than the answer.</para>
 /// </remarks>
 /// <param name="teamCopies">The submission itself, and the copies that teammates have handed in.</param>
 internal sealed class VersionFinder(
@@ -22,12 +23,13 @@ internal sealed class VersionFinder(
     {
         var eligible = submission.Candidates.Select(WithClones).ToList();
         var setAside = submission.SetAside.Select(WithClones).ToList();
-        if (IsDownloadedVersionChosen())
+        var choices = new InstructorChoices(submission, seen);
+        if (choices.PreferDownloadToReplaced)
             setAside.AddRange(replaced.Select(WithoutClones));
         else
             eligible.AddRange(replaced.Where(upload => Competes(upload, policy)).Select(WithoutClones));
 
-        if (ChosenCommitOrReplacedUpload(eligible, setAside, replaced) is { } chosen)
+        if (choices.FindCommitOrReplacedUpload(eligible, setAside, replaced) is { } chosen)
         {
             return new VersionList([chosen.Version], CompetingCommits: [])
             {
@@ -55,9 +57,6 @@ internal sealed class VersionFinder(
         return policy == AttemptPolicy.Best || (!replaced.NeedsAnswer && !hasLostSources);
     }
 
-    private static IEnumerable<ChosenVersion> ChosenCommitsIn(List<HandedInVersion> handedIn) =>
-        handedIn.SelectMany(one => one.Clones).SelectMany(clone => clone.Chosen());
-
     private static VersionList ListOf(List<HandedInVersion> handedIn)
     {
         var clones = handedIn.SelectMany(one => one.Clones).ToList();
@@ -72,38 +71,6 @@ internal sealed class VersionFinder(
     }
 
     private static HandedInVersion WithoutClones(WorkVersion upload) => new(upload, Clones: []);
-
-    // Whether the instructor has preferred the downloaded version to the uploads that it has replaced.
-    private bool IsDownloadedVersionChosen()
-    {
-        if (submission.Choice is not { IsAboutVersion: true } choice)
-            return false;
-
-        // In Moodle, a new upload has the name of the old one. So an answer for that name chooses the new upload only if a run had seen
-        // that upload before the answer.
-        return choice.Round >= seen.RoundOf(submission.Name, submission.First.Fingerprint);
-    }
-
-    private ChosenVersion? ChosenCommitOrReplacedUpload(
-        List<HandedInVersion> eligible, List<HandedInVersion> setAside, IReadOnlyList<WorkVersion> replaced)
-    {
-        var allChosen = ChosenCommitsIn(eligible).Concat(ChosenAfterSettingAside(setAside)).Concat(ChosenUploadsIn(replaced));
-
-        // The latest answer holds. Of several that were given together, the checked-out commit counts, or else the latest version.
-        return allChosen.MaxBy(chosen =>
-            (chosen.Decision.Round, IsCheckedOut: !chosen.Version.Open().IsOtherCommit, HandedInAt: chosen.Version.Lateness.At));
-    }
-
-    // The answer that has set a folder aside rejects its commits, too. So only an answer of a later round brings one back.
-    private IEnumerable<ChosenVersion> ChosenAfterSettingAside(List<HandedInVersion> setAside) =>
-        ChosenCommitsIn(setAside).Where(chosen => chosen.Decision.Round > submission.Choice?.Round);
-
-    // An answer for a replaced upload lapses if the instructor chooses a downloaded version in a later round.
-    private IEnumerable<ChosenVersion> ChosenUploadsIn(IReadOnlyList<WorkVersion> replaced) =>
-        from upload in replaced
-        let decision = upload.Recorded?.Choice
-        where decision is not null && decision.Round >= (submission.Choice?.Round ?? 0)
-        select new ChosenVersion(upload, decision);
 
     private Answer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
         new(decision.Submission, ListOf(leftOut), version => IsNewer(version, decision));
@@ -134,7 +101,7 @@ internal sealed class VersionFinder(
 
         return new HandedInVersion(version, clones);
     }
-
-    // An attempt or a folder, and the commits of the clones that have it checked out.
-    private sealed record HandedInVersion(WorkVersion Version, IReadOnlyList<CommitVersions> Clones);
 }
+
+/// <summary>An attempt or a folder, and the commits of the clones that have it checked out.</summary>
+internal sealed record HandedInVersion(WorkVersion Version, IReadOnlyList<CommitVersions> Clones);
