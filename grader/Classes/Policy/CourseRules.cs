@@ -8,15 +8,16 @@ namespace Labs.Grader.Classes;
 /// <list type="number">
 /// <item>Each version gets its time. An instructor's override comes first, then the roster, the download, a receipt and a commit's date
 /// (<see cref="VersionTimes"/>). A team's copies count from the earliest time (<see cref="TeamTimes"/>).</item>
-/// <item><see cref="GradeAndChoose"/> finds the version that counts (<see cref="CountedWork"/>).</item>
-/// <item><see cref="Apply"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the instructor's adjustments. Late days
-/// that all labs share are spent later, by <c>labs course</c>.</item>
+/// <item><see cref="GradeAndChoose"/> collects the versions (<see cref="VersionCollector"/>), and finds the one that counts
+/// (<see cref="CountedWork"/>).</item>
+/// <item><see cref="Apply"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the instructor's adjustments. Late
+/// days that all labs share are spent later, by <c>labs course</c>.</item>
 /// <item><see cref="BetterWork"/> names all graded work that would get more points.</item>
 /// </list>
 /// <para>A change must preserve this: if information is missing, the instructor is told, usually by an <see cref="OpenQuestion"/>, which
-/// leaves the score empty. <see cref="StudentGrade.Of"/> calculates every score that is entered in a gradebook, and it keeps the facts behind it
-/// (<see cref="ScoreFacts"/>), so the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on randomly
-/// generated semesters.</para>
+/// leaves the score empty. <see cref="StudentGrade.Of"/> calculates every score that is entered in a gradebook, and it keeps the facts
+/// behind it (<see cref="ScoreFacts"/>), so the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on
+/// randomly generated semesters.</para>
 /// </remarks>
 internal sealed class CourseRules
 {
@@ -61,9 +62,10 @@ internal sealed class CourseRules
 
     private TeamTimes TeamTimes => new(Authorship, Deadline, TimeBindings, MaxScore);
 
-    // Each has the question about their work, if there is one. That needs Stored, which is not set yet in the constructor.
-    private List<Recipient> StudentsWithoutSubmission => field ??=
-        [.. _withoutSubmission.Select(student => student with { Question = student.Question ?? QuestionAboutVanishedWork(student) })];
+    private VersionCollector Versions => new(Authorship, TeamTimes, Stored, Seen, MaxScore);
+
+    // This can't be made in the constructor, because it needs properties that are set afterwards.
+    private StudentsWithoutSubmission WithoutSubmission => field ??= new(_withoutSubmission, Authorship, Versions);
 
     /// <summary>Chooses the version of a submission that counts.</summary>
     /// <param name="grade">Returns a version's result, or null if it has none yet. In a batch, this compiles the version and runs its
@@ -71,17 +73,9 @@ internal sealed class CourseRules
     /// <param name="lastResult">The result that counted in the last run, which has the time that its sources had then; or null.</param>
     public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
-        ClassSubmission[] teamCopies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.StandInResult));
-        var recorded = ReadRecorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(Authorship.StudentsOf)], results);
-
-        var finder = new VersionFinder(submission, teamCopies, LatenessOf, results, Seen);
-        var versions = finder.Find(replaced: recorded.FindAll(version => version.Recorded is { MayCount: true }), Attempts);
-        versions = versions with { Recorded = recorded, Answers = [.. versions.Answers, .. AnswersThatOverrule(submission, results)] };
+        var versions = Versions.Of(submission, results, lastResult, Attempts);
         return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _mostHaveTimes);
-
-        Lateness LatenessOf(SubmittedVersion version) =>
-            TeamTimes.LatenessOf(submission, teamCopies, version, TimeWhenGraded(submission, version, lastResult));
     }
 
     /// <summary>Gives the authors of a submission their grades, from the results that exist.</summary>
@@ -95,7 +89,9 @@ internal sealed class CourseRules
         Func<SubmittedVersion, LabResult?>? storedResultOf = null,
         string? absence = null)
     {
-        LabResult? LookUp(SubmittedVersion version) => IsFor(countedResult, version) ? countedResult : storedResultOf?.Invoke(version);
+        LabResult? LookUp(SubmittedVersion version) =>
+            VersionCollector.IsFor(countedResult, version) ? countedResult : storedResultOf?.Invoke(version);
+
         var work = GradeAndChoose(submission, LookUp, lastResult: countedResult);
         var result = WithRubric(countedResult);
         int score = result?.Score ?? AssumedScoreOf(work.Counted.Open());
@@ -127,27 +123,16 @@ internal sealed class CourseRules
     /// <summary>Lists the grades of the students for whom no submission counts. They get points only by an adjustment.</summary>
     /// <param name="maxScore">The maximum points of the other students' results; null for those of the lab.</param>
     public IReadOnlyList<StudentGrade> GradesWithoutSubmission(int? maxScore = null) =>
-        [.. StudentsWithoutSubmission.Select(student => WithBetterWork(GradeWithoutWork(student, maxScore ?? MaxScore), work: null))];
+        [.. WithoutSubmission.Grades(maxScore ?? MaxScore).Select(grade => WithBetterWork(grade, work: null))];
 
     /// <summary>Lists all that the instructor must decide: first the authors, then the scores, and then work that has vanished.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
-        .. Authorship.Questions.Where(question => !IsSettledBySetScores(question)),
+        .. Authorship.Questions.Where(question => !WithoutSubmission.IsSettledBySetScores(question)),
         .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
-        .. StudentsWithoutSubmission.Select(student => student.Question).OfType<OpenQuestion>().Except(Authorship.Questions),
+        .. WithoutSubmission.Questions.Except(Authorship.Questions),
     ];
-
-    // Tests import classes without opening any sources. Such a version has no hash, and any result is taken to be its own.
-    private static bool IsFor(LabResult? result, SubmittedVersion version) =>
-        result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
-
-    // With several attempts, the result's time may be that of another attempt with the same sources.
-    private static DateTimeOffset? TimeWhenGraded(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult)
-    {
-        bool isOnlyVersion = submission.Labels.Count < 2 && !version.IsOtherCommit;
-        return isOnlyVersion && IsFor(lastResult, version) ? lastResult?.HandedInAt : null;
-    }
 
     private bool HasTime(ClassSubmission submission) =>
         submission.First is { At: not null } or { Git: not null }
@@ -157,28 +142,6 @@ internal sealed class CourseRules
 
     // Until there is a result, the questions are asked as if any work got all points.
     private int AssumedScoreOf(SubmittedVersion version) => version.IsUnchanged || version.IsCloneWithoutLab ? 0 : MaxScore;
-
-    private List<WorkVersion> ReadRecorded(IReadOnlyList<string> submissions, RosterStudent[] team, VersionResults results) =>
-    [
-        .. from version in Stored?.Read(submissions, team) ?? []
-           select new WorkVersion(TeamTimes.LatenessOfRecorded(version, team), () => version, results) { Recorded = version.Recorded },
-    ];
-
-    private List<WorkVersion> ReadRecordedWithoutGrading(IReadOnlyList<string> submissions, RosterStudent[] team) =>
-        ReadRecorded(submissions, team, new VersionResults(MaxScore, grade: _ => null));
-
-    // The answers by which the instructor has preferred this submission to other ones of its authors.
-    private IEnumerable<Answer> AnswersThatOverrule(ClassSubmission submission, VersionResults results)
-    {
-        RosterStudent[] team = [.. Authorship.StudentsOf(submission)];
-        foreach (var overruled in Authorship.OverruledBy(submission))
-        {
-            var other = overruled.Submission;
-            var finder = new VersionFinder(
-                other, [other], version => TeamTimes.LatenessOfOverruled(overruled, version, team), results, Seen);
-            yield return finder.LeftOutBy(overruled.Decision);
-        }
-    }
 
     private GradedSubmission RowOf(ClassSubmission submission, CountedWork work, LabResult? result)
     {
@@ -213,43 +176,6 @@ internal sealed class CourseRules
             : new(QuestionKind.Score, problem, AuthorQuestions.HowToChoose, [submission.Name, other.Name]);
     }
 
-    // A new download lacks the files that the instructor had added, and a submission that was removed on the platform.
-    private OpenQuestion? QuestionAboutVanishedWork(Recipient recipient)
-    {
-        if (recipient is not { IsSet: false, Member: { } student })
-            return null;
-
-        var gone = ReadRecordedWithoutGrading([], [student])
-            .Where(version => version.Recorded is { MayCount: true })
-            .OrderBy(version => version.Open().AttemptsAgo)
-            .ToList();
-        return gone.Count == 0 ? null : VersionText.Missing(student, gone);
-    }
-
-    // A question that holds back no submission affects only students without one. It needs no answer once all their scores are set.
-    private bool IsSettledBySetScores(OpenQuestion question)
-    {
-        bool holdsBackSubmission = question.Rows.Any(name => Authorship.QuestionAbout(name) is not null);
-        var affected = _withoutSubmission.Where(student => ReferenceEquals(student.Question, question));
-        return !holdsBackSubmission && affected.All(student => student.IsSet);
-    }
-
-    private StudentGrade GradeWithoutWork(Recipient student, int maxScore)
-    {
-        if (student.Question is not null || Authorship.HasUnmatchedWork)
-        {
-            string text = student.Question is null
-                ? "unresolved: a submission whose author is unknown may be theirs"
-                : GradeState.Unresolved;
-            return StudentGrade.Of(student, points: null, maxScore, work: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
-        }
-
-        // An adjustment is added to 0 points. Without one, the score stays empty.
-        int? points = student.Adjustments.Count > 0 ? 0 : null;
-        var fact = new Fact(GradeState.NoSubmission, Reasons.NoPoints);
-        return StudentGrade.Of(student, points, maxScore, work: null, [fact], GradeState.NoSubmission);
-    }
-
     // Every grade passes through here, whatever has decided it. A student without a submission has 0 in the total.
     private StudentGrade WithBetterWork(StudentGrade grade, CountedWork? work)
     {
@@ -257,7 +183,7 @@ internal sealed class CourseRules
             return grade;
 
         RosterStudent[] alone = grade.Recipient.Member is { } student ? [student] : [];
-        var recorded = work?.Versions.Recorded ?? ReadRecordedWithoutGrading(grade.Recipient.Question?.Rows ?? [], alone);
+        var recorded = work?.Versions.Recorded ?? Versions.RecordedWithoutGrading(grade.Recipient.Question?.Rows ?? [], alone);
         return grade.With(BetterWork.Find(grade.AfterPenalty, recorded, work?.Versions, this));
     }
 }
