@@ -40,33 +40,18 @@ internal sealed class StoredWork(
 
     /// <summary>Reads the work that has points, or may. Each version has its <see cref="SubmittedVersion.Recorded"/>.</summary>
     /// <remarks>Each record has one of three outcomes. If the download still has its sources, that version is returned. If not, a version
-    /// is built from the record. But gone work that can't be worth any points, such as a skeleton, is dropped.</remarks>
+    /// is built from the record (<see cref="GoneWork"/>). But gone work that can't be worth any points, such as a skeleton, is
+    /// dropped.</remarks>
     /// <param name="counting">The names of the team's submissions, or of those that an open question is about.</param>
     public List<SubmittedVersion> Read(IReadOnlyList<string> counting, IEnumerable<RosterStudent> students)
     {
         var notCounting = students.SelectMany(import.Authorship.OtherSubmissionsOf).Except(counting).ToList();
         var removed = students.SelectMany(student => log.ByLogin[student.Login]).Where(IsRemoved);
-        var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name]).SelectMany(one => one.Versions).ToList();
-        bool hasClone = downloaded.Exists(version => version.Git is not null);
-
-        List<SubmittedVersion> versions = [];
-        foreach (var past in counting.Union(notCounting).Union(removed).SelectMany(PastWorkOf))
-        {
-            var (sources, withSameSources) = FindSources(past, downloaded);
-            if (withSameSources.Find(past.MayBeSameAttemptAs) is { } stillDownloaded)
-            {
-                versions.Add(stillDownloaded with { Recorded = new RecordedWork(past.Result) });
-                continue;
-            }
-
-            bool mayBeWorthPoints = sources?.MayHaveWork ?? past.MayHavePoints;
-            if (!mayBeWorthPoints) continue;
-
-            // A clone's earlier states compete as its commits, and not as replaced uploads. But if a student has uploaded a whole
-            // clone to a platform, each logged attempt is an upload all the same.
-            bool isUpload = !hasClone || (past.IsLogged && !IsOfFolders);
-            versions.Add(VersionOfGone(past, sources, mayCount: isUpload && !notCounting.Contains(past.Submission)));
-        }
+        var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name])
+            .SelectMany(submission => submission.Versions).ToList();
+        var versions = counting.Union(notCounting).Union(removed).SelectMany(PastWorkOf)
+            .Select(past => VersionOf(past, downloaded, isOfCountingSubmission: !notCounting.Contains(past.Submission)))
+            .OfType<SubmittedVersion>();
 
         // Of several records with one label, one with a result is kept.
         return [.. versions.OrderBy(version => version.Recorded?.Result is null).DistinctBy(version => version.Label)];
@@ -81,6 +66,33 @@ internal sealed class StoredWork(
     private IEnumerable<PastWork> PastWorkOf(string submission) =>
         PastWork.Join(submission, [.. log.BySubmission[submission]], resultsOf(submission));
 
+    private SubmittedVersion? VersionOf(PastWork past, List<SubmittedVersion> downloaded, bool isOfCountingSubmission)
+    {
+        var (sources, withSameSources) = FindSources(past, downloaded);
+        if (withSameSources.Find(past.MayBeSameAttemptAs) is { } stillDownloaded)
+            return stillDownloaded with { Recorded = new RecordedWork(past.Result) };
+
+        bool mayBeWorthPoints = sources?.MayHaveWork ?? past.MayHavePoints;
+        if (!mayBeWorthPoints)
+            return null;
+
+        var gone = new GoneWork(past, import.Settings.Decisions, _downloaded[past.Submission])
+        {
+            Sources = sources,
+            MayCount = isOfCountingSubmission && WasUpload(past, downloaded),
+            MayBeGoneOnPurpose = IsOfFolders || IsRemoved(past.Submission),
+        };
+        return gone.ToVersion(savedSources.PathOf(past.Submission, past.Attempt.Hash));
+    }
+
+    // A clone's earlier states compete as its commits, and not as replaced uploads. But if a student has uploaded a whole clone to a
+    // platform, each logged attempt is an upload all the same.
+    private bool WasUpload(PastWork past, List<SubmittedVersion> downloaded)
+    {
+        bool hasClone = downloaded.Exists(version => version.Git is not null);
+        return !hasClone || (past.IsLogged && !IsOfFolders);
+    }
+
     // The sources come from the download if it has them, or else from the copy. They are null if that is missing, too.
     private (Inspection? Sources, List<SubmittedVersion> WithSameSources) FindSources(PastWork past, List<SubmittedVersion> downloaded)
     {
@@ -91,56 +103,6 @@ internal sealed class StoredWork(
         // The copy may have another hash today than when it was logged, and that hash may be in the download.
         var copy = savedSources.Read(past.Submission, past.Attempt.Hash);
         return (copy, downloaded.FindAll(version => version.Hash == copy?.Hash));
-    }
-
-    private SubmittedVersion VersionOfGone(PastWork past, Inspection? sources, bool mayCount)
-    {
-        var decisions = import.Settings.Decisions;
-        var attempt = past.Attempt;
-        var timeOverride = OverrideOf(past);
-        bool hasTime = attempt.At is not null || attempt.IsLate is not null || timeOverride is not null;
-        bool isIgnored = past.RowNames.Any(row => decisions.ReasonToIgnore(row) is not null);
-        bool canBeScored = sources is not null || past.Result is not null;
-
-        // The instructor may have replaced a folder's files, or removed a submission, on purpose.
-        bool mayBeGoneOnPurpose = IsOfFolders || IsRemoved(past.Submission);
-        bool hasUnknownPoints = sources is null && past.LacksCurrentResult;
-        var recorded = new RecordedWork(past.Result)
-        {
-            IsGone = true,
-            IsLate = attempt.At is null ? attempt.IsLate : null,
-            IsIgnored = isIgnored,
-            MayCount = mayCount && !isIgnored,
-            NeedsAnswer = !hasTime || mayBeGoneOnPurpose || hasUnknownPoints,
-            Choice = canBeScored ? decisions.ChoiceOf(past.Label) : null,
-        };
-
-        sources ??= past.WithoutSources(isChosen: recorded.Choice is not null);
-        return new SubmittedVersion(past.Label, savedSources.PathOf(past.Submission, attempt.Hash), sources)
-        {
-            AttemptsAgo = past.AttemptsAgo,
-            At = attempt.At,
-            TimeOverride = timeOverride?.At,
-            OverrideKind = timeOverride?.Kind ?? OverrideKind.ForEntry,
-            OverrideNeedsOwnRow = true,
-            Recorded = recorded,
-        };
-    }
-
-    // An override in the attempt's own row comes before the one for the whole submission.
-    private OverrideTarget? OverrideOf(PastWork past)
-    {
-        if (import.Settings.Decisions.TimeOf(past.Label) is { } at)
-            return new OverrideTarget(past.Attempt.Hash, at, OverrideKind.ForSources);
-
-        // An attempt that Canvas has shown as on time never takes the submission's override.
-        if (past.Attempt.IsLate == false)
-            return null;
-
-        // The submission's override applies only if the import has found that it is for this attempt, and for none in the download.
-        var withOverrideForGoneAttempt = _downloaded[past.Submission].Where(submission => submission.First.OverrideOfReplaced is not null);
-        return withOverrideForGoneAttempt.Select(submission => submission.OverrideTarget)
-            .FirstOrDefault(target => target?.Hash == past.Attempt.Hash);
     }
 }
 
