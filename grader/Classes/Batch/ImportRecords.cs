@@ -17,8 +17,9 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         var decisions = Decisions.ReadToCompare(results.Folder);
         results.Write(ResultsLayout.Versions, rules.Seen.ToCsv(import.Listing.Submissions, decisions));
         results.Write(MatchingTable.FileName, report.Table.Write(report.Facts));
-        if (rules.TimeBindings.ToCsv(report.Rows) is { } times) results.Write(ResultsLayout.Times, times);
-        if (rules.Stored is { } stored) results.Write(ResultsLayout.Attempts, stored.Log.ToCsv(report.Rows, rules.MaxScore));
+        if (new TimeBindingsWriter(rules.TimeBindings).ToCsv(report.Rows) is { } times) results.Write(ResultsLayout.Times, times);
+        if (rules.Stored is { } stored)
+            results.Write(ResultsLayout.Attempts, new AttemptLogWriter(stored.Log).ToCsv(report.Rows, rules.MaxScore));
 
         if (!File.Exists(ResultsLayout.Find(results.Folder, ResultsLayout.Adjustments)))
             results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);

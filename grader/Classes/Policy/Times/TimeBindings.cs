@@ -2,7 +2,7 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Binds each declared time to the sources that it was first read with. The bindings are stored in <c>times.csv</c>.</summary>
+/// <summary>Binds each declared time to the sources that it was first read with. <see cref="TimeBindingsWriter"/> stores the bindings in <c>times.csv</c>.</summary>
 /// <remarks>For example, the roster says that Ana has handed in on Monday, and a run reads that time together with her sources. If the next
 /// download has other sources, but the roster still says Monday, the binding shows that this time is not for the new sources.</remarks>
 internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
@@ -10,14 +10,13 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
     /// <summary>The bindings of a class that is read for the first time.</summary>
     public static readonly TimeBindings None = new([]);
 
-    private static readonly string[] Header = ["student", "handed_in", "source", "submission_hash"];
-
     private readonly ILookup<DeclaredTime, string> _hashes = stored.ToLookup(binding => binding.Time, binding => binding.Hash);
 
     /// <summary>When the last run wrote the file, in UTC.</summary>
     public DateTime WrittenAt { get; private init; }
 
-    private IEnumerable<TimeBinding> Stored => _hashes.SelectMany(hashes => hashes, (hashes, hash) => new TimeBinding(hashes.Key, hash));
+    /// <summary>All bindings, grouped by their times.</summary>
+    public IEnumerable<TimeBinding> All => _hashes.SelectMany(hashes => hashes, (hashes, hash) => new TimeBinding(hashes.Key, hash));
 
     /// <summary>Reads the bindings of a results folder. Before release 1.4.0, only the gradebook had the times with their
     /// sources.</summary>
@@ -43,6 +42,11 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
         return new(bindings) { WrittenAt = writtenAt };
     }
 
+    /// <summary>Lists the hashes of the sources that a time is bound to; none if the time is new.</summary>
+    /// <remarks>An old gradebook doesn't say where a time came from, so its bindings hold for both origins.</remarks>
+    public string[] HashesOf(DeclaredTime time) =>
+        [.. _hashes[_hashes.Contains(time) ? time : time with { Origin = DeclaredTime.FromGradebook }]];
+
     /// <summary>Whether an earlier run has bound a time to any sources.</summary>
     public bool IsBound(DeclaredTime time) => HashesOf(time).Length > 0;
 
@@ -59,51 +63,9 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
     public IEnumerable<Moment> RosterTimesOf(string login, string hash) =>
         TimesBoundTo(hash, login, DeclaredTime.FromRoster).Select(time => Moment.Parse(time.ClockText));
 
-    /// <summary>Returns the file's text, with the stored bindings and those of this run; null if there are none.</summary>
-    public string? ToCsv(IEnumerable<GradedSubmission> rows)
-    {
-        // An old gradebook's bindings have no origin. Those that are still in use come back below, with one.
-        var lines = Stored.Where(binding => binding.Time.Origin != DeclaredTime.FromGradebook)
-            .Union(rows.SelectMany(BindingsOfVersions))
-            .Union(rows.SelectMany(BindingOfOverrideTarget))
-            .Union(rows.SelectMany(BindingsOfLatestUploads))
-            .Select(binding => new[] { CsvFile.Plain(binding.Time.Name), binding.Time.ClockText, binding.Time.Origin, binding.Hash })
-            .ToList();
-        return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
-    }
-
-    // The attempt that the override is for may be missing from the download.
-    private static IEnumerable<TimeBinding> BindingOfOverrideTarget(GradedSubmission row)
-    {
-        if (row.Submission.OverrideTarget is { Kind: not OverrideKind.ForSources } target)
-            yield return new TimeBinding(new DeclaredTime(row.Submission.Name, target.At, DeclaredTime.FromDecision), target.Hash);
-    }
-
-    // A time that is bound keeps its sources. A new one is bound to the downloaded version. The counted version's roster times are
-    // included, because they may be those of a teammate's copy.
-    private IEnumerable<TimeBinding> BindingsOfVersions(GradedSubmission row) =>
-        from version in row.HandedIn
-        where version.Recorded is null
-        let times = version.Lateness.Times
-        from time in times.Declared.Union(times.DeclaredInRoster).Union(row.Lateness.Times.DeclaredInRoster)
-        from hash in HashesOf(time).DefaultIfEmpty(version.Open().Hash)
-        where hash.Length > 0
-        select new TimeBinding(time, hash);
-
-    // A teammate's upload may not count, but a later run must still see whether its time has changed.
-    private IEnumerable<TimeBinding> BindingsOfLatestUploads(GradedSubmission row) =>
-        from upload in row.Uploads
-        from time in upload.Declared
-        where upload.Hash.Length > 0 && !IsBound(time)
-        select new TimeBinding(time, upload.Hash);
-
     private IEnumerable<DeclaredTime> TimesBoundTo(string hash, string name, string origin) => _hashes
         .Where(hashes => hashes.Key.Name == name && hashes.Key.Origin == origin && hashes.Contains(hash))
         .Select(hashes => hashes.Key);
-
-    // An old gradebook doesn't say where a time came from, so its bindings hold for both origins.
-    private string[] HashesOf(DeclaredTime time) =>
-        [.. _hashes[_hashes.Contains(time) ? time : time with { Origin = DeclaredTime.FromGradebook }]];
 }
 
 /// <summary>A declared time, and the hash of the sources that it was first read with.</summary>

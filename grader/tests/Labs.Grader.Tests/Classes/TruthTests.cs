@@ -87,7 +87,8 @@ public sealed class TruthTests
             var (earlier, itsRules) = Read("earlier", truth.EarlierFiles);
             folder.Write(
                 ResultsLayout.Times,
-                itsRules.TimeBindings.ToCsv(earlier.Submissions.Select(one => itsRules.Apply(one, countedResult: null))) ?? "");
+                new TimeBindingsWriter(itsRules.TimeBindings)
+                    .ToCsv(earlier.Submissions.Select(one => itsRules.Apply(one, countedResult: null))) ?? "");
         }
 
         var (import, rules) = Read("class", truth.Files);
