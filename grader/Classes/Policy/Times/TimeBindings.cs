@@ -1,8 +1,7 @@
-using Labs.Reporting;
-
 namespace Labs.Grader.Classes;
 
-/// <summary>Binds each declared time to the sources that it was first read with. <see cref="TimeBindingsWriter"/> stores the bindings in <c>times.csv</c>.</summary>
+/// <summary>Binds each declared time to the sources that it was first read with. <see cref="TimeBindingsWriter"/> stores the bindings in
+/// <c>times.csv</c>.</summary>
 /// <remarks>For example, the roster says that Ana has handed in on Monday, and a run reads that time together with her sources. If the next
 /// download has other sources, but the roster still says Monday, the binding shows that this time is not for the new sources.</remarks>
 internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
@@ -91,4 +90,7 @@ internal sealed record DeclaredTime(string Name, string ClockText, string Origin
         : this(name, $"{at with { Zone = null }}", origin)
     {
     }
+
+    /// <summary>Returns a time from the roster. All times of a team are bound under the login of its first author.</summary>
+    public static DeclaredTime InRoster(IReadOnlyList<RosterStudent> authors, Moment at) => new(authors[0].Login, at, FromRoster);
 }
