@@ -43,43 +43,30 @@ internal sealed class CourseCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
-        var (course, folder) = (Context.PathOf(parsed.GetRequiredValue(_course)), Context.PathOf(parsed.GetRequiredValue(_out)));
+        var course = Context.PathOf(parsed.GetRequiredValue(_course));
+        var folder = Context.PathOf(parsed.GetRequiredValue(_out));
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
+
         var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn], paths: [_gradeFile]);
-        parsed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []);
-        var (lateDays, gradePath) = (parsed.GetValue(_lateDays), PathOf(parsed, _gradeFile));
-        if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
+        var completed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []);
+        var totals = AddUp(course, completed);
+        var changes = Write(totals, folder, inputs: [course, PathOf(completed, _gradeFile)]);
+        options.Save(completed);
 
-        var labs = CourseFile.Read(course);
-        string[] allLabNames = gradePath is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
-        // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
-        string[] protectedLabNames = [.. allLabNames.Where(name => labs is not [var only] || name != only.Name)];
-        var gradeFile = GradeFile.Read(gradePath, new LabNames(TotalAssignment, protectedLabNames), parsed.GetValue(_gradeColumn));
-        var gradebook = new CourseGradebook(
-            gradePath is null ? labs : [.. labs.Select(new Excuses(gradePath, allLabNames).ApplyTo)], lateDays);
-        var filled = gradeFile?.Fill(gradebook.Totals);
-
-        OutputFile.CreateFolder(folder);
-        var totals = folder.Combine(TotalsName);
-        string? previousTable = File.Exists(totals) ? InputFile.ReadText(totals) : null;
-        string table = gradebook.Write();
-        UserPath?[] inputs = [course, gradePath];
-        WriteUnlessInput(totals, Encoding.UTF8.GetBytes(table), inputs);
-        if (filled is not null) WriteUnlessInput(folder.Combine(filled.Name), filled.Content, inputs);
-        options.Save(parsed);
-
-        foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) Context.Print(note);
-        foreach (string change in ClassChanges.Between(previousTable, table, scores: "total")) Context.Print(change);
-        foreach (string note in new ResultsFolder(folder).OutdatedGradeFiles(filled)) Context.Print(note);
-        foreach (var results in labs.Select(lab => lab.Results).OfType<ResultsFolder>())
-        {
-            WarnOfChangedSuite(results);
-            RegisterTotals(results, totals);
-        }
-
-        Context.Print($"{totals} has the totals.");
-        foreach (string line in RepeatedParts.Warning(gradebook.Repeats, course)) Context.Print(line);
+        Report(totals, changes, course, folder);
         return ExitStatus.Passed;
+    }
+
+    // Writes the files, and returns the lines that say which totals have changed since the last run.
+    private static IEnumerable<string> Write(Totals totals, UserPath folder, UserPath?[] inputs)
+    {
+        OutputFile.CreateFolder(folder);
+        var path = folder.Combine(TotalsName);
+        string? previousTable = File.Exists(path) ? InputFile.ReadText(path) : null;
+        string table = totals.Gradebook.Write();
+        WriteUnlessInput(path, Encoding.UTF8.GetBytes(table), inputs);
+        if (totals.GradeFile is { } filled) WriteUnlessInput(folder.Combine(filled.Name), filled.Content, inputs);
+        return ClassChanges.Between(previousTable, table, scores: "total");
     }
 
     private static void WriteUnlessInput(UserPath path, byte[] content, UserPath?[] inputs)
@@ -87,6 +74,41 @@ internal sealed class CourseCommand(CommandContext context)
         if (inputs.OfType<UserPath>().Any(input => RealPath.AreSame(input, path)))
             throw new InputException($"{path} would be overwritten; choose another folder with --out");
         OutputFile.Write(path, content);
+    }
+
+    private Totals AddUp(UserPath course, ParseResult parsed)
+    {
+        int lateDays = parsed.GetValue(_lateDays);
+        var gradePath = PathOf(parsed, _gradeFile);
+        if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
+
+        var labs = CourseFile.Read(course);
+        string[] allNames = gradePath is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
+
+        // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
+        string[] protectedNames = labs is [var only] ? [.. allNames.Except([only.Name])] : allNames;
+        var gradeFile = GradeFile.Read(gradePath, new LabNames(TotalAssignment, protectedNames), parsed.GetValue(_gradeColumn));
+
+        var withExcuses = gradePath is null ? labs : [.. labs.Select(new Excuses(gradePath, allNames).ApplyTo)];
+        var gradebook = new CourseGradebook(withExcuses, lateDays);
+        return new Totals(labs, gradebook, gradeFile?.Fill(gradebook.Totals));
+    }
+
+    private void Report(Totals totals, IEnumerable<string> changes, UserPath course, UserPath folder)
+    {
+        var (labs, gradebook, filled) = totals;
+        var path = folder.Combine(TotalsName);
+        foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) Context.Print(note);
+        foreach (string change in changes) Context.Print(change);
+        foreach (string note in new ResultsFolder(folder).OutdatedGradeFiles(filled)) Context.Print(note);
+        foreach (var results in labs.Select(lab => lab.Results).OfType<ResultsFolder>())
+        {
+            WarnOfChangedSuite(results);
+            RegisterTotals(results, path);
+        }
+
+        Context.Print($"{path} has the totals.");
+        foreach (string line in RepeatedParts.Warning(gradebook.Repeats, course)) Context.Print(line);
     }
 
     // This is not an error, because a suite also changes with a comment, or with a new release after the lab's deadline.
@@ -112,4 +134,7 @@ internal sealed class CourseCommand(CommandContext context)
             Context.Print($"{results.Folder} can't be written, so its next batch won't say if these totals become out of date.");
         }
     }
+
+    // GradeFile is null without --grade-file.
+    private sealed record Totals(IReadOnlyList<CourseLab> Labs, CourseGradebook Gradebook, FilledGradeFile? GradeFile);
 }
