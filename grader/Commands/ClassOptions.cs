@@ -66,10 +66,11 @@ internal sealed class ClassOptions
             GradeColumn = gradeColumn,
         };
         var file = RosterOf(parsed, context);
-        if (file is null && (options.Sheet is not null || (options.Columns.Count > 0 && gradeFile is null)))
-            throw new InputException($"{(options.Sheet is null ? _columns.Name : _sheet.Name)} needs a roster; add --roster FILE");
+        if (file is null && options.Sheet is not null) throw NeedsRoster(_sheet);
+        if (file is null && gradeFile is null && options.Columns.Count > 0) throw NeedsRoster(_columns);
+
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
-        var (roster, gradeFileColumns) = ReadFiles(file, gradeFile, options);
+        var (roster, gradeFileColumns) = RosterFiles.Read(file, gradeFile, options);
         return new ImportSettings
         {
             Roster = roster,
@@ -81,34 +82,7 @@ internal sealed class ClassOptions
         };
     }
 
-    // There may be a roster, a grade file, both or neither. One file may also be both.
-    private static (Roster Roster, RosterColumns? GradeFileColumns) ReadFiles(
-        UserPath? rosterFile, UserPath? gradeFile, RosterOptions options)
-    {
-        if (gradeFile is null) return (rosterFile is null ? Roster.None : RosterFile.Read(rosterFile, options), null);
-        if (rosterFile is not null && RealPath.AreSame(rosterFile, gradeFile))
-        {
-            var both = RosterFile.Read(rosterFile, options with { TakesScores = true });
-            // A grade file is read without --roster-sheet, so a chosen sheet doesn't tell its columns.
-            return (both, options.Sheet is null ? both.Columns : null);
-        }
-
-        // The grade file comes first, because the roster's reader must know whether it has extensions.
-        var grades = RosterFile.Read(gradeFile, OptionsOfGradeFile(options, hasRoster: rosterFile is not null));
-        bool hasExtensions = grades.Members.Any(member => member.Extensions.Count + member.UnreadExtensions.Count > 0);
-        var ofRoster = options with { GradeFileHasExtensions = hasExtensions };
-        var roster = rosterFile is null ? Roster.None : RosterFile.Read(rosterFile, ofRoster);
-        return (roster.With(grades), grades.Columns);
-    }
-
-    // If there is a roster, --roster-column names its headings. Only switching off the column of extensions applies to both files.
-    private static RosterOptions OptionsOfGradeFile(RosterOptions options, bool hasRoster) => options with
-    {
-        Columns = options.Columns.Where(column => !hasRoster || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary(),
-        Sheet = null,
-        TakesScores = true,
-        IsGradeFileBesideRoster = hasRoster,
-    };
+    private static InputException NeedsRoster(Option option) => new($"{option.Name} needs a roster; add --roster FILE");
 
     private static Platform PlatformNamed(string name) =>
         Platform.All.FirstOrDefault(platform => platform.Name.Equals(name, StringComparison.OrdinalIgnoreCase))

@@ -58,26 +58,18 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     /// <exception cref="InputException">A name or a remembered value is wrong.</exception>
     public ParseResult Complete(ParseResult parsed, IEnumerable<string> arguments, IEnumerable<string> forget)
     {
-        string[] names = [.. OptionNames];
-        string[] forgotten = [.. forget.Select(name => name.TrimStart('-'))];
-        if (forgotten.Except(names).FirstOrDefault() is { } unknown)
-            throw new InputException($"--forget {unknown}: a folder remembers no such option; {Nearest.Hint(unknown, names)}");
+        string[] forgotten = CheckedNames(forget);
         StoredOption[] given = [.. ValuesIn(parsed, parsed.CommandResult.Command.Options)];
-        StoredOption[] kept =
-            [.. Remembered.Where(option => !IsForgotten(option.Name) && !given.Any(other => other.Name == option.Name))];
+        StoredOption[] kept = [.. Remembered.Where(option => IsKept(option.Name, given, forgotten))];
         if (kept.FirstOrDefault(IsFileGone) is { } missing)
             throw new InputException($"{folder} remembers {Show([missing])}, but that file is gone; name it with --{missing.Name} FILE, or add --forget {missing.Name}");
-        var options = given.Concat(kept).Select(option => $"--{option.Name}={option.Value}");
-        var completed = parsed.RootCommandResult.Command
-            .Parse([parsed.CommandResult.Command.Name, .. arguments, .. options], parsed.Configuration);
-        if (completed.Errors is [var error, ..]) throw new InputException($"{folder.Combine(ResultsLayout.Options)}: {error.Message}");
+
+        var completed = ParseAgain(parsed, arguments, [.. given, .. kept]);
         PrintIfAny(kept, shown => $"Kept from the last run: {shown} (--forget OPTION switches one off).");
         PrintIfAny(
             RememberedButNotIn(given).Except(kept),
             shown => $"These options of the last run were changed or switched off: {shown}.");
         return completed;
-
-        bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(PrerequisiteOf(name));
     }
 
     /// <summary>Names the remembered options that a command line lacks, if that line is used as it is.</summary>
@@ -100,6 +92,12 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
 
     private static string NameOf(Symbol symbol) => symbol.Name.TrimStart('-');
 
+    private static bool IsKept(string name, StoredOption[] given, string[] forgotten)
+    {
+        bool isForgotten = forgotten.Contains(name) || forgotten.Contains(PrerequisiteOf(name));
+        return !isForgotten && !given.Any(option => option.Name == name);
+    }
+
     private static IEnumerable<string> ValuesToStore(SymbolResult result)
     {
         // Only --seed has this type. It is stored as a number, because the word 'random' would draw another seed in each run.
@@ -108,6 +106,24 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         if (result is ArgumentResult { Argument: Argument<string> argument, Tokens.Count: 1 }) return [result.GetRequiredValue(argument)];
         // A flag that is given without a value is stored as "true".
         return result.Tokens.Select(token => token.Value).DefaultIfEmpty("true");
+    }
+
+    private string[] CheckedNames(IEnumerable<string> forget)
+    {
+        string[] names = [.. forget.Select(name => name.TrimStart('-'))];
+        if (names.Except(OptionNames).FirstOrDefault() is { } unknown)
+            throw new InputException($"--forget {unknown}: a folder remembers no such option; {Nearest.Hint(unknown, OptionNames)}");
+
+        return names;
+    }
+
+    // The typed line has no errors, so any error here is in the folder's file.
+    private ParseResult ParseAgain(ParseResult typed, IEnumerable<string> arguments, StoredOption[] options)
+    {
+        string[] words = [typed.CommandResult.Command.Name, .. arguments, .. options.Select(option => $"--{option.Name}={option.Value}")];
+        var completed = typed.RootCommandResult.Command.Parse(words, typed.Configuration);
+        if (completed.Errors is [var error, ..]) throw new InputException($"{folder.Combine(ResultsLayout.Options)}: {error.Message}");
+        return completed;
     }
 
     // An option that is given with another value counts as missing.
