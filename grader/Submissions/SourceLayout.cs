@@ -49,7 +49,7 @@ internal sealed class SourceLayout
         return Best(GroupIntoPlaces(classified).ToLookup(place => place.Form));
     }
 
-    // Returns null for a file that is no source of this lab.
+    // Returns null for a file that isn't a source of this lab.
     private ClassifiedFile? Classify(SourceEntry file, string[] path)
     {
         for (int i = 0; i < path.Length; i++)
@@ -150,7 +150,7 @@ internal enum SourceForm
 
 /// <summary>A folder in a submission that contains sources of a lab.</summary>
 /// <param name="Form">The part of the lab's structure that the folder contains.</param>
-/// <param name="Folder">The names of the folders above that structure, in a path that begins with the implied prefix.</param>
+/// <param name="Folder">The names of the folders above that structure, in a path that begins with the <see cref="ImpliedPrefix"/>.</param>
 /// <param name="Files">The files, with their paths in the lab's layout, such as <c>raft/src/Raft.cs</c>.</param>
 internal sealed record SourcePlace(SourceForm Form, IReadOnlyList<string> Folder, IReadOnlyList<SourceEntry> Files)
 {

@@ -54,8 +54,8 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
 
     private List<SourceVersion> FindVersions(string name, HandedInFiles files)
     {
-        var locator = new SubmissionLocator(catalog, lab, _reader.LabNames);
-        var defaults = FindDefaults(locator, name, files);
+        var located = new SubmissionLocator(catalog, lab, _reader.LabNames).Find(files);
+        var defaults = FindDefaults(located, name, files);
         var flat = new FlatSources(files);
 
         // Most submissions have one folder with work, and perhaps the course's other folders. Then nothing more is read.
@@ -68,20 +68,20 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
         if (soleWork is not null && hasNoOtherWork) return [soleWork];
 
         if (defaults.Count == 0 && folders.Count == 0)
-            return [NotFound() with { IsEmpty = !locator.HasUnread }];
+            return [NotFound() with { IsEmpty = located.UnreadReasons.Count == 0 }];
 
         // Work in another form matters only if the default sources have none.
         var otherForms = defaults.TrueForAll(version => version.IsUnchanged) ? OtherFormsIn(files) : [];
         var ofFolders = folders.Take(FoldersReadMax).Select(folder => _reader.ReadFolder(folder, name, files, flat)).ToList();
         return Merge(defaults.Count > 0 ? defaults : [NotFound()], folders, ofFolders, [.. flat.UnreadableArchives, .. otherForms]);
 
-        SourceVersion NotFound() => new(Place: "") { Refusal = locator.NotFound(name) };
+        SourceVersion NotFound() => new(Place: "") { Refusal = located.ExplainNotFound(name) };
     }
 
     // If the locator finds several, they are tied. Other commands then refuse the submission, so none is marked as the default.
-    private List<SourceVersion> FindDefaults(SubmissionLocator locator, string name, HandedInFiles files)
+    private List<SourceVersion> FindDefaults(LocatedSources located, string name, HandedInFiles files)
     {
-        var found = locator.Distinct(locator.Find(files));
+        var found = located.Distinct();
         var versions = found.Select(sources => _reader.Read(sources, name, files)).DistinctBy(version => version.Hash).ToList();
         return versions is [var only] ? [only with { IsDefault = true }] : versions.ConvertAll(tied => tied with { IsTied = true });
     }

@@ -35,11 +35,11 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
         var byLab = new Dictionary<string, SubmissionSources> { [lab.Name] = sources };
         foreach (var lower in LowerLabs)
         {
-            var locator = new SubmissionLocator(catalog, lower, LabNames) { NeedsLabFolder = true };
-            var found = locator.Distinct(locator.Find(searched));
+            var located = new SubmissionLocator(catalog, lower, LabNames) { NeedsLabFolder = true }.Find(searched);
+            var found = located.Distinct();
             if (found.Count != 1)
             {
-                string problem = found.Count == 0 ? locator.NotFound(name) : DescribeSeveral(name, found);
+                string problem = found.Count == 0 ? located.ExplainNotFound(name) : DescribeSeveral(name, found);
                 return version with { Refusal = $"{lab.Name} builds on {lower.Name}: {problem}" };
             }
 
