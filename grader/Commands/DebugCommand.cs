@@ -55,7 +55,7 @@ internal sealed class DebugCommand(CommandContext context)
         string[] models = Catalog.LabOf(trial.Lab).Models is []
             ? []
             : [$"-p:WithModel={string.Join('+', trial.Models.DefaultIfEmpty(Lab.NoModel))}"];
-        string project = SuiteBuild.ProjectIn(Path.Combine(Catalog.Root, tests));
+        string project = SuiteProject.FileIn(Path.Combine(Catalog.Root, tests));
         return Dotnet.Run(Catalog.Root, ["build", project, "-t:BuildForDebugger", .. models], Context.Cancel) is { } errors
             ? throw new InputException($"{tests} can't be built:\n{errors}")
             : ExitStatus.Passed;

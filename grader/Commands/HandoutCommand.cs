@@ -112,7 +112,7 @@ internal sealed class HandoutCommand(CommandContext context)
 
     private void WarnOfDebugBuild()
     {
-        if (SuiteBuild.Configuration != "Release")
+        if (Installation.Configuration != "Release")
             Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
     }
 

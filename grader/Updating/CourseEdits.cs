@@ -58,7 +58,7 @@ internal sealed class CourseEdits(LabCatalog catalog)
         try
         {
             string[] own = [.. labs.Intersect(state.Current.Labs)];
-            var folders = own.SelectMany(lab => SuiteInputs.FoldersOf(catalog.LabsFolder, lab)).ToHashSet();
+            var folders = own.SelectMany(lab => new LabsEntry(catalog.LabsFolder, lab).NeededNames()).ToHashSet();
             var edited =
                 from file in state.Current.Files
                 where file.Owner == Owner.Course && (file.Path == CourseSettings.FilePath || IsIn(folders, file.Path))

@@ -41,7 +41,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
 
     /// <summary>Lists a lab, and the labs that must be handed out with it. A lab that a model replaces is not among them.</summary>
     public IReadOnlyList<string> WithNeeded(string lab) =>
-        [.. catalog.Labs().Intersect(FoldersOf(lab)).Except(SuiteInputs.ReplacedFor(catalog.LabsFolder, lab))];
+        [.. catalog.Labs().Intersect(FoldersOf(lab)).Except(new LabsEntry(catalog.LabsFolder, lab).ReplacedByModels())];
 
     /// <summary>Lists the files of some labs.</summary>
     /// <param name="isForStudents">Whether students get the files. If not, they include the hidden scenarios.</param>
@@ -197,7 +197,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
     }
 
     // The names of the folders in labs/ that a lab's projects need.
-    private IReadOnlyList<string> FoldersOf(string lab) => SuiteInputs.FoldersOf(catalog.LabsFolder, lab);
+    private IReadOnlyList<string> FoldersOf(string lab) => new LabsEntry(catalog.LabsFolder, lab).NeededNames();
 
     private static bool IsSource(string path) =>
         SourceExtensions.Contains(Path.GetExtension(path)) && !path.Split('/').Any(part => part.StartsWith('.'));

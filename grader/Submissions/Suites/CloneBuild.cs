@@ -2,44 +2,61 @@ using System.Security.Cryptography;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The build of a suite in a clone of Labs, where the framework can change, and any build of the solution writes it.</summary>
-/// <param name="clone">The clone that contains the course.</param>
+/// <summary>Checks whether a suite's build in a clone of Labs is current.</summary>
+/// <remarks>In a clone, the framework can change, and any build of the solution writes the suite. So <c>labs/Suites.targets</c> ends each
+/// build by writing a stamp. Its first line names the labs that the lab builds on, as in <c>buildsOn=raft</c>. Each other line has the hash
+/// of an input file, a space, and the file's path from the folder <c>tests</c>.</remarks>
+/// <param name="clone">The root folder of the clone.</param>
 internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
 {
-    /// <summary>The file that <c>labs/Suites.targets</c> writes at the end of a build.</summary>
-    /// <remarks>Its first line names the labs that the lab builds on. Each other line has a file's hash, a space and its path.</remarks>
+    /// <summary>The stamp's file name.</summary>
     public const string Stamp = "build.stamp";
 
-    /// <summary>Finds the clone that contains a course; returns null if the course has only copies of builds.</summary>
-    public static string? CloneOf(LabCatalog catalog) =>
-        Testing.Repository.RootAbove(catalog.Course) is { } root && Directory.Exists(Path.Combine(root, "framework")) ? root : null;
-
-    /// <summary>Whether the build in a folder has the present sources, build files and members of the framework.</summary>
+    /// <summary>Whether the build in a folder has a stamp, and nothing that it depends on has changed since.</summary>
     public bool IsCurrent(string output)
     {
         var stamp = new FileInfo(Path.Combine(output, Stamp));
         string[] lines = stamp.Exists ? File.ReadAllLines(stamp.FullName) : [];
-        if (lines.FirstOrDefault()?.TrimEnd(',') != $"buildsOn={string.Join(',', catalog.LabOf(lab).BuildsOn)}") return false;
-
-        string tests = Path.Combine(catalog.LabsFolder, lab, "tests");
-        var built = lines.Skip(1).Select(line => line.Split(' ', 2)).ToLookup(line => Path.GetFullPath(line[^1], tests), line => line[0]);
-        string[] folders = [.. SuiteInputs.SearchRoots(catalog.LabsFolder, lab).Select(root => root + Path.DirectorySeparatorChar)];
-        var sources = built.Select(file => file.Key)
-            .Where(path => folders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
-            .Union(SuiteInputs.FilesOf(catalog.LabsFolder, lab));
-        var buildFiles = new[] { clone, Path.Combine(clone, "labs") }
-            .SelectMany(folder => Folders.FilesIn(folder, "*"))
-            .Where(path => Path.GetExtension(path) is ".props" or ".targets");
-        return sources.Concat(buildFiles).All(path => File.Exists(path) && built[path].Contains(HashOf(path)))
-            && ReferenceAssemblies().All(path => File.GetLastWriteTimeUtc(path) <= stamp.LastWriteTimeUtc);
+        return HasSameLowerLabs(lines.FirstOrDefault())
+            && HasSameInputs(HashesByPath(lines.Skip(1)))
+            && HasSameFrameworkSince(stamp.LastWriteTimeUtc);
     }
 
     /// <summary>Hashes a file in the same way as MSBuild.</summary>
     public static string HashOf(string path) => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)));
 
+    private bool HasSameLowerLabs(string? firstLine) =>
+        firstLine?.TrimEnd(',') == $"buildsOn={string.Join(',', catalog.LabOf(lab).BuildsOn)}";
+
+    private ILookup<string, string> HashesByPath(IEnumerable<string> lines)
+    {
+        string tests = Path.Combine(catalog.LabsFolder, lab, "tests");
+        var hashesAndPaths = lines.Select(line => line.Split(' ', 2));
+        return hashesAndPaths.ToLookup(words => Path.GetFullPath(words[^1], tests), words => words[0]);
+    }
+
+    // The present sources reveal an added file, and the stamped ones a deleted file. The stamp may also list files of unrelated labs.
+    private bool HasSameInputs(ILookup<string, string> stampedHashes)
+    {
+        string[] roots = [.. SuiteInputs.SearchRoots(catalog.LabsFolder, lab).Select(root => root + Path.DirectorySeparatorChar)];
+        var stampedSources = stampedHashes.Select(file => file.Key)
+            .Where(path => roots.Any(root => path.StartsWith(root, StringComparison.Ordinal)));
+        var inputs = stampedSources.Union(SuiteInputs.FilesOf(catalog.LabsFolder, lab)).Concat(MSBuildFiles());
+        return inputs.All(path => File.Exists(path) && stampedHashes[path].Contains(HashOf(path)));
+    }
+
+    private IEnumerable<string> MSBuildFiles() => new[] { clone, Path.Combine(clone, "labs") }
+        .SelectMany(folder => Folders.FilesIn(folder, "*"))
+        .Where(path => Path.GetExtension(path) is ".props" or ".targets");
+
     // The compiler rewrites a reference assembly only if the members of its project change.
-    private IEnumerable<string> ReferenceAssemblies() =>
-        from project in Directory.EnumerateDirectories(Path.Combine(clone, "framework"), "Labs*")
-        let built = Path.Combine(project, "obj", SuiteBuild.Configuration, new DirectoryInfo(AppContext.BaseDirectory).Name)
-        select Path.Combine(built, "ref", Path.GetFileName(project) + ".dll");
+    private bool HasSameFrameworkSince(DateTime built) => Directory.EnumerateDirectories(Path.Combine(clone, "framework"), "Labs*")
+        .All(project => File.GetLastWriteTimeUtc(ReferenceAssemblyOf(project)) <= built);
+
+    // For example, 'framework/Labs.Testing/obj/Release/net10.0/ref/Labs.Testing.dll'.
+    private static string ReferenceAssemblyOf(string project)
+    {
+        string targetFramework = new DirectoryInfo(AppContext.BaseDirectory).Name;
+        return Path.Combine(project, "obj", Installation.Configuration, targetFramework, "ref", Path.GetFileName(project) + ".dll");
+    }
 }

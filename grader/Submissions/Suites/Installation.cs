@@ -1,3 +1,4 @@
+using System.Reflection;
 using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
@@ -12,6 +13,10 @@ internal static class Installation
 
     /// <summary>Whether the grader was installed from its package.</summary>
     public static bool IsPackage { get; } = Directory.Exists(Kit);
+
+    /// <summary>The configuration in which the grader was built.</summary>
+    public static string Configuration =>
+        typeof(Installation).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration ?? "Release";
 
     /// <summary>The folder with the grader's templates and documents, and with the labs that came with it.</summary>
     /// <exception cref="InputException">The grader's build was moved out of its clone.</exception>

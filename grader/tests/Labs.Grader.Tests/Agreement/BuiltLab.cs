@@ -51,9 +51,9 @@ public sealed class BuiltLab
     {
         var sources = new DirectoryInfo(Path.Combine(RootFolder, submission, lab, "src"));
         string framework = new DirectoryInfo(AppContext.BaseDirectory).Name;
-        string image = Path.Combine(sources.FullName, "bin", SuiteBuild.Configuration, framework, Catalog.LabOf(lab).Assembly + ".dll");
+        string image = Path.Combine(sources.FullName, "bin", Installation.Configuration, framework, Catalog.LabOf(lab).Assembly + ".dll");
         if (sources.EnumerateFiles("*.cs").Max(file => file.LastWriteTimeUtc) > File.GetLastWriteTimeUtc(image))
-            Assert.That(Dotnet.Run(sources.FullName, ["build", "-c", SuiteBuild.Configuration]), Is.Null);
+            Assert.That(Dotnet.Run(sources.FullName, ["build", "-c", Installation.Configuration]), Is.Null);
         return new SubmissionAssembly(File.ReadAllBytes(image), File.ReadAllBytes(Path.ChangeExtension(image, ".pdb")));
     }
 }

@@ -10,9 +10,9 @@ public sealed class CloneBuildTests
 
     private ScratchFolder _clone = null!;
 
-    private static string Output => $"labs/relay/tests/bin/grading/{SuiteBuild.Configuration}";
+    private static string Output => $"labs/relay/tests/bin/grading/{Installation.Configuration}";
 
-    private static string Members => $"framework/Labs.Testing/obj/{SuiteBuild.Configuration}/net10.0/ref/Labs.Testing.dll";
+    private static string Members => $"framework/Labs.Testing/obj/{Installation.Configuration}/net10.0/ref/Labs.Testing.dll";
 
     private LabCatalog Catalog => new(_clone.Path);
 
@@ -84,7 +84,7 @@ public sealed class CloneBuildTests
     public void The_grader_accepts_the_stamp_of_a_real_build(string lab)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        string output = Path.Combine(catalog.LabsFolder, lab, "tests", "bin", "grading", SuiteBuild.Configuration);
+        string output = Path.Combine(catalog.LabsFolder, lab, "tests", "bin", "grading", Installation.Configuration);
 
         Assert.That(new CloneBuild(catalog, lab, Installation.Folder).IsCurrent(output), Is.True);
     }

@@ -10,7 +10,7 @@ internal static class FixtureLab
     {
         string original = Path.Combine(LabsProcess.Root, "labs", lab);
         var sources = folders.SelectMany(folder => SourcesIn(Path.Combine(original, folder)));
-        string output = Path.Combine(original, "tests", "bin", "grading", SuiteBuild.Configuration);
+        string output = Path.Combine(original, "tests", "bin", "grading", Installation.Configuration);
         var built = Directory.EnumerateFiles(output)
             .Where(file => Path.GetExtension(Path.GetFileNameWithoutExtension(file)) is ".Tests" or ".Api");
         foreach (string file in sources.Concat(built))

@@ -77,12 +77,12 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
     private string BuildSuite()
     {
         string project = Path.Combine(BuiltLab.RootFolder, "labs", lab.Name, "tests");
-        string built = Path.Combine(project, "bin", SuiteBuild.Configuration, new DirectoryInfo(AppContext.BaseDirectory).Name);
+        string built = Path.Combine(project, "bin", Installation.Configuration, new DirectoryInfo(AppContext.BaseDirectory).Name);
         string framework = typeof(Lab).Assembly.Location;
         lock (Building)
         {
             if (File.GetLastWriteTimeUtc(Path.Combine(built, Path.GetFileName(framework))) < File.GetLastWriteTimeUtc(framework))
-                Assert.That(Dotnet.Run(project, ["build", "-c", SuiteBuild.Configuration, "-p:IsFrameworkBuilt=true"]), Is.Null);
+                Assert.That(Dotnet.Run(project, ["build", "-c", Installation.Configuration, "-p:IsFrameworkBuilt=true"]), Is.Null);
         }
 
         return built;
