@@ -7,8 +7,11 @@ namespace Labs.Grader.Terminal;
 /// <summary>Fits text into a window, so that the terminal breaks no word, path or seed.</summary>
 internal static partial class WindowLine
 {
-    // Stands for the spaces of a command while its line is wrapped.
-    private const char Glue = '\0';
+    // The prefixes under which later rows are indented. The examples show them with the text that follows.
+    private const string Columns = @".*\S  +(?=\S)"; // "raft  3 of 4"
+    private const string IndentedLabel = @" +\w+: "; // "  next: run it"
+    private const string ListMark = @" *(?:\d+\.|-) "; // "1. Run it"
+    private const string Spaces = " *"; // "  Run it"
 
     /// <summary>Breaks each line between its words, and indents the rest. A word that is wider than the window stays whole.</summary>
     /// <remarks>A command must stay one line, so that it can be pasted into any shell. If it is too long, it gets spaces up to the
@@ -21,67 +24,48 @@ internal static partial class WindowLine
 
     private static IEnumerable<string> Rows(string line, int width)
     {
-        if (line.Length <= width || MustNotWrap().IsMatch(line)) return [line];
-        string glued = Command().Replace(line, command => command.Value.Replace(' ', Glue));
+        // A line with colors is already fitted.
+        bool hasColors = line.Contains('\e');
+        if (line.Length <= width || hasColors || CodeExcerpt().IsMatch(line)) return [line];
+
+        string glued = InlineCommands.Glue(line);
         // Later rows are indented as far as the prefix reaches, but a third of the window remains for the text.
-        int indent = HangingPrefix().Match(glued[..(width * 2 / 3)]).Length;
+        int indent = Prefix().Match(glued[..(width * 2 / 3)]).Length;
         return new ReportLine(glued[..indent], glued[indent..]).Wrap(width)
             .Select(row => indent == 0 ? row.TrimStart(' ') : row)
-            .Select(row => Padded(row.Replace(Glue, ' '), indent, width));
+            .Select(InlineCommands.Unglue)
+            .Select(row => row.Length <= width ? row : PadAtEdges(row, indent, width));
     }
 
     // The terminal itself wraps a row that is too long, at the window's edge. If a word would straddle the edge, this fills the screen's
     // line with spaces, so that the word begins on the next one, after the indent. A shell ignores these spaces.
-    private static string Padded(string row, int indent, int width)
+    private static string PadAtEdges(string row, int indent, int width)
     {
-        if (row.Length <= width) return row;
-        var text = new StringBuilder();
-        // The columns that are used in the current line of the screen.
-        int column = 0;
-        // Each word comes with the spaces before it.
-        foreach (string argument in ShellWord.WordsOf(row))
+        var padded = new StringBuilder();
+        foreach (string spacesAndWord in ShellWord.WordsOf(row))
         {
-            string word = argument;
-            string bare = word.TrimStart();
-            bool straddlesEdge = column > 0 && column + word.Length > width;
-            if (straddlesEdge && bare.Length < width)
+            string word = spacesAndWord.TrimStart();
+            int columnsToEdge = (width - (padded.Length % width)) % width;
+            bool straddlesEdge = padded.Length > 0 && spacesAndWord.Length > columnsToEdge;
+            if (straddlesEdge && word.Length < width)
             {
-                text.Append(' ', width - column);
-                word = new string(' ', Math.Max(1, Math.Min(indent, width - bare.Length))) + bare;
-                column = 0;
+                // At least one space must separate the words.
+                int indentThatFits = Math.Clamp(indent, 1, width - word.Length);
+                padded.Append(' ', columnsToEdge + indentThatFits).Append(word);
             }
-
-            text.Append(word);
-            // A line that is exactly full has the value width, and not 0.
-            column = ((column + word.Length - 1) % width) + 1;
+            else
+            {
+                padded.Append(spacesAndWord);
+            }
         }
 
-        return text.ToString();
+        return padded.ToString();
     }
 
-    // A row with colours is already fitted. A line of code, as in "    12 | int x;", and the marks below it must break at the same column.
-    [GeneratedRegex(@"\e|\A[ \d]{6} \| ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex MustNotWrap();
+    // A line of code, as in "    12 | int x;", and the marks below it must break at the same column.
+    [GeneratedRegex(@"\A[ \d]{6} \| ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex CodeExcerpt();
 
-    // Matches what precedes the text: columns, an indented label, the mark of a list's item, or spaces.
-    // In this order, that is the start of "raft  3 of 4", "  next: run it", "1. Run it" and "  Run it".
-    [GeneratedRegex(@"\A(?:.*\S  +(?=\S)| +\w+: | *(?:\d+\.|-) | *)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex HangingPrefix();
-
-    // A command ends with its quotation marks, or else with its clause. The words labs, dotnet, git and cd also occur in prose.
-    // The pattern's lines match:
-    // 1. a quoted command, as in "try 'git pull' first";
-    // 2. the script's path, such as "./lab" or "../lab", after a space or at the start;
-    // 3. or one of those four words where a command is expected, as in "next: dotnet test" or "run git pull", but not in "all labs pass";
-    // 4. the arguments after 2 or 3, up to ", " or "; " outside quotation marks.
-    [GeneratedRegex(
-        """
-        (?<=\A|[ ]) '(?:\S*[/\\]lab|labs|dotnet|git)[ ][^']*'
-        | (?: (?<=\A|[ ]) (?:\S*[/\\]lab|'[^']*/lab'|"[^"]*\\lab")
-            | (?<=\A[ ]*|[ ][ ]|:[ ]|\b(?:[Rr]un|see|use|with|write|under)[ ]) (?:labs|dotnet|git|cd) )
-          [ ] (?:'[^']*'|"[^"]*"|(?![,;][ ]).)*
-        """,
-        RegexOptions.IgnorePatternWhitespace,
-        matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Command();
+    [GeneratedRegex($@"\A(?:{Columns}|{IndentedLabel}|{ListMark}|{Spaces})", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Prefix();
 }
