@@ -9,11 +9,11 @@ ConsoleEncoding.Set();
 return args switch
 {
     [WorkerProcess.Verb, var orders, var reports] => ChildSide.Run(orders, reports, WorkerJson.Default, Worker.Run),
-    [Compiler.Verb, var orders, var reports] => ChildSide.Run(orders, reports, CompilerJson.Default, CompilerSide.Run),
+    [CompilerClient.Verb, var orders, var reports] => ChildSide.Run(orders, reports, CompilerJson.Default, CompilerSide.Run),
     [UnpackerSide.Verb, var orders, var reports] => ChildSide.Run(orders, reports, UnpackerJson.Default, UnpackerSide.Run),
     [CompilerServer.Verb, var socket] => CompilerServer.Run(socket),
     [NodeSide.Verb, var orders, var reports] => ChildSide.Run(orders, reports, NodeJson.Default, NodeSide.Run),
-    [SourceList.Verb] => SourceList.Run(),
+    [GraderBuildStamp.Verb] => GraderBuildStamp.Run(),
     _ => RunCommand(args),
 };
 

@@ -21,7 +21,7 @@ internal static partial class CompileFigures
             var suite = catalog.Open(lab);
             var choice = new SubmissionChoice(catalog, folder.FullName, suite.Suite.Lab.BuildsOn);
             var times = Enumerable.Range(0, Rounds + 1)
-                .Select(_ => Time(new CompileOrder(choice, lab, suite.Files.Contracts)))
+                .Select(_ => Time(new CompileJobBuilder(choice, lab, suite.Files.Contracts)))
                 .ToList();
             Console.WriteLine($"{lab}, {files} files of {lines:N0} lines in all:");
             Console.WriteLine($"cold {Describe(times[0])}");
@@ -37,10 +37,10 @@ internal static partial class CompileFigures
     private static string Describe((TimeSpan Wall, TimeSpan Processor) time) =>
         $"{time.Wall.TotalSeconds:N2} s, {time.Processor.TotalSeconds:N2} s of CPU time";
 
-    private static (TimeSpan Wall, TimeSpan Processor) Time(CompileOrder order)
+    private static (TimeSpan Wall, TimeSpan Processor) Time(CompileJobBuilder builder)
     {
         var (start, used) = (Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime);
-        var submission = SubmissionCheck.Run(order.Prepare().Job);
+        var submission = CompilePipeline.Run(builder.Build().Job);
         var time = (Stopwatch.GetElapsedTime(start), Environment.CpuUsage.TotalTime - used);
         return submission.Violations.Count == 0 ? time : throw new InvalidOperationException($"{submission.Violations[0]}");
     }

@@ -35,7 +35,7 @@ internal sealed class ScenarioSource(LabCatalog catalog, BuiltSuite suite, Cance
     {
         try
         {
-            using var compiler = Compiler.For(new SubmissionChoice(catalog, null, []));
+            using var compiler = CompilerClient.For(new SubmissionChoice(catalog, null, []));
             return _mine ??= MyTestsBuild.Load(compiler, catalog, suite, cancel);
         }
         catch (InputException error)

@@ -5,8 +5,12 @@ internal static class FileLock
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Takes the lock without waiting, and holds it until the result is disposed.</summary>
+    /// <exception cref="IOException">The lock is not free.</exception>
+    public static IDisposable Take(string path, FileOptions options = FileOptions.None) =>
+        new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, options);
+
     /// <summary>Waits until the lock is free, and holds it until the result is disposed.</summary>
-    /// <param name="path">The lock's file.</param>
     /// <param name="patience">The longest wait.</param>
     /// <param name="waiting">Called once if the lock is not free.</param>
     /// <returns>The lock; null if it has not become free in time.</returns>
@@ -18,7 +22,7 @@ internal static class FileLock
             cancel.ThrowIfCancellationRequested();
             try
             {
-                return File.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+                return Take(path);
             }
             catch (IOException) when (File.Exists(path))
             {

@@ -39,7 +39,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule.</exception>
     public static LoadedSubmission Load(BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
-        using var compiler = Compiler.For(choice);
+        using var compiler = CompilerClient.For(choice);
         return ForTerminal(suite, choice, () => Load(compiler, suite, choice, cancel, isSimulated));
     }
 
@@ -47,7 +47,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     /// <remarks>The paths in a refusal are those of a student's repository, as a result needs them.</remarks>
     /// <inheritdoc cref="Load(BuiltSuite, SubmissionChoice, CancellationToken, bool)"/>
     public static LoadedSubmission Load(
-        Compiler compiler, BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
+        CompilerClient compiler, BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
         try
         {
@@ -67,7 +67,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     public static (LoadedSubmission Submission, IReadOnlyList<SourceProblem> Violations) Check(
         BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel)
     {
-        using var compiler = Compiler.For(choice);
+        using var compiler = CompilerClient.For(choice);
         return ForTerminal(suite, choice, () => Check(compiler, suite, choice, cancel));
     }
 
@@ -97,7 +97,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         bool hasRules = false,
         IReadOnlyList<string>? models = null)
     {
-        var compiled = SubmissionCheck.Compile(suite.Suite.Lab, files, suite.Files.Contracts);
+        var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, files, suite.Files.Contracts);
         var findings = hasRules ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
         var references = below.Select(one => one.Image with { IsReference = true });
@@ -111,17 +111,17 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     public static IReadOnlyList<CompiledSubmission> CompileBelow(
         BuiltSuite suite, LabCatalog catalog, IReadOnlyList<string>? models = null) =>
     [
-        .. catalog.LabsBelow(suite.Suite.Lab, except: models).Select(lab => SubmissionCheck.Compile(
+        .. catalog.LabsBelow(suite.Suite.Lab, except: models).Select(lab => RoslynCompiler.CompileLab(
             lab, SubmissionLocator.ReadSolution(catalog, lab).Files, suite.Files.Contracts)),
     ];
 
     private static (LoadedSubmission Submission, IReadOnlyList<SourceProblem> Violations) Check(
-        Compiler compiler, BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
+        CompilerClient compiler, BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
         string lab = suite.Suite.Lab.Name;
-        var order = new CompileOrder(choice, lab, suite.Files.Contracts) { IsSimulated = isSimulated };
+        var builder = new CompileJobBuilder(choice, lab, suite.Files.Contracts) { IsSimulated = isSimulated };
         var models = choice.ModelsOf(suite.Suite.Lab);
-        var (job, root) = order.Prepare();
+        var (job, root) = builder.Build();
         var checkedOne = compiler.Check(job, cancel);
         var submission = new LoadedSubmission(
             choice.Name,

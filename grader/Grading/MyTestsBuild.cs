@@ -25,7 +25,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
 
     /// <summary>Reads and compiles the tests. A missing folder has none.</summary>
     /// <exception cref="InputException">They don't compile, use a banned API, or have the wrong form.</exception>
-    public static MyTestsBuild Load(Compiler compiler, LabCatalog catalog, BuiltSuite suite, CancellationToken cancel)
+    public static MyTestsBuild Load(CompilerClient compiler, LabCatalog catalog, BuiltSuite suite, CancellationToken cancel)
     {
         string lab = suite.Suite.Lab.Name, folder = FolderOf(catalog, lab);
         var choice = new SubmissionChoice(catalog, null, []);
@@ -74,7 +74,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
 
     // Few scenarios use the student's classes. All others stay compiled while the student edits these.
     private static CheckedSubmission Compile(
-        Compiler compiler, MyTestsSources sources, SubmissionChoice choice, Lab lab, CancellationToken cancel)
+        CompilerClient compiler, MyTestsSources sources, SubmissionChoice choice, Lab lab, CancellationToken cancel)
     {
         try
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Runtime;
@@ -41,7 +42,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             if (new FileInfo(path).LinkTarget is not null) File.Delete(path);
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            return FileLock.Take(path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -67,7 +68,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
     /// <exception cref="InputException">An example doesn't compile, or has the wrong form.</exception>
     public void CheckExamples(IReadOnlyList<string> labs)
     {
-        using var compiler = new Compiler(CompilerLimits.Default, catalog.Cache);
+        using var compiler = new CompilerClient(ProcessLimits.Default, catalog.Cache);
         foreach (var suite in labs.Select(lab => new SuiteCopy(catalog, lab, isForStudents: true)))
         {
             var built = suite.Built with { Files = suite.Build };

@@ -21,7 +21,7 @@ internal static partial class LooseChecks
     private static IEnumerable<string> Find(BuiltSuite suite, IEnumerable<SourceFile> files, Regex pattern, string problem) =>
         from file in files.OrderBy(file => file.Path, StringComparer.Ordinal)
         where file.Path.EndsWith(".cs", StringComparison.Ordinal)
-        let text = SubmissionCompiler.TextOf(file)
+        let text = RoslynCompiler.TextOf(file)
         from Match found in pattern.Matches(text.ToString())
         select $"labs/{suite.Suite.Lab.Name}/{file.Path}, line {text.Lines.IndexOf(found.Index) + 1}: {found.Value} {problem}";
 

@@ -20,9 +20,9 @@ internal static class TrustedSolution
         CompiledSubmission Compile(Lab one)
         {
             if (folder is null || (one != lab && !Has(one)))
-                return SubmissionCheck.Compile(one, SubmissionLocator.ReadSolution(catalog, one).Files, suite.Files.Contracts);
+                return RoslynCompiler.CompileLab(one, SubmissionLocator.ReadSolution(catalog, one).Files, suite.Files.Contracts);
             var sources = new SubmissionLocator(catalog, one) { NeedsLabFolder = one != lab }.Read(folder);
-            var compiled = SubmissionCheck.Compile(one, sources.Files, suite.Files.Contracts);
+            var compiled = RoslynCompiler.CompileLab(one, sources.Files, suite.Files.Contracts);
             var broken = Verifier.AllViolations(compiled, CancellationToken.None);
             return broken.Count == 0 ? compiled : throw BrokenRules.Refusal(broken);
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
 
@@ -110,7 +111,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
 
     private void Each(Action<SubmissionGrading, ClassSubmission, CancellationToken> grade, CancellationToken cancel)
     {
-        using var compiler = new Compiler(CompilerLimits.Default);
+        using var compiler = new CompilerClient(ProcessLimits.Default);
         var grading = new SubmissionGrading(request, results, Grader ?? new VersionGrader(request, results, compiler));
         Threads.ForEach(request.Share, request.Jobs, (submission, _, stop) => grade(grading, submission, stop), cancel);
     }

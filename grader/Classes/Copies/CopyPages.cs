@@ -44,7 +44,7 @@ internal static class CopyPages
         var files = own.Files.Select((file, index) => new
         {
             file.Path,
-            Lines = SubmissionCompiler.TextOf(file).Lines.Select(line => new
+            Lines = RoslynCompiler.TextOf(file).Lines.Select(line => new
             {
                 Code = line.ToString(),
                 IsBlank = string.IsNullOrWhiteSpace(line.ToString()),

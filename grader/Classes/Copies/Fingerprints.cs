@@ -63,7 +63,7 @@ internal sealed class Fingerprints
     // Only the kinds of tokens count, so renamed variables and changed numbers make no difference.
     private static List<(ulong Hash, int First, int Last)> PiecesOf(SourceFile file)
     {
-        var text = SubmissionCompiler.TextOf(file);
+        var text = RoslynCompiler.TextOf(file);
         var tokens = SyntaxFactory.ParseTokens(text.ToString())
             .Select(token => (Kind: (ulong)token.Kind(), Line: text.Lines.IndexOf(token.SpanStart)))
             .ToList();

@@ -42,7 +42,7 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
     {
         string key = string.Join(' ', models);
         if (!_hashesByModels.ContainsKey(key))
-            _hashesByModels[key] = SubmissionCheck.HashOf(new SubmissionChoice(catalog, null, []) { WithModel = models }, lab);
+            _hashesByModels[key] = ReadSubmission.HashOf(new SubmissionChoice(catalog, null, []) { WithModel = models }, lab);
         return _hashesByModels[key];
     }
 

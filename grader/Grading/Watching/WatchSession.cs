@@ -13,7 +13,7 @@ namespace Labs.Grader.Grading;
 /// </remarks>
 internal sealed class WatchSession : IDisposable
 {
-    private readonly Compiler _compiler;
+    private readonly CompilerClient _compiler;
     private readonly WorkerPool _pool;
     private readonly PassedParts _passedParts = new();
 
@@ -44,7 +44,7 @@ internal sealed class WatchSession : IDisposable
         _commands = SuggestedCommands.Of(suite.Suite.Lab, choice);
         _pool = new WorkerPool(jobs, WorkerLimits.Default);
         (_suite, _choice, _scenarios, _report) = (suite, choice, scenarios, report);
-        _compiler = Compiler.For(choice);
+        _compiler = CompilerClient.For(choice);
         _files = new SavedFiles(choice, suite.Suite.Lab);
         _labTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name)
         {

@@ -7,16 +7,17 @@ namespace Labs.Grader.Questions;
 /// <summary>A compiled submission with its sources, from which changed copies can be made.</summary>
 internal sealed class StudentCode
 {
-    private readonly Compiler _compiler;
+    private readonly CompilerClient _compiler;
     private readonly CompileJob _original;
     private readonly CheckedSubmission _checked;
 
     /// <summary>Reads and compiles a submission.</summary>
     /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule.</exception>
-    public StudentCode(Compiler compiler, BuiltSuite suite, SubmissionChoice choice, SandboxFeatures sandbox, CancellationToken cancel)
+    public StudentCode(
+        CompilerClient compiler, BuiltSuite suite, SubmissionChoice choice, SandboxFeatures sandbox, CancellationToken cancel)
     {
         (_compiler, Suite, WithReference) = (compiler, suite, choice.WithReference);
-        _original = new CompileOrder(choice, suite.Suite.Lab.Name, suite.Files.Contracts).Prepare().Job;
+        _original = new CompileJobBuilder(choice, suite.Suite.Lab.Name, suite.Files.Contracts).Build().Job;
         _checked = compiler.Check(_original, cancel);
         if (_checked.Violations.Count > 0) throw BrokenRules.Refusal(_checked.Violations);
         Job = new WorkerJob(suite.Files, _checked.Images) { RequiredSandbox = sandbox, Models = choice.ModelsOf(suite.Suite.Lab) };
@@ -47,7 +48,7 @@ internal sealed class StudentCode
         try
         {
             var changed = new LabSources(Suite.Suite.Lab.Name, Suite.Suite.Lab.Assembly, change.Apply(_checked.Sources[0]));
-            var copy = _compiler.Check(new CompileJob(CompileKind.ChangedCopy, [changed], _original.Libraries), cancel);
+            var copy = _compiler.Check(new CompileJob(CompileKind.ChangedCopy, [changed], _original.Contracts), cancel);
             return copy.Violations.Count > 0 ? null : Job with { Images = [copy.Images[0], .. Job.Images.Skip(1)] };
         }
         catch (InputException)

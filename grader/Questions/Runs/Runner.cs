@@ -45,7 +45,7 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
     public static T Use<T>(BuiltSuite suite, SubmissionChoice choice, Func<Runner, T> work, CommandContext context) =>
         Screen.Open(context).Spin("Compiling", show =>
         {
-            using var compiler = Compiler.For(choice);
+            using var compiler = CompilerClient.For(choice);
             using var runner = new Runner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, context.Cancel), context.Cancel)
             {
                 Progressed = trials => show($"Running trials: {trials:N0}"),

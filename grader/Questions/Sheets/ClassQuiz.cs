@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
@@ -36,7 +37,7 @@ internal sealed class ClassQuiz
     /// <param name="cancel">Cancels the work; finished sheets are kept.</param>
     public void Write(QuizFolder folder, int jobs, Action<Sheet?> finished, CancellationToken cancel)
     {
-        Compiler[] compilers = [.. Enumerable.Range(0, jobs).Select(_ => new Compiler(CompilerLimits.Default))];
+        CompilerClient[] compilers = [.. Enumerable.Range(0, jobs).Select(_ => new CompilerClient(ProcessLimits.Default))];
         try
         {
             Threads.ForEach(Students, jobs, (student, thread, stop) => finished(TryMake(compilers[thread], folder, student, stop)), cancel);
@@ -49,7 +50,7 @@ internal sealed class ClassQuiz
         folder.WritePrint(Students.Select(student => student.FileName));
     }
 
-    private Sheet? TryMake(Compiler compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
+    private Sheet? TryMake(CompilerClient compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
     {
         try
         {
@@ -62,11 +63,11 @@ internal sealed class ClassQuiz
         }
     }
 
-    private Sheet? Make(Compiler compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
+    private Sheet? Make(CompilerClient compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
     {
         var submission = student.Submission;
         var choice = Course with { Given = submission.First.Path };
-        string sources = submission.First.Refusal is null ? SubmissionCheck.HashOf(choice, Suite.Suite.Lab) : "";
+        string sources = submission.First.Refusal is null ? ReadSubmission.HashOf(choice, Suite.Suite.Lab) : "";
         // No scenario has a line break in its name, so these seeds reveal none of a grade.
         string made = $"sheet\n{student.Login}\n{sources}\n{string.Join(' ', Scenarios.Select(one => one.Name))}";
         string id = $"{Secret.SeedOf(made, 0):x16}"[..8];

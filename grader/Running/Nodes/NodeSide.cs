@@ -32,7 +32,7 @@ internal static class NodeSide
         {
             outbox.End(new NodeFailure(job.Address ?? "", error.Message, ""));
         }
-        catch (Exception error) when (!ProgramFiles.IsLoadError(error))
+        catch (Exception error) when (!LoadError.Is(error))
         {
             outbox.End(new NodeFailure(job.Address ?? "", error.Message, error.ToString()));
         }

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using Labs.Grader.Files;
+using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
 
@@ -60,7 +61,7 @@ internal sealed class Archive : IDisposable
         {
             archive.Dispose();
             if (error is InputException or UnauthorizedAccessException or (IOException and not EndOfStreamException)) throw;
-            if (ProgramFiles.IsLoadError(error)) throw;
+            if (LoadError.Is(error)) throw;
             if (error is SharpCompress.Common.CryptographicException)
                 throw new InputException($"{name} is encrypted; create the archive without a password");
             // The readers report wrong headers with many kinds of exceptions, and even try to allocate the sizes in them.

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using System.Text;
 using Labs.Grader.Processes;
@@ -16,24 +15,22 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     // A file is fetched in growing parts, because some callers need only its first bytes.
     private const int PartBytesMin = 32 * 1024;
 
-    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
     private static readonly ChildKind Kind = new(UnpackerSide.Verb, UnpackerJson.Default);
     private static readonly ConcurrentBag<ChildProcess<UnpackerReport>> IdleProcesses = [];
 
     private readonly List<Stream> _archives = [];
-    private readonly Stopwatch _sinceTimeCheck = Stopwatch.StartNew();
     private ChildProcess<UnpackerReport>? _process;
-    private TimeSpan _processorTimeAtStart;
+    private ReportWaiter<UnpackerReport>? _waiter;
     private bool _isDisposed;
 
     // An error in the middle of an order loses the process and all its archives, so each later order repeats that error.
     private ExceptionDispatchInfo? _failure;
 
     /// <summary>The limits of the process for all archives together.</summary>
-    public CompilerLimits ProcessLimits { get; init; } = CompilerLimits.Default;
+    public ProcessLimits ProcessLimits { get; init; } = ProcessLimits.Default;
 
     // A process keeps the memory limit with which it has started.
-    private bool IsReusable => ProcessLimits == CompilerLimits.Default;
+    private bool IsReusable => ProcessLimits == ProcessLimits.Default;
 
     /// <summary>Lists the files of an archive, which can be read until this object is disposed.</summary>
     /// <inheritdoc cref="Archive.Open(SourceEntry, ArchiveLimits, Encoding)"/>
@@ -109,7 +106,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     {
         _process = (IsReusable ? TakeIdleProcess() : null) ?? new ChildProcess<UnpackerReport>(Kind, ProcessLimits.Memory);
         _process.AwaitStart(cancel);
-        _processorTimeAtStart = _process.ProcessorTime;
+        _waiter = new ReportWaiter<UnpackerReport>(_process, ProcessLimits);
         _process.Send(new UnpackerOrder(0) { IsReset = true });
         return _process;
     }
@@ -125,28 +122,20 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         return null;
     }
 
-    // The wall-clock limit is for one report, and the limit on processor time for the whole submission.
-    private UnpackerReport Await(ChildProcess<UnpackerReport> process, string name)
+    private UnpackerReport Await(ChildProcess<UnpackerReport> process, string name) => _waiter!.Await(cancel) switch
     {
-        for (var waited = Stopwatch.StartNew(); waited.Elapsed < ProcessLimits.Wall;)
-        {
-            if (_sinceTimeCheck.Elapsed >= PollPeriod)
-            {
-                _sinceTimeCheck.Restart();
-                if (process.ProcessorTime - _processorTimeAtStart > ProcessLimits.Processor)
-                    throw Refusal(name, $"takes more than {ProcessLimits.Processor.TotalSeconds:0.###} s of processor time");
-            }
+        (WaitEnd.Report, { } report) => report,
+        (WaitEnd.Death, _) => throw ErrorOf(process.Death(), name),
+        (WaitEnd.ProcessorLimit, _) => throw Refusal(name, $"takes more than {ProcessLimits.Processor.TotalSeconds:0.###} s of processor time"),
+        _ => throw new GraderException("the process that unpacks archives got no processor time; the machine may be overloaded"),
+    };
 
-            if (process.TryTake(out var report, PollPeriod, cancel)) return report;
-            if (!process.HasClosed) continue;
-            var death = process.Death();
-            if (!death.IsOfSubmission) throw new GraderException(death.Explain("the process that unpacks archives"));
-            throw Refusal(name, death.Status == ChildExit.Memory
-                ? $"needs more than {ProcessLimits.Memory / ArchiveLimits.Megabyte} MB of memory"
-                : "ends in a crash");
-        }
-
-        throw new GraderException("the process that unpacks archives got no processor time; the machine may be overloaded");
+    private Exception ErrorOf(ChildDeath death, string name)
+    {
+        if (!death.IsOfSubmission) return new GraderException(death.Explain("the process that unpacks archives"));
+        return death.Status == ChildExit.Memory
+            ? Refusal(name, $"needs more than {ProcessLimits.Memory / ArchiveLimits.Megabyte} MB of memory")
+            : Refusal(name, "ends in a crash");
     }
 
     private static InputException Refusal(string name, string why) =>

@@ -45,7 +45,7 @@ internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream 
         {
             return new UnpackerReport { Refused = error.Message };
         }
-        catch (Exception error) when (!ProgramFiles.IsLoadError(error))
+        catch (Exception error) when (!LoadError.Is(error))
         {
             return new UnpackerReport { Unreadable = error.Message };
         }

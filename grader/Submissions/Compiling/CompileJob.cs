@@ -3,10 +3,16 @@ namespace Labs.Grader.Submissions;
 /// <summary>All that the compiler needs, so that it opens no file of the course or of a submission.</summary>
 /// <remarks>The same job always gets the same answer from the same grader.</remarks>
 /// <param name="Kind">What the sources are.</param>
-/// <param name="Labs">The sources of the lab, then those of the labs that it builds on. For a student's tests, see
-/// <see cref="MyTestsSources.ToJob"/>.</param>
-/// <param name="Libraries">The assemblies of the course that the sources may use, such as the contracts.</param>
-internal sealed record CompileJob(CompileKind Kind, IReadOnlyList<LabSources> Labs, IReadOnlyList<byte[]> Libraries);
+/// <param name="Labs">The sources of the lab, then those of the labs that it builds on. A student's tests may come without any.</param>
+/// <param name="Contracts">The assemblies that the suite shares with submissions.</param>
+internal sealed record CompileJob(CompileKind Kind, IReadOnlyList<LabSources> Labs, IReadOnlyList<byte[]> Contracts)
+{
+    /// <summary>The student's tests; null unless the kind is <see cref="CompileKind.MyTests"/>.</summary>
+    public TestSources? Tests { get; init; }
+}
+
+/// <summary>A student's tests, and the assembly of the suite that they use.</summary>
+internal sealed record TestSources(LabSources Sources, byte[] Suite);
 
 /// <summary>The kind of the sources in a <see cref="CompileJob"/>.</summary>
 internal enum CompileKind
@@ -33,7 +39,7 @@ internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<Sou
     public bool IsReference { get; init; }
 
     /// <summary>The files of the skeleton that the submission lacks. One is added if a compile error quotes its name.</summary>
-    public IReadOnlyList<SourceFile> Spares { get; init; } = [];
+    public IReadOnlyList<SourceFile> FallbackFiles { get; init; } = [];
 
     /// <inheritdoc cref="SubmissionSources.Note"/>
     public string? Note { get; init; }
@@ -43,4 +49,8 @@ internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<Sou
 
     /// <summary>The error for a file that the project file takes from outside; null if there is none.</summary>
     public SourceProblem? LinkedFile { get; init; }
+
+    /// <summary>Lists the student's files in some labs.</summary>
+    public static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>
+        [.. labs.Where(lab => !lab.IsReference).SelectMany(lab => lab.Files)];
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Sockets;
+using Labs.Grader.Files;
 using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
@@ -33,7 +34,7 @@ internal static class CompilerServer
         File.Delete(path);
         listener.Bind(new UnixDomainSocketEndPoint(path));
         listener.Listen();
-        using var compiler = new CompilerProcess(CompilerLimits.Default);
+        using var compiler = new CompilerProcess(ProcessLimits.Default);
         var idle = Stopwatch.StartNew();
         while (idle.Elapsed < IdleTime && File.Exists(path) && !program.HaveChanged)
         {
@@ -54,7 +55,7 @@ internal static class CompilerServer
         {
             using var socket = TryConnect(path) ?? Start(path, cancel);
             if (socket is null) return null;
-            using var stream = Open(socket, CompilerLimits.Default.Wall);
+            using var stream = Open(socket, ProcessLimits.Default.Wall);
             using var stop = cancel.Register(socket.Dispose);
             var frames = Frames(stream);
             frames.Write(job);
@@ -71,11 +72,11 @@ internal static class CompilerServer
     }
 
     // Of two servers that start at once, one gets the lock.
-    private static FileStream? TryClaim(string path)
+    private static IDisposable? TryClaim(string path)
     {
         try
         {
-            return new FileStream($"{path}.lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, 0, FileOptions.DeleteOnClose);
+            return FileLock.Take($"{path}.lock", FileOptions.DeleteOnClose);
         }
         catch (IOException)
         {

@@ -22,7 +22,7 @@ internal static class CompilerSide
     {
         try
         {
-            return new CompileReport(SubmissionCheck.Run(job) with { Sandbox = sandbox });
+            return new CompileReport(CompilePipeline.Run(job) with { Sandbox = sandbox });
         }
         catch (InputException error)
         {

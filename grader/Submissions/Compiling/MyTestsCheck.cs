@@ -26,17 +26,16 @@ internal static class MyTestsCheck
     /// <exception cref="InputException">The scenarios don't compile.</exception>
     public static CheckedSubmission Run(CompileJob job)
     {
-        // The labs are the tests, and then the submission if there is one. The libraries are the suite, and then the contracts.
-        var (tests, submittedLabs) = (job.Labs[0], job.Labs.Skip(1));
-        var suiteAndContracts = job.Libraries;
-        var contracts = suiteAndContracts.Skip(1);
+        var (tests, suite) = job.Tests!;
+        byte[][] suiteAndContracts = [suite, .. job.Contracts];
         string[] framework = [.. TypeOfEachReference.Select(type => type.Assembly.Location)];
 
-        SubmissionAssembly[] submission = [.. submittedLabs.Select(lab => CompileWithAccessFor(tests.Assembly, lab, contracts))];
+        SubmissionAssembly[] submission = [.. job.Labs.Select(lab => CompileWithAccessFor(tests.Assembly, lab, job.Contracts))];
         SourceFile[] files = [new SourceFile("implicit usings of tests", Encoding.UTF8.GetBytes(Usings)), .. tests.Files];
         byte[][] libraries = [.. suiteAndContracts, .. submission.Select(image => image.Assembly)];
-        var code = new MyTestsCode(SubmissionCompiler.Parse(tests.Assembly, files, framework, libraries), CancellationToken.None);
-        var compiled = CompileScenarios(code, new SourceEncoding(files).Explanation);
+        var encoding = new SourceEncoding(files);
+        var code = new MyTestsCode(RoslynCompiler.Parse(tests.Assembly, files, framework, libraries, encoding), CancellationToken.None);
+        var compiled = CompileScenarios(code, encoding);
 
         // As in a suite, only the banned APIs count. The other rules keep servers from sharing state.
         var problems = SourceRules.Check(compiled.Compilation, BanList.Read(isForScenarios: true), CancellationToken.None);
@@ -52,12 +51,12 @@ internal static class MyTestsCheck
         };
     }
 
-    private static CompiledSubmission CompileScenarios(MyTestsCode code, string? encodingNote)
+    private static CompiledSubmission CompileScenarios(MyTestsCode code, SourceEncoding encoding)
     {
         var withoutPlainTests = new MyTestsCode(PlainTests.RemoveFrom(code), CancellationToken.None);
         // If both the student and the lab have a type of some name, this decides which one is meant.
         var names = new MyTestsNames(withoutPlainTests, CancellationToken.None);
-        var compiled = SubmissionCompiler.TryEmit((CSharpCompilation)names.Resolved(), encodingNote, out var errors);
+        var compiled = RoslynCompiler.TryEmit((CSharpCompilation)names.Resolved(), encoding, out var errors);
         if (compiled is not null) return compiled;
         var conflicts = ProblemText.Lines(names.Conflicts().Select(SourceRules.ProblemOf), ProblemText.Error);
         throw new InputException($"{errors!.Describe(MyTests.Folder, isScenario: true)}\n\n{string.Join('\n', conflicts)}".TrimEnd());
@@ -67,6 +66,6 @@ internal static class MyTestsCheck
     private static SubmissionAssembly CompileWithAccessFor(string tests, LabSources lab, IEnumerable<byte[]> contracts)
     {
         var friend = SourceFile.OfText("access of tests", $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{tests}\")]");
-        return SubmissionCompiler.Compile(lab.Assembly, [friend, .. lab.Files], [typeof(INode).Assembly.Location], contracts).Image;
+        return RoslynCompiler.Compile(lab.Assembly, [friend, .. lab.Files], [typeof(INode).Assembly.Location], contracts).Image;
     }
 }

@@ -11,12 +11,11 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
     public LabSources? Submission { get; init; }
 
     /// <summary>Reads the suite, and returns the job for <see cref="MyTestsCheck"/>.</summary>
-    /// <remarks>Its <c>Labs</c> are the tests, and then the submission if there is one. Its <c>Libraries</c> are the suite, and then the
-    /// contracts.</remarks>
     public CompileJob ToJob()
     {
         var tests = new LabSources(MyTests.Folder, MyTests.NameBeside(Path.GetFileNameWithoutExtension(Suite.Assembly)), Files);
-        byte[][] libraries = [.. Suite.Contracts.Prepend(Suite.Assembly).Select(File.ReadAllBytes)];
-        return new CompileJob(CompileKind.MyTests, Submission is null ? [tests] : [tests, Submission], libraries);
+        byte[] suite = File.ReadAllBytes(Suite.Assembly);
+        byte[][] contracts = [.. Suite.Contracts.Select(File.ReadAllBytes)];
+        return new CompileJob(CompileKind.MyTests, Submission is null ? [] : [Submission], contracts) { Tests = new(tests, suite) };
     }
 }

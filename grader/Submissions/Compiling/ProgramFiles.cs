@@ -23,14 +23,6 @@ internal sealed class ProgramFiles(string folder)
         .. Encoding.UTF8.GetBytes($"{Environment.Version}"),
     ]);
 
-    /// <summary>Whether an exception says that a file of the grader or of .NET is missing, damaged or blocked.</summary>
-    public static bool IsLoadError(Exception error) => error switch
-    {
-        FileLoadException or BadImageFormatException or DllNotFoundException => true,
-        FileNotFoundException { FileName: { } name } => name.Contains(", Version=", StringComparison.Ordinal),
-        _ => error.InnerException is { } inner && IsLoadError(inner),
-    };
-
     // The code and the lists of rules. The list of dependencies stands for the other libraries.
     private static IEnumerable<string> PathsIn(string folder) => ((string[])["labs.dll", "Labs.*.dll", "labs.deps.json", "*.txt"])
         .SelectMany(pattern => Folders.FilesIn(folder, pattern))

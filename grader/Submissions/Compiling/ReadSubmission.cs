@@ -23,6 +23,24 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
         return new ReadSubmission(labs, sources.Root);
     }
 
+    /// <summary>Hashes all files of a submission as in its result; empty if they can't be read.</summary>
+    public static string HashOf(SubmissionChoice choice, Lab lab)
+    {
+        try
+        {
+            return SourceHash.Of(LabSources.SubmittedFiles(Of(choice, lab.Name).Labs));
+        }
+        catch (InputException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>Hashes the reference solutions of some labs; returns an empty text if there are none.</summary>
+    public static string HashOfReferences(LabCatalog catalog, IReadOnlyList<string> labs) => labs.Count == 0
+        ? ""
+        : SourceHash.Of(labs.SelectMany(lab => SubmissionLocator.ReadSolution(catalog, catalog.LabOf(lab)).Files));
+
     /// <summary>Prepares a lab's reference solution for the compiler.</summary>
     public static LabSources Reference(Lab lab, SubmissionSources sources) =>
         new(lab.Name, lab.Assembly, sources.Files) { IsReference = true };
@@ -33,7 +51,7 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
         var present = sources.Files.Select(file => file.Path).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return new LabSources(lab.Name, lab.Assembly, sources.Files)
         {
-            Spares = [.. skeleton.Where(file => !present.Contains(file.Path))],
+            FallbackFiles = [.. skeleton.Where(file => !present.Contains(file.Path))],
             Note = sources.Note,
             Links = sources.Links,
             LinkedFile = sources.Root is null ? null : LinkedFiles.FirstIn(sources.Root, $"{lab.Name}/src/{lab.Assembly}.csproj"),

@@ -146,7 +146,7 @@ public sealed class CarelessScenarioTests
                 public async Task Steps({{cluster}} cluster) { {{steps}} }
             }
             """;
-        var compiled = SubmissionCheck.Run(new MyTestsSources(suite.Files, [SourceFile.OfText("Careless.cs", source)]).ToJob());
+        var compiled = CompilePipeline.Run(new MyTestsSources(suite.Files, [SourceFile.OfText("Careless.cs", source)]).ToJob());
         Assert.That(compiled.Violations, Is.Empty);
 
         var result = TrialRunner.Run(new MyTests(compiled.Images[0], []).Load(suite.Suite).Scenarios.Single(), subject, seed: 1);

@@ -68,7 +68,7 @@ public sealed class LowerLabTests
         var images =
             from one in suite.Suite.Lab.BuildsOn.Prepend(lab).Select(Catalog.LabOf)
             let sources = one.Name == lower ? files : MutantBank.Open(Catalog, one).Reference
-            select SubmissionCheck.Compile(one, sources, suite.Files.Contracts).Image;
+            select RoslynCompiler.CompileLab(one, sources, suite.Files.Contracts).Image;
         return Subject.Load([.. images]);
     }
 

@@ -121,7 +121,7 @@ public sealed class SameBuildTests
         var paths = built.SourceFiles.Select(file => Path.GetRelativePath(PathOf("handout/labs"), file.Path).Replace('\\', '/'));
         var trees = built.SourceFiles.Select(file => CSharpSyntaxTree.ParseText(File.ReadAllText(file.Path)));
         var catalog = new LabCatalog(PathOf("handout"));
-        var graded = SubmissionCompiler.Parse("Any", new SubmissionChoice(catalog, null, []).Read(catalog.LabOf(Lab)).Files, [], null);
+        var graded = RoslynCompiler.Parse("Any", new SubmissionChoice(catalog, null, []).Read(catalog.LabOf(Lab)).Files, [], null);
         var parsing = (CSharpParseOptions)graded.SyntaxTrees[0].Options;
 
         using var scope = Assert.EnterMultipleScope();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
@@ -292,7 +293,7 @@ public sealed partial class BatchTests
     [Category("Thorough")]
     public void An_outdated_journal_is_replaced_and_a_locked_one_leaves_no_result()
     {
-        using var compiler = new Compiler(CompilerLimits.Default);
+        using var compiler = new CompilerClient(ProcessLimits.Default);
         _class.Add("alice", "return text;");
         string journal = _class.PathOf("out/alice/journal.jsonl");
         Directory.CreateDirectory(_class.PathOf("out/alice"));

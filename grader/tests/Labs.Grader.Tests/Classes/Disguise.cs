@@ -18,7 +18,7 @@ internal sealed class Disguise : CSharpSyntaxRewriter
     /// <summary>Returns the disguised copy.</summary>
     public static SourceFile Of(SourceFile file, int seed)
     {
-        var root = CSharpSyntaxTree.ParseText(SubmissionCompiler.TextOf(file)).GetRoot();
+        var root = CSharpSyntaxTree.ParseText(RoslynCompiler.TextOf(file)).GetRoot();
         string text = new Disguise(seed).Visit(root).NormalizeWhitespace("\t", "\r\n").ToFullString();
         return new SourceFile($"copy/{file.Path.GetHashCode(StringComparison.Ordinal):x}.cs", Encoding.UTF8.GetBytes(text));
     }

@@ -51,7 +51,7 @@ internal sealed partial class EchoClass : IDisposable
     public LabsProcess Start(string results, params string[] options) => LabsProcess.Start(Folder, Arguments(results, options));
 
     /// <summary>Grades one student of the class in this process.</summary>
-    public LabResult GradeStudent(Compiler compiler, string name, string results)
+    public LabResult GradeStudent(CompilerClient compiler, string name, string results)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var suite = catalog.Open("echo");

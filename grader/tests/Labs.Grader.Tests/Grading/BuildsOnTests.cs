@@ -81,7 +81,7 @@ public sealed class BuildsOnTests
 
         var catalog = new LabCatalog(root.Path);
         var choice = new SubmissionChoice(catalog, Path.Combine(root.Path, "theirs"), WithReference: ["echo"]);
-        var order = new CompileOrder(choice, "relay", new LabCatalog(LabsProcess.Root).Open("relay").Files.Contracts);
+        var builder = new CompileJobBuilder(choice, "relay", new LabCatalog(LabsProcess.Root).Open("relay").Files.Contracts);
 
         Assert.That(
             () => choice.CheckReferences(catalog.LabOf("relay")),
@@ -89,7 +89,7 @@ public sealed class BuildsOnTests
         Directory.CreateDirectory(Path.Combine(root.Path, "solutions-private/echo/src"));
         root.Write("solutions-private/echo/src/Echo.cs", "class Broken {");
         Assert.That(
-            () => SubmissionCheck.Run(order.Prepare().Job),
+            () => CompilePipeline.Run(builder.Build().Job),
             Throws.TypeOf<GraderException>().With.Message.StartsWith("the reference solution of echo can't be used: it does not compile:"));
     }
 

@@ -78,7 +78,7 @@ public sealed class ExactLineTests
         var suite = catalog.Open(lab);
         var random = new Random(1);
         var files = SubmissionLocator.ReadSolution(catalog, suite.Suite.Lab).Files.Select(file => WithTraps(file, random));
-        var compiled = SubmissionCheck.Compile(suite.Suite.Lab, [.. files, SourceFile.OfText("Trap.cs", Trap)], suite.Files.Contracts);
+        var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, [.. files, SourceFile.OfText("Trap.cs", Trap)], suite.Files.Contracts);
         string[] references = [typeof(INode).Assembly.Location, typeof(World).Assembly.Location, .. suite.Files.Contracts];
         var job = new WorkerJob(suite.Files, Subject.AddUnoptimized(Subject.Weave([compiled.Image], references), references, []));
         using var pool = new WorkerPool(size: 1, WorkerLimits.Default);

@@ -266,9 +266,9 @@ public sealed class PlainTestsTests
         var suite = new LabCatalog(_course.Root).Open("keeper");
         string own = suite.Suite.Lab.Assembly;
         var friend = SourceFile.OfText("Friend.cs", $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{own}.MyTests\")]");
-        var classes = SubmissionCompiler.Compile(own, [friend, SourceFile.OfText("Own.cs", OwnClasses)], [typeof(INode).Assembly.Location]);
+        var classes = RoslynCompiler.Compile(own, [friend, SourceFile.OfText("Own.cs", OwnClasses)], [typeof(INode).Assembly.Location]);
         Type[] libraries = [typeof(INode), typeof(World), typeof(Scenario), typeof(Assert), typeof(ClassicAssert)];
-        return SubmissionCompiler.Parse(
+        return RoslynCompiler.Parse(
             $"{own}.MyTests",
             [SourceFile.OfText("Usings.cs", "global using Labs.Framework; global using Labs.Simulation; global using Labs.Testing;")],
             [.. libraries.Select(type => type.Assembly.Location), suite.Files.Assembly, .. suite.Files.Contracts],

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Labs.Grader.Commands;
-using Labs.Grader.Terminal;
+using Labs.Grader.Grading;
 using Labs.Simulation;
 
 namespace Labs.Grader.Tests;

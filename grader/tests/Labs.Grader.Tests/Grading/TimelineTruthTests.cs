@@ -1,7 +1,7 @@
 using System.Text;
 using Labs.Grader.Authoring;
+using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
-using Labs.Grader.Terminal;
 using Labs.Simulation;
 using Labs.Testing;
 

@@ -174,7 +174,7 @@ public sealed class SandboxTests
             }
             """;
         var suite = new LabCatalog(LabsProcess.Root).Open("echo");
-        var compiled = SubmissionCheck.Compile(suite.Suite.Lab, [new("A.cs", Encoding.UTF8.GetBytes(source))], suite.Files.Contracts);
+        var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, [new("A.cs", Encoding.UTF8.GetBytes(source))], suite.Files.Contracts);
         string server = Deployment.ServerAddress(0);
         var job = new NodeJob(suite.Files, [compiled.Image], new Dictionary<string, int> { [server] = FreePort() }, new byte[32])
         {

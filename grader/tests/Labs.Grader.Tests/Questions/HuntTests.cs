@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.IO.Pipes;
 using System.Text;
 using System.Text.RegularExpressions;
+using Labs.Grader.Processes;
 using Labs.Grader.Questions;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
@@ -19,7 +20,7 @@ public sealed class HuntTests
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var suite = catalog.Open("keeper");
-        using var compiler = new Compiler(CompilerLimits.Default);
+        using var compiler = new CompilerClient(ProcessLimits.Default);
         var choice = new SubmissionChoice(catalog, catalog.SolutionsFolder, []);
         using var runner = new Runner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, default), default);
         _hunt = Hunt.Plant(runner, suite.Suite.Scenarios, seed: 1, avoided: [])!;

@@ -1,6 +1,7 @@
 using System.Text;
 using Labs.Grader.Files;
 using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Questions;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
@@ -13,7 +14,7 @@ namespace Labs.Grader.Tests;
 [Category("Thorough")]
 public sealed class QuestionTests : IDisposable
 {
-    private readonly Compiler _compiler = new(CompilerLimits.Default);
+    private readonly CompilerClient _compiler = new(ProcessLimits.Default);
     private Runner _runner = null!;
     private Run[] _runs = null!;
 

@@ -92,7 +92,7 @@ public sealed class AttackTests
     private static CompiledSubmission Compile(Attack attack, IReadOnlyList<SourceFile> files)
     {
         var suite = attack.Suite();
-        return SubmissionCheck.Compile(suite.Suite.Lab, files, suite.Files.Contracts);
+        return RoslynCompiler.CompileLab(suite.Suite.Lab, files, suite.Files.Contracts);
     }
 
     private TrialResult Reference(Attack attack, BuiltSuite suite)

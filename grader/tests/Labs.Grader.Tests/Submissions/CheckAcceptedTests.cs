@@ -68,7 +68,7 @@ public sealed class CheckAcceptedTests
         using var folder = new ScratchFolder();
         string contract = Path.Combine(folder.Path, "Contract.dll");
         var source = new SourceFile("Reply.cs", "public sealed record Reply(int Number, string Text);"u8.ToArray());
-        File.WriteAllBytes(contract, SubmissionCompiler.Compile("Contract", [source], []).Assembly);
+        File.WriteAllBytes(contract, RoslynCompiler.Compile("Contract", [source], []).Assembly);
 
         var compiled = Checked.Compile([("C.cs", "class C { static readonly Reply None = new(0, \"\"); }")], contract);
 
@@ -108,7 +108,7 @@ public sealed class CheckAcceptedTests
         var suite = catalog.Open(lab);
         var choice = new SubmissionChoice(catalog, Path.Combine(Root, folder), suite.Suite.Lab.BuildsOn);
 
-        Assert.That(SubmissionCheck.Run(new CompileOrder(choice, lab, suite.Files.Contracts).Prepare().Job).Violations, Is.Empty);
+        Assert.That(CompilePipeline.Run(new CompileJobBuilder(choice, lab, suite.Files.Contracts).Build().Job).Violations, Is.Empty);
     }
 
     [Test]

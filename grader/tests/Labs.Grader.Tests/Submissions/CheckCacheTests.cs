@@ -30,7 +30,7 @@ public sealed class CheckCacheTests
         cache.Keep(Job(1), Answer);
 
         Assert.That(new CheckCache(CacheFolder).Find(Job(1)), Is.EqualTo(Answer));
-        CompileJob[] others = [Job(2), Job(1) with { Libraries = [[1]] }, Job(1) with { Kind = CompileKind.Real }];
+        CompileJob[] others = [Job(2), Job(1) with { Contracts = [[1]] }, Job(1) with { Kind = CompileKind.Real }];
         Assert.That(others.Select(cache.Find), Is.All.Null);
     }
 
@@ -149,8 +149,8 @@ public sealed class CheckCacheTests
         using var submission = EchoSubmission.Of("class {");
         var catalog = new LabCatalog(LabsProcess.Root);
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
-        var order = new CompileOrder(choice, "echo", catalog.Open("echo").Files.Contracts);
-        new CheckCache(CacheFolder).Keep(order.Prepare().Job, Answer);
+        var builder = new CompileJobBuilder(choice, "echo", catalog.Open("echo").Files.Contracts);
+        new CheckCache(CacheFolder).Keep(builder.Build().Job, Answer);
         _folder.Write("secret", "0123456789abcdef0123456789abcdef");
 
         string[] arguments = ["grade", "echo", "--submission", submission.PathOf(""), .. options.Split(' ')];
@@ -170,7 +170,7 @@ public sealed class CheckCacheTests
         listener.Bind(new UnixDomainSocketEndPoint(path));
         listener.Listen();
         var server = Task.Factory.StartNew(AnswerOnce, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        using var compiler = new Compiler(CompilerLimits.Default, new CheckCache(CacheFolder), path);
+        using var compiler = new CompilerClient(ProcessLimits.Default, new CheckCache(CacheFolder), path);
 
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
         var loaded = LoadedSubmission.Load(compiler, catalog.Open("echo"), choice, CancellationToken.None);
@@ -222,8 +222,8 @@ public sealed class CheckCacheTests
         }
 
         var choice = new SubmissionChoice(new LabCatalog(Releases.Root), theirs, []);
-        var (job, _) = new CompileOrder(choice, attack.Lab, attack.Suite().Files.Contracts).Prepare();
-        var forged = new CompileReport(SubmissionCheck.Run(job) with { Violations = [] });
+        var (job, _) = new CompileJobBuilder(choice, attack.Lab, attack.Suite().Files.Contracts).Build();
+        var forged = new CompileReport(CompilePipeline.Run(job) with { Violations = [] });
         foreach (string place in (string[])["theirs", "theirs/.labs", "theirs/.cache/labs", "own"])
             new CheckCache($"{_folder.Path}/{place}/checked").Keep(job, forged);
 

@@ -9,7 +9,7 @@ internal static class Checked
 {
     /// <summary>Compiles sources with the framework and any contracts.</summary>
     public static CompiledSubmission Compile(IEnumerable<(string Path, string Text)> files, params IEnumerable<string> contracts) =>
-        SubmissionCompiler.Compile(
+        RoslynCompiler.Compile(
             "Labs.Theirs",
             [.. files.Select(file => new SourceFile(file.Path, Encoding.UTF8.GetBytes(file.Text)))],
             [typeof(INode).Assembly.Location, .. contracts]);

@@ -129,7 +129,7 @@ public sealed class CompileErrorTests
     {
         var file = new SourceFile("A.cs", "class A { int Secret = \"\"; }"u8.ToArray());
 
-        SubmissionCompiler.TryCompile("Labs.Secret", [file], [], [], out var errors);
+        RoslynCompiler.TryCompile("Labs.Secret", [file], [], [], out var errors);
 
         Assert.That(errors!.Describe("it", showsCode: false), Does.Contain("A.cs:1:24: error CS0029").And.Not.Contain("Secret"));
     }

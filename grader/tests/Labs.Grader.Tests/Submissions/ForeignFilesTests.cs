@@ -65,6 +65,6 @@ public sealed class ForeignFilesTests
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
-        return SubmissionCheck.Run(new CompileOrder(choice, "echo", catalog.Open("echo").Files.Contracts).Prepare().Job);
+        return CompilePipeline.Run(new CompileJobBuilder(choice, "echo", catalog.Open("echo").Files.Contracts).Build().Job);
     }
 }

@@ -54,7 +54,7 @@ public sealed class OwnCodecTests
 
     private static IEnumerable<string> BuildErrors(string file, string other)
     {
-        var empty = SubmissionCompiler.Parse("Labs.Theirs", [], [typeof(Framework.INode).Assembly.Location], null);
+        var empty = RoslynCompiler.Parse("Labs.Theirs", [], [typeof(Framework.INode).Assembly.Location], null);
         var options = (CSharpParseOptions)empty.SyntaxTrees[0].Options;
         var trees = Files(file, other).Select(one => CSharpSyntaxTree.ParseText(one.Text, options, one.Path)).ToList();
         CSharpGeneratorDriver.Create([new OwnCodecGenerator().AsSourceGenerator()], parseOptions: options)

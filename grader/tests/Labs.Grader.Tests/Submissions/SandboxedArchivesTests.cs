@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using CsCheck;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
@@ -39,7 +40,7 @@ public sealed class SandboxedArchivesTests
                 tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, $"src/F{i}.cs") { DataStream = new MemoryStream(content) });
         }
 
-        var limits = CompilerLimits.Default with { Memory = 64 * ArchiveLimits.Megabyte };
+        var limits = ProcessLimits.Default with { Memory = 64 * ArchiveLimits.Megabyte };
         using var small = new SandboxedArchives(ArchiveLimits.Submission) { ProcessLimits = limits };
         using var next = new SandboxedArchives(ArchiveLimits.Submission);
 

@@ -12,7 +12,7 @@ public sealed class SourceEncodingTests
     [TestCase("1252", "class A { int größe; char M() => 'é'; }")]
     [TestCase("utf-16", "class A { int größe; }")]
     public void A_source_in_another_encoding_compiles(string encoding, string text) =>
-        Assert.That(() => SubmissionCompiler.Compile("A", [File("A.cs", encoding, text)], []), Throws.Nothing);
+        Assert.That(() => RoslynCompiler.Compile("A", [File("A.cs", encoding, text)], []), Throws.Nothing);
 
     [Test]
     public void A_name_is_the_same_in_all_files()
@@ -24,7 +24,7 @@ public sealed class SourceEncodingTests
 
     [Test]
     public void A_compile_error_names_the_encoding() => Assert.That(
-        () => SubmissionCompiler.Compile("A", [File("A.cs", "gbk", "class A : 张三;"), File("B.cs", "utf-8", "class 李四;")], []),
+        () => RoslynCompiler.Compile("A", [File("A.cs", "gbk", "class A : 张三;"), File("B.cs", "utf-8", "class 李四;")], []),
         Throws.TypeOf<InputException>().With.Message.EndsWith(
             "\nA.cs is not valid UTF-8, and was read as GBK (a guess). If that is wrong, save the file as UTF-8."));
 

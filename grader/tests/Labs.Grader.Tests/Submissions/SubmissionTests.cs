@@ -87,7 +87,7 @@ public sealed class SubmissionTests
     private static CheckedSubmission Check(EchoSubmission submission)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        return SubmissionCheck.Run(new CompileOrder(
-            new SubmissionChoice(catalog, submission.PathOf(""), []), "echo", catalog.Open("echo").Files.Contracts).Prepare().Job);
+        return CompilePipeline.Run(new CompileJobBuilder(
+            new SubmissionChoice(catalog, submission.PathOf(""), []), "echo", catalog.Open("echo").Files.Contracts).Build().Job);
     }
 }

@@ -2,7 +2,7 @@ using Labs.Grader.Terminal;
 using Labs.Testing;
 using Spectre.Console;
 
-namespace Labs.Grader.Submissions;
+namespace Labs.Grader.Commands;
 
 /// <summary>Prints the list of labs, or a lab's parts and scenarios.</summary>
 internal sealed class ListReport(IAnsiConsole console)

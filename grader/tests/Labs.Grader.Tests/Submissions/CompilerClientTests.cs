@@ -1,13 +1,14 @@
 using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
 
 /// <summary>Checks that a source that crashes or overloads the compiler doesn't affect other submissions.</summary>
 [Category("Thorough")]
-public sealed class CompilerTests
+public sealed class CompilerClientTests
 {
-    private static readonly CompilerLimits DefaultLimits = CompilerLimits.Default;
+    private static readonly ProcessLimits DefaultLimits = ProcessLimits.Default;
 
     [Test]
     public void A_source_that_crashes_the_compiler_counts_as_not_compiling()
@@ -28,7 +29,7 @@ public sealed class CompilerTests
         string sum = string.Join('+', Enumerable.Repeat("i", 100_000));
         using var busy = EchoSubmission.Of($"class Busy {{ int M(int i) => {sum}; }}");
         using var good = EchoSubmission.Saying("return text;");
-        using var compiler = new Compiler(DefaultLimits with { Processor = TimeSpan.FromSeconds(15) });
+        using var compiler = new CompilerClient(DefaultLimits with { Processor = TimeSpan.FromSeconds(15) });
 
         var refusal = Assert.Throws<InputException>(() => Load(compiler, busy));
         var loaded = Load(compiler, good);
@@ -44,7 +45,7 @@ public sealed class CompilerTests
         using var submission = EchoSubmission.Of(classes);
         // With less, the compiler would spend seconds in the garbage collector before it gives up.
         for (int i = 0; i < 3; i++) submission.Write($"echo/src/More{i}.cs", $"namespace N{i};{classes}");
-        using var compiler = new Compiler(DefaultLimits with { Memory = 64 * 1024 * 1024 });
+        using var compiler = new CompilerClient(DefaultLimits with { Memory = 64 * 1024 * 1024 });
 
         var refusal = Assert.Throws<InputException>(() => Load(compiler, submission));
 
@@ -55,12 +56,12 @@ public sealed class CompilerTests
     public void A_compiler_timeout_on_a_busy_machine_is_not_the_submissions_fault()
     {
         using var submission = EchoSubmission.Saying("return text;");
-        using var compiler = new Compiler(DefaultLimits with { Wall = TimeSpan.FromMilliseconds(1) });
+        using var compiler = new CompilerClient(DefaultLimits with { Wall = TimeSpan.FromMilliseconds(1) });
 
         Assert.That(() => Load(compiler, submission), Throws.TypeOf<GraderException>().With.Message.Contains("use fewer --jobs"));
     }
 
-    private static LoadedSubmission Load(Compiler compiler, EchoSubmission submission)
+    private static LoadedSubmission Load(CompilerClient compiler, EchoSubmission submission)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);

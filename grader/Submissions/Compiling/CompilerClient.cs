@@ -1,11 +1,13 @@
+using Labs.Grader.Processes;
+
 namespace Labs.Grader.Submissions;
 
 /// <summary>The grader's way to compile a submission and to check it for forbidden code, in a separate process.</summary>
 /// <remarks>
 /// <para>In <c>Submissions</c>, <see cref="LabCatalog"/> finds the lab, <see cref="SubmissionLocator"/> finds the student's files, and
-/// <see cref="CompileOrder"/> reads them. This class sends their content to a process that runs <see cref="SubmissionCheck"/>. That process
-/// has limits, because hostile sources can crash a compiler: sixty thousand nested parentheses overflow Roslyn's stack. It can't read any
-/// submission by itself, and never loads a student's code.</para>
+/// <see cref="CompileJobBuilder"/> reads them. This class sends their content to a process that runs <see cref="CompilePipeline"/>. That
+/// process has limits, because hostile sources can crash a compiler: sixty thousand nested parentheses overflow Roslyn's stack. It can't
+/// read any submission by itself, and never loads a student's code.</para>
 /// <para>A submission is checked twice (<see cref="Verifier"/>). Its sources get the same analyzers and the same list of banned APIs as in
 /// the student's own build, so the errors are the same. And its assembly may use only those parts of .NET that <c>AllowedTypes.txt</c>
 /// lists, because a list of bans covers only the APIs that its author thought of.</para>
@@ -19,7 +21,7 @@ namespace Labs.Grader.Submissions;
 /// <param name="limits">The limits for one submission.</param>
 /// <param name="cache">The answers of earlier commands; null to compile each time.</param>
 /// <param name="server">The socket of the <see cref="CompilerServer"/> to use; null for a process that ends with this object.</param>
-internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, string? server = null) : IDisposable
+internal sealed class CompilerClient(ProcessLimits limits, CheckCache? cache = null, string? server = null) : IDisposable
 {
     /// <summary>The hidden command that starts the process.</summary>
     public const string Verb = "compiler";
@@ -27,11 +29,11 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
     private readonly CompilerProcess _compiler = new(limits);
 
     /// <summary>Creates the compiler for a command on one submission, which reuses the work of the user's earlier commands.</summary>
-    public static Compiler For(SubmissionChoice choice)
+    public static CompilerClient For(SubmissionChoice choice)
     {
         var cache = choice.Catalog.Cache is { } found && !found.CameWith(choice.Folder, choice.Catalog.Labs()) ? found : null;
         // Only students compile again and again. After the grade of someone else's work, no process stays.
-        return new Compiler(CompilerLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
+        return new CompilerClient(ProcessLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
     }
 
     /// <summary>Compiles and verifies the sources of a job.</summary>

@@ -1,10 +1,10 @@
 using System.Globalization;
 
-namespace Labs.Grader.Submissions;
+namespace Labs.Grader.Commands;
 
 /// <summary>Checks for <c>./lab</c> whether the grader must be rebuilt.</summary>
-/// <remarks>Each build writes the list, with its start time in ticks and then one file per line.</remarks>
-internal static class SourceList
+/// <remarks>Each build of the grader writes a list of its inputs, with its start time in ticks and then one file per line.</remarks>
+internal static class GraderBuildStamp
 {
     /// <summary>The hidden command that checks the list.</summary>
     public const string Verb = "is-built";

@@ -1,6 +1,7 @@
 using System.Text;
 using Basic.Reference.Assemblies;
 using Labs.Analyzers;
+using Labs.Framework;
 using Labs.Testing;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -9,9 +10,9 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Compiles a submission from its sources only.</summary>
+/// <summary>Compiles a submission from its sources only, in the process that calls it.</summary>
 /// <remarks>A student's project files, targets, generators and analyzers are never run.</remarks>
-internal static class SubmissionCompiler
+internal static class RoslynCompiler
 {
     // The SDK adds these to a project with implicit usings.
     private const string ImplicitUsings = """
@@ -35,7 +36,12 @@ internal static class SubmissionCompiler
             .. ((string[])["1_0", "1_1", "2_0", "2_1", "2_2", "3_0", "3_1"]).Select(version => $"NETCOREAPP{version}_OR_GREATER"),
         ]);
 
-    /// <summary>Compiles the sources of one lab.</summary>
+    /// <summary>Compiles one lab's files against the framework and the paths of the suite's contracts.</summary>
+    /// <exception cref="InputException">The files don't compile.</exception>
+    public static CompiledSubmission CompileLab(Lab lab, IReadOnlyList<SourceFile> files, IEnumerable<string> contracts) =>
+        Compile(lab.Assembly, files, [typeof(INode).Assembly.Location, .. contracts]);
+
+    /// <summary>Compiles the sources of one assembly.</summary>
     /// <param name="name">The assembly's name.</param>
     /// <param name="references">The paths of assemblies that the sources may use.</param>
     /// <param name="libraries">The bytes of more such assemblies.</param>
@@ -47,18 +53,26 @@ internal static class SubmissionCompiler
         IEnumerable<byte[]>? libraries = null) =>
         TryCompile(name, files, references, libraries, out var errors) ?? throw new InputException(errors!.Describe("the submission"));
 
-    /// <summary>Compiles the sources of one lab; returns null and their errors if they don't compile.</summary>
+    /// <summary>Compiles the sources of one assembly; returns null and their errors if they don't compile.</summary>
     public static CompiledSubmission? TryCompile(
         string name,
         IReadOnlyList<SourceFile> files,
         IEnumerable<string> references,
         IEnumerable<byte[]>? libraries,
-        out CompileErrors? errors) =>
-        TryEmit(Parse(name, files, references, libraries), new SourceEncoding(files).Explanation, out errors);
+        out CompileErrors? errors)
+    {
+        var encoding = new SourceEncoding(files);
+        return TryEmit(Parse(name, files, references, libraries, encoding), encoding, out errors);
+    }
 
     /// <summary>Parses the sources of one assembly.</summary>
+    /// <param name="encoding">The encoding of the files, if it is already known.</param>
     public static CSharpCompilation Parse(
-        string name, IReadOnlyList<SourceFile> files, IEnumerable<string> references, IEnumerable<byte[]>? libraries)
+        string name,
+        IReadOnlyList<SourceFile> files,
+        IEnumerable<string> references,
+        IEnumerable<byte[]>? libraries,
+        SourceEncoding? encoding = null)
     {
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
@@ -67,7 +81,7 @@ internal static class SubmissionCompiler
             deterministic: true,
             nullableContextOptions: NullableContextOptions.Enable,
             metadataImportOptions: MetadataImportOptions.Public);
-        var encoding = new SourceEncoding(files);
+        encoding ??= new SourceEncoding(files);
         var compilation = CSharpCompilation.Create(
             name,
             [
@@ -84,19 +98,18 @@ internal static class SubmissionCompiler
     }
 
     /// <summary>Compiles parsed sources; returns null and their errors if they don't compile.</summary>
-    /// <param name="encodingNote">A sentence on the encoding of the files, if that may cause errors.</param>
-    /// <param name="errors">The errors; null if there are none.</param>
-    public static CompiledSubmission? TryEmit(CSharpCompilation compilation, string? encodingNote, out CompileErrors? errors)
+    public static CompiledSubmission? TryEmit(CSharpCompilation compilation, SourceEncoding encoding, out CompileErrors? errors)
     {
         using var assembly = new MemoryStream();
         using var symbols = new MemoryStream();
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         var emitted = compilation.Emit(assembly, symbols, options: portable);
-        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = encodingNote };
+        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = encoding.Explanation };
         if (errors is not null) return null;
         return new CompiledSubmission(compilation, assembly.ToArray(), symbols.ToArray())
         {
             Warnings = [.. emitted.Diagnostics.Where(IsWarning).Select(CompileErrors.ProblemOf)],
+            EncodingGuess = encoding.IsGuess ? encoding.Explanation : null,
         };
     }
 
@@ -117,6 +130,9 @@ internal sealed record CompiledSubmission(CSharpCompilation Compilation, byte[] 
 {
     /// <summary>The compiler's warnings.</summary>
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
+
+    /// <summary>A sentence on the code page that was guessed for some files; null if there was no need to guess.</summary>
+    public string? EncodingGuess { get; init; }
 
     /// <summary>The assembly and its symbols, without the compilation.</summary>
     public SubmissionAssembly Image => new(Assembly, Symbols);

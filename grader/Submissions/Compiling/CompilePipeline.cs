@@ -5,10 +5,9 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Compiles and verifies a submission, in the process that calls it.</summary>
-/// <remarks><see cref="Run"/> is the work of the compiler's process: it compiles each lab, checks the student's code against the rules, and
-/// weaves the assemblies for the simulation. The other public methods serve the grader's own process.</remarks>
-internal static class SubmissionCheck
+/// <summary>The work of the compiler's process: it compiles each lab, checks the student's code against the rules, and weaves the
+/// assemblies for the simulation.</summary>
+internal static class CompilePipeline
 {
     private static string Api => typeof(INode).Assembly.Location;
 
@@ -21,30 +20,6 @@ internal static class SubmissionCheck
         _ => CheckSubmission(job),
     };
 
-    /// <summary>Hashes all files of a submission as in its result; empty if they can't be read.</summary>
-    public static string HashOf(SubmissionChoice choice, Lab lab)
-    {
-        try
-        {
-            return SourceHash.Of(SubmittedFiles(ReadSubmission.Of(choice, lab.Name).Labs));
-        }
-        catch (InputException)
-        {
-            return "";
-        }
-    }
-
-    /// <summary>Hashes the reference solutions of some labs; returns an empty text if there are none.</summary>
-    public static string HashOfReferences(LabCatalog catalog, IReadOnlyList<string> labs) => labs.Count == 0
-        ? ""
-        : SourceHash.Of(labs.SelectMany(lab => SubmissionLocator.ReadSolution(catalog, catalog.LabOf(lab)).Files));
-
-    /// <summary>Compiles one lab's files.</summary>
-    /// <param name="contracts">The assemblies that suites share with submissions.</param>
-    /// <exception cref="InputException">The files don't compile.</exception>
-    public static CompiledSubmission Compile(Lab lab, IReadOnlyList<SourceFile> files, IEnumerable<string> contracts) =>
-        SubmissionCompiler.Compile(lab.Assembly, files, [Api, .. contracts]);
-
     private static CheckedSubmission CheckSubmission(CompileJob job)
     {
         SubmittedLab[] submittedLabs = [.. job.Labs.Where(lab => !lab.IsReference).Select(lab => CompileSubmitted(job, lab))];
@@ -53,11 +28,11 @@ internal static class SubmissionCheck
         IReadOnlyList<SubmissionAssembly> images =
             [.. submitted.Select(lab => lab.Image), .. references.Select(lab => lab.Image with { IsReference = true })];
         Findings[] findings = [.. submitted.Select(lab => Verifier.Check(lab, CancellationToken.None))];
-        var files = SubmittedFiles(job.Labs);
+        var files = LabSources.SubmittedFiles(job.Labs);
         return new CheckedSubmission(
             files.Length,
             SourceHash.Of(files),
-            job.Kind == CompileKind.Simulated ? Subject.AddUnoptimized(Weave(job, images), [Api], job.Libraries) : images,
+            job.Kind == CompileKind.Simulated ? Subject.AddUnoptimized(Weave(job, images), [Api], job.Contracts) : images,
             [.. findings.SelectMany(lab => lab.Violations).OrderBy(found => found.Location)])
         {
             Warnings = [.. findings.SelectMany(lab => lab.Warnings), .. submitted.SelectMany(lab => lab.Warnings)],
@@ -71,14 +46,11 @@ internal static class SubmissionCheck
     private static CheckedSubmission CheckChanged(CompileJob job)
     {
         var lab = job.Labs.Single();
-        var compiled = SubmissionCompiler.Compile(lab.Assembly, lab.Files, [Api], job.Libraries);
+        var compiled = RoslynCompiler.Compile(lab.Assembly, lab.Files, [Api], job.Contracts);
         var violations = AssemblyRules.Check(compiled, BanList.Read(), AllowList.Read());
         return new CheckedSubmission(
             lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(found => found.Problem)]);
     }
-
-    private static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>
-        [.. labs.Where(lab => !lab.IsReference).SelectMany(lab => lab.Files)];
 
     private static IReadOnlyList<SourceFile> SourcesOf(CompiledSubmission compiled) =>
     [
@@ -94,12 +66,12 @@ internal static class SubmissionCheck
         CompileErrors? errorsAsSubmitted = null;
         while (true)
         {
-            if (SubmissionCompiler.TryCompile(lab.Assembly, files, [Api], job.Libraries, out var errors) is { } compiled)
-                return new SubmittedLab(compiled, [.. NotesOn(lab, files)]);
+            if (RoslynCompiler.TryCompile(lab.Assembly, files, [Api], job.Contracts, out var errors) is { } compiled)
+                return new SubmittedLab(compiled, [.. NotesOn(lab, files, compiled)]);
 
             // If the skeleton doesn't help, the student sees the errors of the files that were submitted.
             errorsAsSubmitted ??= errors;
-            var unusedSkeleton = lab.Spares.Except(files);
+            var unusedSkeleton = lab.FallbackFiles.Except(files);
             var needed = unusedSkeleton.Where(file => errors!.QuoteName(Path.GetFileNameWithoutExtension(file.Path))).ToList();
             if (needed.Count == 0)
                 throw new InputException(errorsAsSubmitted!.Describe("the submission", linkedFile: lab.LinkedFile) + LinksOf(lab));
@@ -107,12 +79,12 @@ internal static class SubmissionCheck
         }
     }
 
-    private static IEnumerable<string> NotesOn(LabSources lab, List<SourceFile> compiledFiles)
+    private static IEnumerable<string> NotesOn(LabSources lab, List<SourceFile> compiledFiles, CompiledSubmission compiled)
     {
         if (lab.Note is { } note) yield return note;
         string added = string.Join(", ", compiledFiles.Skip(lab.Files.Count).Select(file => file.Path));
         if (added.Length > 0) yield return $"The submission lacks some files, which were taken from the original lab: {added}.";
-        if (new SourceEncoding(compiledFiles) is { IsGuess: true, Explanation: { } guess }) yield return guess;
+        if (compiled.EncodingGuess is { } guess) yield return guess;
     }
 
     // The missing code may be in a linked file, which was not read.
@@ -121,11 +93,11 @@ internal static class SubmissionCheck
 
     // An error in the reference solution is not the student's fault, and its code is secret.
     private static CompiledSubmission CompileReference(CompileJob job, LabSources lab) =>
-        SubmissionCompiler.TryCompile(lab.Assembly, lab.Files, [Api], job.Libraries, out var errors)
+        RoslynCompiler.TryCompile(lab.Assembly, lab.Files, [Api], job.Contracts, out var errors)
         ?? throw new GraderException($"the reference solution of {lab.Lab} can't be used: {errors!.Describe("it", showsCode: false)}");
 
     private static IReadOnlyList<SubmissionAssembly> Weave(CompileJob job, IReadOnlyList<SubmissionAssembly> images) =>
-        Subject.Weave(images, [typeof(StepBudget).Assembly.Location, Api], job.Libraries);
+        Subject.Weave(images, [typeof(StepBudget).Assembly.Location, Api], job.Contracts);
 
     private sealed record SubmittedLab(CompiledSubmission Compiled, IReadOnlyList<string> Notes);
 }

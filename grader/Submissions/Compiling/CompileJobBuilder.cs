@@ -1,18 +1,17 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>A request to read, compile and check one submission.</summary>
+/// <summary>Reads the files of one submission, and makes a <see cref="CompileJob"/> of them.</summary>
 /// <param name="Choice">The submission.</param>
 /// <param name="Lab">The lab's name.</param>
 /// <param name="Contracts">The assemblies that the lab's suite shares with submissions.</param>
-internal sealed record CompileOrder(SubmissionChoice Choice, string Lab, IReadOnlyList<string> Contracts)
+internal sealed record CompileJobBuilder(SubmissionChoice Choice, string Lab, IReadOnlyList<string> Contracts)
 {
     /// <summary>Whether to add the step budget, which the simulation needs.</summary>
     public bool IsSimulated { get; init; } = true;
 
-    /// <summary>Reads all that the compiler needs.</summary>
-    /// <returns>The compiler's job, and the folder to which the paths of its files are relative, if there is one.</returns>
+    /// <summary>Returns the job, and the folder to which the paths of its files are relative, if there is one.</summary>
     /// <exception cref="InputException">The submission is missing or invalid.</exception>
-    public (CompileJob Job, string? Root) Prepare()
+    public (CompileJob Job, string? Root) Build()
     {
         byte[][] contracts = [.. Contracts.Select(File.ReadAllBytes)];
         var submission = Choice.Recorded ?? ReadSubmission.Of(Choice, Lab);

@@ -1,7 +1,7 @@
 using Labs.Simulation;
 using Labs.Testing;
 
-namespace Labs.Grader.Terminal;
+namespace Labs.Grader.Grading;
 
 /// <summary>Formats the events of a run as lines, and combines repeated calls into one line.</summary>
 /// <param name="servers">The servers whose events to write, such as <c>0,2</c> or <c>view/0</c>; null for all. Faults are always
