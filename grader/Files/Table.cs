@@ -34,7 +34,6 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     public IReadOnlyList<string> OtherSheets { get; init; } = [];
 
     /// <summary>Reads a table. The content determines the format, not the name.</summary>
-    /// <param name="path">The file.</param>
     /// <param name="encoding">The encoding of a text file that is not Unicode; null to guess it.</param>
     /// <param name="sheet">The name of a workbook's sheet; null for the first that is visible and not empty.</param>
     /// <exception cref="InputException">The file can't be read, is not a table, or is too large.</exception>
@@ -57,7 +56,6 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
 
 /// <summary>A row of a table.</summary>
 /// <param name="Line">The number that an editor or a spreadsheet shows beside the row, from 1.</param>
-/// <param name="Cells">The texts of the cells.</param>
 internal sealed record TableRow(int Line, IReadOnlyList<string> Cells)
 {
     /// <summary>Whether no cell has any text.</summary>

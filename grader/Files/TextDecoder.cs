@@ -15,7 +15,6 @@ internal static class TextDecoder
         [Encoding.UTF32, new UTF32Encoding(bigEndian: true, byteOrderMark: true), Encoding.Unicode, Encoding.BigEndianUnicode];
 
     /// <summary>Decodes a text. Put short texts from one source together first, one on each line.</summary>
-    /// <param name="content">The bytes.</param>
     /// <param name="named">The encoding to use if the bytes are not Unicode; null to guess it.</param>
     public static DecodedText Decode(byte[] content, Encoding? named = null)
     {

@@ -2,7 +2,6 @@ namespace Labs.Grader.Processes;
 
 /// <summary>The end of a child process that died before it answered.</summary>
 /// <remarks>The machine is at fault unless something shows that the submission is.</remarks>
-/// <param name="Status">The exit status.</param>
 /// <param name="Output">The console output, in which the runtime says why it ended the process.</param>
 internal sealed record ChildDeath(int Status, string Output)
 {

@@ -32,7 +32,6 @@ internal sealed class ChildProcess<TReport> : IDisposable
     private readonly ProcessOutput _output;
 
     /// <summary>Starts a child process.</summary>
-    /// <param name="kind">The kind of process.</param>
     /// <param name="memory">The heap's size limit, in bytes.</param>
     /// <exception cref="GraderException">The system refuses to start it.</exception>
     public ChildProcess(ChildKind kind, long memory)
@@ -106,9 +105,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     /// <remarks>If the process has died, the next wait for a report notices it.</remarks>
     public void Send<T>(T message) => Try(() => _outgoing.Write(message));
 
-    /// <summary>Waits for a report.</summary>
-    /// <param name="limit">The maximum wall-clock time to wait.</param>
-    /// <returns>Whether there is a report.</returns>
+    /// <summary>Waits for a report, and returns whether one has come within a wall-clock time.</summary>
     public bool TryTake([NotNullWhen(true)] out TReport? report, TimeSpan limit, CancellationToken cancel) =>
         _received.TryTake(out report, (int)limit.TotalMilliseconds, cancel);
 

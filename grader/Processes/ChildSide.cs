@@ -53,7 +53,6 @@ internal sealed class ChildSide : IDisposable
     /// <summary>Enters the sandbox, opens both pipes, reports the start, and does the work of a child process.</summary>
     /// <param name="orders">The handle of the pipe for orders.</param>
     /// <param name="reports">The handle of the pipe for reports.</param>
-    /// <param name="json">The JSON types of the messages.</param>
     /// <param name="work">The work, which returns the exit status.</param>
     public static int Run(string orders, string reports, JsonSerializerContext json, Func<ChildSide, int> work)
     {

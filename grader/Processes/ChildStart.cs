@@ -32,7 +32,6 @@ internal static class ChildStart
     private static readonly string[] SwitchedOff = ["DOTNET_gcServer", "DOTNET_gcConcurrent", "DOTNET_EnableDiagnostics"];
 
     /// <summary>Starts a child process.</summary>
-    /// <param name="kind">The kind of process.</param>
     /// <param name="memory">The heap's size limit, in bytes.</param>
     /// <exception cref="ArgumentOutOfRangeException">The limit is too small to start the runtime.</exception>
     /// <exception cref="GraderException">The system refuses to start the process.</exception>

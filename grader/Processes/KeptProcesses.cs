@@ -12,7 +12,6 @@ internal static class KeptProcesses
 
     /// <summary>Takes the process of a kind that was released last, if there is one.</summary>
     /// <param name="kind">A key that must equal the one given on release.</param>
-    /// <param name="except">Processes that must not be taken.</param>
     public static ChildProcess<TReport>? Take<TReport>(object kind, params IEnumerable<ChildProcess<TReport>> except)
         where TReport : class
     {

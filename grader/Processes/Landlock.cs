@@ -44,7 +44,6 @@ internal static class Landlock
         FsWriteFile | FsRemoveDir | FsRemoveFile | FsMakeChar | FsMakeDir | FsMakeReg | FsMakeSock | FsMakeFifo | FsMakeBlock | FsMakeSym;
 
     /// <summary>Restricts the current thread, and the threads and programs that it starts, as far as this kernel can.</summary>
-    /// <param name="access">The access that remains allowed.</param>
     /// <returns>The active features.</returns>
     public static SandboxFeatures RestrictThread(SandboxAccess access) =>
         Restrict(CanLimitReads(access) ? access : access with { Readable = null });

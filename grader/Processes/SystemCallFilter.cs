@@ -75,7 +75,6 @@ internal static class SystemCallFilter
     ]);
 
     /// <summary>Installs the filter, which can't be removed.</summary>
-    /// <param name="allowsTcp">Whether TCP sockets remain allowed.</param>
     /// <param name="isForAllThreads">Whether to filter all threads of the process, or only the current one.</param>
     /// <returns>Whether the kernel and the processor support it.</returns>
     public static bool TryInstall(bool allowsTcp, bool isForAllThreads)

@@ -4,7 +4,6 @@ namespace Labs.Grader.Submissions;
 /// <param name="Path">The path in the folder or archive, with slashes.</param>
 /// <param name="Length">The size in bytes, as the file system or the archive states it.</param>
 /// <param name="IsLink">Whether it is a symbolic link, which is never followed.</param>
-/// <param name="Open">Opens the file.</param>
 internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<Stream> Open)
 {
     /// <summary>The path at which the file was found. It stays when the file gets its path in a lab's layout.</summary>

@@ -36,7 +36,6 @@ internal sealed class SourceLayout
 
     /// <summary>Finds the folder with the lab's sources.</summary>
     /// <param name="impliedPrefix">Folder names to put before each path, such as <c>raft</c> if <c>labs/raft</c> was submitted.</param>
-    /// <param name="needsLabFolder">Whether to accept only the lab's own folder.</param>
     /// <returns>The folder; none if there are no sources; several if the choice is ambiguous.</returns>
     public IReadOnlyList<SourcePlace> Find(IEnumerable<SourceEntry> files, IReadOnlyList<string> impliedPrefix, bool needsLabFolder)
     {

@@ -61,7 +61,6 @@ internal sealed record SubmissionSources
 }
 
 /// <summary>The place of a source file in a submission.</summary>
-/// <param name="Path">The file's path.</param>
 /// <param name="Folder">The folder above it that stands for the lab's <c>src</c>; empty for the top.</param>
 internal sealed record SourceOrigin(string Path, string Folder)
 {

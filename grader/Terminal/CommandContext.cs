@@ -10,7 +10,6 @@ namespace Labs.Grader.Terminal;
 /// <c>Environment</c>; <c>TidyTests</c> checks that. A path from the command line goes through <see cref="PathOf"/>, so that messages can
 /// show it as the user typed it.</para>
 /// </remarks>
-/// <param name="Input">The standard input.</param>
 /// <param name="Output">The standard output, to which any thread may write.</param>
 /// <param name="Error">The standard error, to which any thread may write.</param>
 /// <param name="Folder">The working directory.</param>

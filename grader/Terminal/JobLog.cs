@@ -9,7 +9,6 @@ internal static class JobLog
     public static bool IsOn(CommandContext context) => context.Variable("GITHUB_ACTIONS") == "true";
 
     /// <summary>Writes the annotations if the process runs in a GitHub Actions job.</summary>
-    /// <param name="context">The command's context.</param>
     /// <param name="root">The folder to which the paths in the report are relative; null if the sources are not in a folder.</param>
     public static void Annotate(CommandContext context, StudentReport report, string? root)
     {

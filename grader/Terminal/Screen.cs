@@ -48,7 +48,6 @@ internal static class Screen
         console.Profile.Out.IsTerminal ? WindowLine.Fit(line, console.Profile.Width) : line;
 
     /// <summary>Runs work of unknown length behind a spinner if the output is a terminal.</summary>
-    /// <param name="console">The console for the spinner.</param>
     /// <param name="first">The first text beside it.</param>
     /// <param name="run">The work, which gets a function that changes the text.</param>
     public static T Spin<T>(this IAnsiConsole console, string first, Func<Action<string>, T> run) =>
@@ -57,7 +56,6 @@ internal static class Screen
             : run(_ => { });
 
     /// <summary>Runs some work behind a progress bar if the output is a terminal.</summary>
-    /// <param name="console">The console for the bar.</param>
     /// <param name="isQuiet">Whether to show no bar.</param>
     /// <param name="first">The first text of the bar.</param>
     /// <param name="steps">The number of steps that fill the bar.</param>

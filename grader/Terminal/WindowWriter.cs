@@ -3,7 +3,6 @@ using System.Text;
 namespace Labs.Grader.Terminal;
 
 /// <summary>A terminal that fits each whole line to its window. Other text, such as a prompt, passes as it is.</summary>
-/// <param name="terminal">The terminal's writer.</param>
 /// <param name="width">Returns the present width of the window.</param>
 internal sealed class WindowWriter(TextWriter terminal, Func<int> width) : TextWriter
 {

@@ -6,7 +6,6 @@ namespace Labs.Grader.Updating;
 
 /// <summary>Finds what may make a student's grade differ from the instructor's: edited files of the course, and half an update.</summary>
 /// <remarks>It finds nothing without a manifest that can be read, because that must not prevent a grade.</remarks>
-/// <param name="catalog">The repository.</param>
 internal sealed class CourseEdits(LabCatalog catalog)
 {
     private const int FilesMax = 5;

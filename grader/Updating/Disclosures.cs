@@ -7,7 +7,6 @@ namespace Labs.Grader.Updating;
 internal static class Disclosures
 {
     /// <summary>Lists them, as in "the hints of LAB".</summary>
-    /// <param name="paths">The paths of the handout's files.</param>
     /// <param name="read">Returns the content of a page.</param>
     public static IEnumerable<string> In(IEnumerable<string> paths, Func<string, byte[]> read) =>
         paths.Select(path => Of(path, read)).OfType<string>().Distinct();

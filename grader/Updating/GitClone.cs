@@ -19,7 +19,6 @@ internal sealed class GitClone : IDisposable
     /// <param name="url">The URL or absolute path.</param>
     /// <param name="name">The repository's name in messages.</param>
     /// <param name="branch">The branch or tag; null for the default branch.</param>
-    /// <param name="context">The command's context.</param>
     /// <exception cref="InputException">Git is not installed, or has failed.</exception>
     public void Fetch(string url, string name, string? branch, CommandContext context)
     {

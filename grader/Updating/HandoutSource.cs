@@ -16,7 +16,6 @@ internal static partial class HandoutSource
     /// <summary>Reads a handout.</summary>
     /// <param name="source">The path or URL, as given by the user.</param>
     /// <param name="branch">The branch or tag of a Git repository; null for its default branch, or for a folder's files.</param>
-    /// <param name="context">The command's context.</param>
     /// <exception cref="InputException">The source can't be read, or is not a complete handout.</exception>
     public static NewHandout Read(UserPath source, string? branch, CommandContext context)
     {

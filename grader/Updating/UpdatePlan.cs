@@ -36,7 +36,6 @@ internal sealed record UpdatePlan(
 }
 
 /// <summary>A file that an update changes, or has to tell the student about.</summary>
-/// <param name="Outcome">The effect of the update.</param>
 /// <param name="Path">The path that the file has afterwards, or that it had.</param>
 /// <param name="Owner">The owner; the student, if any of the handouts says so.</param>
 /// <param name="Old">The file in the repository's handout; null if it is new.</param>

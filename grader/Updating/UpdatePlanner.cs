@@ -65,7 +65,7 @@ internal sealed class UpdatePlanner
         var removedPaths = ofGoneFiles.Where(change => change.Outcome == Outcome.Removed).Select(change => change.Path)
             .ToHashSet(StringComparer.Ordinal);
         List<FileChange> changes = [.. _to.Files.Select(file => ForNew(file, removedPaths)).OfType<FileChange>()];
-        // A KeptOldName already tells of the old name, so that file gets no change of its own.
+        // A KeptOldName already reports the old name, so that file needs no separate change.
         var renamed = changes.Where(change => change.Outcome == Outcome.KeptOldName).Select(change => change.Old).ToHashSet();
         changes.AddRange(ofGoneFiles.Where(change => !renamed.Contains(change.Old)));
         return new UpdatePlan(

@@ -16,7 +16,6 @@ internal sealed class EventLines(string? servers, int? last)
     public bool HasFilter => servers is not null || last is not null;
 
     /// <summary>Formats the events.</summary>
-    /// <param name="trace">The events.</param>
     /// <param name="diagnosis">The explanation of the run's failure, whose events are never combined; null if there is none.</param>
     /// <exception cref="InputException">A server does not exist.</exception>
     public IEnumerable<string> Of(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis = null)

@@ -38,7 +38,6 @@ internal sealed class Archive : IDisposable
     public static string NameOf(string name) => EndingOf(name) is { } ending ? name[..^ending.Length] : name;
 
     /// <summary>Opens an archive. Its first bytes determine the format.</summary>
-    /// <param name="file">The archive.</param>
     /// <param name="limits">The limits; null for those of a submission.</param>
     /// <param name="names">The encoding of names that are not UTF-8; null to guess it.</param>
     /// <exception cref="InputException">The archive is damaged or too large, or its format is not supported.</exception>

@@ -1,7 +1,6 @@
 namespace Labs.Grader.Submissions;
 
 /// <summary>A stream whose bytes come from another process, one block at a time.</summary>
-/// <param name="length">The number of its bytes.</param>
 /// <param name="fetch">Returns a block with the byte at an offset, and where it begins. A block without that byte ends the stream.</param>
 internal sealed class BlockStream(long length, Func<long, (long Start, byte[] Bytes)> fetch) : Stream
 {

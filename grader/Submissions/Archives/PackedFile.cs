@@ -12,7 +12,6 @@ namespace Labs.Grader.Submissions;
 /// <param name="Name">The name, as the archive has it.</param>
 /// <param name="Length">The size that the archive states.</param>
 /// <param name="Content">The content, until the next entry is read; null for a folder.</param>
-/// <param name="IsLink">Whether it is a link.</param>
 internal sealed record PackedFile(string Name, long Length, Stream? Content, bool IsLink)
 {
     /// <summary>The number of bytes at the start of an archive that show its format.</summary>

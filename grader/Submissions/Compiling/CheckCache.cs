@@ -11,7 +11,6 @@ namespace Labs.Grader.Submissions;
 /// unwritable file only costs the time to compile. But an answer is trusted: a student who could plant one would have forbidden code pass
 /// the check. So the folder must be private to the user, and callers must not use a cache that <see cref="CameWith"/> a
 /// submission.</remarks>
-/// <param name="folder">The folder, which must not have come with a submission.</param>
 /// <param name="bytesMax">The size above which the files that were used longest ago are deleted.</param>
 internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024)
 {
@@ -45,7 +44,6 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     }
 
     /// <summary>Finds the user's cache; returns null if there is no place for one, or if it is turned off.</summary>
-    /// <param name="variable">Reads an environment variable.</param>
     public static CheckCache? OfUser(Func<string, string?> variable)
     {
         string? caches = variable(Variable) is { Length: > 0 } given ? given : StandardFolder(variable);

@@ -5,7 +5,6 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>A submission that was read, compiled and checked against the rules.</summary>
 /// <param name="Files">The number of its files.</param>
-/// <param name="SourceHash">A hash of its files.</param>
 /// <param name="Images">The lab's assembly, then those of the labs that it builds on.</param>
 /// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
 internal sealed record CheckedSubmission(

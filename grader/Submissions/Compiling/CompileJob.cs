@@ -2,7 +2,6 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>All that the compiler needs, so that it opens no file of the course or of a submission.</summary>
 /// <remarks>The same job always gets the same answer from the same grader.</remarks>
-/// <param name="Kind">What the sources are.</param>
 /// <param name="Labs">The sources of the lab, then those of the labs that it builds on. A student's tests may come without any.</param>
 /// <param name="Contracts">The assemblies that the suite shares with submissions.</param>
 internal sealed record CompileJob(CompileKind Kind, IReadOnlyList<LabSources> Labs, IReadOnlyList<byte[]> Contracts)
@@ -31,8 +30,6 @@ internal enum CompileKind
 }
 
 /// <summary>The sources of one assembly.</summary>
-/// <param name="Lab">The lab's name.</param>
-/// <param name="Assembly">The assembly's name.</param>
 internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<SourceFile> Files)
 {
     /// <summary>Whether they are the reference solution, and not the student's.</summary>

@@ -1,8 +1,6 @@
 namespace Labs.Grader.Submissions;
 
 /// <summary>Reads the files of one submission, and makes a <see cref="CompileJob"/> of them.</summary>
-/// <param name="Choice">The submission.</param>
-/// <param name="Lab">The lab's name.</param>
 /// <param name="Contracts">The assemblies that the lab's suite shares with submissions.</param>
 internal sealed record CompileJobBuilder(SubmissionChoice Choice, string Lab, IReadOnlyList<string> Contracts)
 {

@@ -40,7 +40,6 @@ internal static class CompilerSide
 }
 
 /// <summary>The answer to a <see cref="CompileJob"/>, in which exactly one value is set.</summary>
-/// <param name="Submission">The compiled submission.</param>
 /// <param name="Refused">The student's mistake: the submission does not compile.</param>
 /// <param name="Exhausted">The limit that the process has reached, which counts as the student's mistake, too.</param>
 /// <param name="Broken">The error in the grader or the lab.</param>

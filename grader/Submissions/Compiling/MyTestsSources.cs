@@ -3,7 +3,6 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The C# files in a lab's folder <c>my-tests</c>.</summary>
-/// <param name="Suite">The suite that they use.</param>
 /// <param name="Files">The files, with paths such as <c>raft/my-tests/MyScenarios.cs</c>.</param>
 internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile> Files)
 {

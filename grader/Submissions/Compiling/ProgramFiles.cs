@@ -4,7 +4,6 @@ using System.Text;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The files of the grader that determine the compiler's answers. A build may replace them while a process runs.</summary>
-/// <param name="folder">The program's folder.</param>
 internal sealed class ProgramFiles(string folder)
 {
     /// <summary>The files of this process.</summary>

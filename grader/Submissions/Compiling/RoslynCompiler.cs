@@ -123,8 +123,6 @@ internal static class RoslynCompiler
 }
 
 /// <summary>A compiled submission in memory.</summary>
-/// <param name="Compilation">The compilation, with the sources.</param>
-/// <param name="Assembly">The assembly's bytes.</param>
 /// <param name="Symbols">The bytes of its portable debug symbols.</param>
 internal sealed record CompiledSubmission(CSharpCompilation Compilation, byte[] Assembly, byte[] Symbols)
 {

@@ -6,7 +6,6 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The errors of sources that don't compile. One mistake can cause dozens, so causes are shown without their
 /// consequences.</summary>
-/// <param name="diagnostics">The compiler's errors and warnings.</param>
 internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnostic> diagnostics)
 {
     private const int ShownMax = 10;

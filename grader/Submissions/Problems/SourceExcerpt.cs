@@ -7,7 +7,6 @@ namespace Labs.Grader.Submissions;
 /// <summary>The line of code that has a problem, safe to print and short enough for a terminal.</summary>
 /// <param name="Before">The code before the marked part, without the indentation.</param>
 /// <param name="Marked">The marked part; empty if something is missing.</param>
-/// <param name="After">The rest of the line.</param>
 internal sealed record SourceExcerpt(string Before, string Marked, string After)
 {
     private const int WidthMax = 68;

@@ -4,9 +4,7 @@ using Microsoft.CodeAnalysis;
 namespace Labs.Grader.Submissions;
 
 /// <summary>A place in a submission that does not compile, breaks a rule, or gets a warning.</summary>
-/// <param name="Location">The position in the sources.</param>
 /// <param name="Rule">The rule's id in a build.</param>
-/// <param name="Message">What is wrong.</param>
 internal sealed record SourceProblem(SourceLocation Location, string Rule, string Message)
 {
     /// <summary>The suggested fix, as a clause; empty if none is known.</summary>
@@ -25,8 +23,6 @@ internal sealed record SourceProblem(SourceLocation Location, string Rule, strin
     public string Fix => Note.Length == 0 ? Help : $"{Help}. {Note}";
 
     /// <summary>Creates a problem from the message of an analyzer, which is a single text in a build.</summary>
-    /// <param name="location">The position in the sources.</param>
-    /// <param name="rule">The rule's id.</param>
     /// <param name="message">What is wrong, a colon, and what to do instead. A warning has a semicolon there.</param>
     public static SourceProblem OfRule(SourceLocation location, string rule, string message)
     {

@@ -6,8 +6,6 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>A lab's suite, loaded from its build.</summary>
-/// <param name="Suite">The suite with its scenarios.</param>
-/// <param name="Files">The files of the build.</param>
 /// <param name="Sources">The suite's sources, with its <c>lab.json</c>.</param>
 internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<SourceFile> Sources)
 {

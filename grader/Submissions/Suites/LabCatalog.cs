@@ -65,7 +65,6 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public Lab LabOf(string name) => Lab.Load(Path.Combine(LabsFolder, name, Lab.FileName));
 
     /// <summary>Lists the labs that a lab builds on, in the order of its <c>lab.json</c>.</summary>
-    /// <param name="except">The labs to leave out.</param>
     /// <exception cref="LabException">One of these labs is missing.</exception>
     public IReadOnlyList<Lab> LabsBelow(Lab lab, IEnumerable<string>? except = null) =>
     [

@@ -69,7 +69,6 @@ internal sealed partial class BanList : AdditionalText
     }
 
     /// <summary>Creates the problem for a use of a banned symbol.</summary>
-    /// <param name="location">The place of the use.</param>
     /// <param name="error">The analyzer's words, with the symbol in quotes.</param>
     /// <param name="advice">The text in the list: what to use instead, and perhaps more sentences that say why.</param>
     public static SourceProblem Explain(SourceLocation location, string error, string advice)
@@ -100,9 +99,7 @@ internal sealed partial class BanList : AdditionalText
     }
 
     /// <summary>Describes the use of a banned symbol, with the build's error message.</summary>
-    /// <param name="from">The place of the use.</param>
     /// <param name="id">The symbol's documentation id.</param>
-    /// <param name="compilation">The compilation that uses the symbol.</param>
     public AssemblyProblem Problem(SourceSpan from, string id, Compilation compilation)
     {
         var symbol = DocumentationCommentId.GetFirstSymbolForDeclarationId(id, compilation);

@@ -8,7 +8,6 @@ using Mono.Cecil.Cil;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Finds the sources of a part of a submission's assembly.</summary>
-/// <param name="compilation">The compilation that created the assembly.</param>
 internal sealed class SourceMap(CSharpCompilation compilation)
 {
     // The files without #line directives, whose positions in the symbols are correct.
@@ -136,7 +135,6 @@ internal sealed class SourceMap(CSharpCompilation compilation)
 
 /// <summary>The range of a statement or a declaration's head in a file.</summary>
 /// <param name="Shown">The position to show in messages: a declaration's name, or a statement's start.</param>
-/// <param name="Start">The start position.</param>
 /// <param name="End">The position after the end.</param>
 internal sealed record SourceSpan(SourceLocation Shown, SourceLocation Start, SourceLocation End)
 {

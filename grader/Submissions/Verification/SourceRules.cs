@@ -30,8 +30,6 @@ internal static class SourceRules
     ];
 
     /// <summary>Lists the violations and the warnings.</summary>
-    /// <param name="compilation">The submission's compilation.</param>
-    /// <param name="bans">The list of banned symbols.</param>
     public static IEnumerable<SourceProblem> Check(CSharpCompilation compilation, BanList bans, CancellationToken cancel)
     {
         var faults = new ConcurrentQueue<SourceProblem>();
