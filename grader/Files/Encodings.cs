@@ -12,7 +12,6 @@ internal static class Encodings
     /// <summary>The character that stands for a byte which is invalid in its encoding.</summary>
     public const char Invalid = '\uFFFD';
 
-    /// <summary>Returns the encoding with this number.</summary>
     public static Encoding Of(int codePage)
     {
         var decoding = new DecoderReplacementFallback(Invalid.ToString());

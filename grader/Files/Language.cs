@@ -16,7 +16,6 @@ internal abstract class Language(int codePage, int rarityBits)
     /// <summary>The languages that are tried.</summary>
     public static IReadOnlyList<Language> All { get; } = [.. AlphabeticLanguage.Known, .. EastAsianLanguage.Known, new DamagedUtf8()];
 
-    /// <summary>The code page's encoding.</summary>
     public Encoding Encoding { get; } = Encodings.Of(codePage);
 
     /// <summary>Returns the cost of a text.</summary>

@@ -15,10 +15,8 @@ namespace Labs.Grader.Files;
 /// <param name="Form">How the file was read, for people: its encoding and separator, or its sheet.</param>
 internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
 {
-    /// <summary>The largest size of the file.</summary>
     public const int BytesMax = 20 * 1024 * 1024;
 
-    /// <summary>The most rows.</summary>
     public const int RowsMax = 100_000;
 
     /// <summary>The most cells, including empty ones.</summary>
@@ -58,7 +56,6 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
 /// <param name="Line">The number that an editor or a spreadsheet shows beside the row, from 1.</param>
 internal sealed record TableRow(int Line, IReadOnlyList<string> Cells)
 {
-    /// <summary>Whether no cell has any text.</summary>
     public bool IsBlank => Cells.All(string.IsNullOrWhiteSpace);
 
     /// <summary>The text of a cell; empty if the row is too short to have it.</summary>

@@ -103,7 +103,6 @@ internal static class TextDecoder
 /// <param name="IsCertain">Whether the encoding was marked or named, or no other one gives a plausible text.</param>
 internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark, bool IsCertain)
 {
-    /// <summary>The name that people know the encoding by.</summary>
     public string EncodingName => Encodings.NameOf(Encoding);
 
     /// <summary>The encoding's name, and whether it is a guess.</summary>

@@ -50,7 +50,6 @@ internal sealed class ChildProcess<TReport> : IDisposable
     /// <summary>Whether the process has closed its pipe, so that no more reports will come.</summary>
     public bool HasClosed => _received.IsCompleted;
 
-    /// <summary>The process id.</summary>
     public int Id => _process.Id;
 
     /// <summary>The console output so far.</summary>

@@ -41,10 +41,8 @@ internal sealed class ChildSide : IDisposable
         _output.WriteByte(Started);
     }
 
-    /// <summary>The pipe with the grader's orders.</summary>
     public FrameStream Incoming { get; }
 
-    /// <summary>The pipe for reports to the grader.</summary>
     public FrameStream Outgoing { get; }
 
     /// <summary>The active parts of this process's sandbox.</summary>

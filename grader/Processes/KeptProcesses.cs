@@ -7,7 +7,6 @@ internal static class KeptProcesses
 {
     private static readonly List<(object Kind, IDisposable Process)> Kept = [];
 
-    /// <summary>Whether processes are kept.</summary>
     public static bool IsOn { get; set; }
 
     /// <summary>Takes the process of a kind that was released last, if there is one.</summary>

@@ -11,7 +11,6 @@ internal sealed class ProcessOutput
     private readonly StringBuilder _kept = new();
     private readonly Thread[] _readers;
 
-    /// <summary>Starts to read the output.</summary>
     public ProcessOutput(params IEnumerable<TextReader> readers)
     {
         _readers = [.. readers.Select(reader => new Thread(() => Drain(reader)) { IsBackground = true, Name = "worker output" })];
@@ -25,7 +24,6 @@ internal sealed class ProcessOutput
         foreach (var reader in _readers) reader.Join(TimeSpan.FromSeconds(10));
     }
 
-    /// <summary>Returns the output so far.</summary>
     public override string ToString()
     {
         lock (_kept)

@@ -35,7 +35,6 @@ internal static class ProcessSignal
         else if (Kill(process.Id, SigStop) == 0) TakeReportOfStop(process.Id);
     }
 
-    /// <summary>Resumes a paused process.</summary>
     public static void Resume(Process process) =>
         _ = OperatingSystem.IsWindows() ? NtResumeProcess(process.SafeHandle) : Kill(process.Id, SigCont);
 

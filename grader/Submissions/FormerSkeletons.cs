@@ -6,7 +6,6 @@ namespace Labs.Grader.Submissions;
 /// <remarks>A lab lists them as <c>sha256sum</c> prints them for files with LF.</remarks>
 internal static class FormerSkeletons
 {
-    /// <summary>The name of the list in a lab's folder.</summary>
     public const string FileName = "former-skeletons.txt";
 
     /// <summary>Returns the key of each listed file; none if the lab has no list.</summary>

@@ -53,7 +53,6 @@ internal sealed class HandedInFiles : IDisposable
     /// <summary>The archives, sorted by path.</summary>
     public IReadOnlyList<SourceEntry> Archives { get; }
 
-    /// <summary>The paths of symbolic links.</summary>
     public IReadOnlyList<string> Links { get; }
 
     /// <summary>All files, including those that are not read. A folder is listed again on each use.</summary>

@@ -41,7 +41,6 @@ internal sealed record LocatedSources(string Lab)
         _ => throw new InputException($"{submission} has different {DescribePlaces()}; keep only the one that counts"),
     };
 
-    /// <summary>Says why no sources were found.</summary>
     public string ExplainNotFound(string submission)
     {
         string[] folders = [.. FoldersOfOtherFiles.Distinct().Select(folder => folder.Length == 0 ? "its top folder" : folder)];

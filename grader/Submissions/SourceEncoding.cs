@@ -12,7 +12,6 @@ internal sealed class SourceEncoding
     private readonly List<string> _paths = [];
     private readonly DecodedText? _reading;
 
-    /// <summary>Finds the encoding.</summary>
     public SourceEncoding(IEnumerable<SourceFile> files)
     {
         var all = new MemoryStream();
@@ -34,7 +33,6 @@ internal sealed class SourceEncoding
         : $"{string.Join(", ", _paths)} {(_paths.Count == 1 ? "is not valid UTF-8, and was" : "are not valid UTF-8, and were")} "
             + $"read as {_reading.Description}. If that is wrong, save {(_paths.Count == 1 ? "the file" : "the files")} as UTF-8.";
 
-    /// <summary>Whether the code page is only a guess.</summary>
     public bool IsGuess => _reading is { IsCertain: false };
 
     /// <summary>Decodes one of the files.</summary>

@@ -9,7 +9,6 @@ internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<S
     /// <summary>The path at which the file was found. It stays when the file gets its path in a lab's layout.</summary>
     public string Origin { get; } = Path;
 
-    /// <summary>Creates the entry for a file on the disk.</summary>
     public static SourceEntry OnDisk(string path) => new(path, new FileInfo(path).Length, IsLink: false, () => File.OpenRead(path));
 
     /// <summary>Reads the file up to a limit, whatever its stated size.</summary>

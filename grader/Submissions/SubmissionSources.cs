@@ -5,7 +5,6 @@ namespace Labs.Grader.Submissions;
 /// <summary>The C# files of one lab in a submission.</summary>
 internal sealed record SubmissionSources
 {
-    /// <summary>The largest size of one file, in bytes.</summary>
     public const int FileBytesMax = 256 * 1024;
 
     private const int TotalBytesMax = 1024 * 1024;

@@ -25,13 +25,11 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
     /// <summary>Returns the width of the window; null unless the output is a terminal.</summary>
     public Func<int>? WindowWidth { get; init; }
 
-    /// <summary>Whether errors appear on a terminal.</summary>
     public bool IsErrorOnTerminal { get; init; }
 
     /// <summary>Whether a user types the input and sees the output.</summary>
     public bool IsInteractive => ReadKey is not null && WindowWidth is not null;
 
-    /// <summary>Returns the context of this process.</summary>
     public static CommandContext OfProcess(CancellationToken cancel) =>
         new(Console.In, Console.Out, Console.Error, Environment.CurrentDirectory, Environment.GetEnvironmentVariable)
         {
@@ -53,7 +51,6 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
     public UserPath? PathOf(string? given) =>
         given is null ? null : new(given, Path.IsPathRooted(given) ? given : Path.Combine(Folder, given));
 
-    /// <summary>Prints a line on the standard output.</summary>
     public void Print(string line) => Output.WriteLine(line);
 
     // Some terminals don't know their width.

@@ -23,7 +23,6 @@ internal static partial class InlineCommands
     /// <summary>Replaces the spaces in each command, so that it counts as one word. The line keeps its length.</summary>
     public static string Glue(string line) => Command().Replace(line, command => command.Value.Replace(' ', GluedSpace));
 
-    /// <summary>Restores the spaces that <see cref="Glue"/> has replaced.</summary>
     public static string Unglue(string text) => text.Replace(GluedSpace, ' ');
 
     [GeneratedRegex($"{QuotedCommand}|(?:{Script}|{Tool}) {Arguments}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

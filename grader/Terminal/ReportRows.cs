@@ -6,7 +6,6 @@ namespace Labs.Grader.Terminal;
 /// <summary>Fits the lines of a failure's report to a terminal, with a little bold and colour. A pipe gets them as they are.</summary>
 internal static class ReportRows
 {
-    /// <summary>Returns the rows to print.</summary>
     public static IEnumerable<string> Rows(this IAnsiConsole console, IEnumerable<ReportLine> lines)
     {
         if (!console.Profile.Out.IsTerminal) return lines.Select(line => line.ToString());
@@ -15,7 +14,6 @@ internal static class ReportRows
         return lines.SelectMany(line => Wrap(console, line), (line, row) => hasStyles ? Styled(row, line.Style) : row);
     }
 
-    /// <summary>Prints the lines.</summary>
     public static void Print(this IAnsiConsole console, IEnumerable<ReportLine> lines)
     {
         foreach (string row in console.Rows(lines)) console.PrintFitted(row);

@@ -27,7 +27,6 @@ internal sealed class TimeLeft(int count, int kept)
         return $"{_done + _quick} of {count} are done, about {InWords(_watch.Elapsed / _done * left)} left.";
     }
 
-    /// <summary>Formats a duration in words.</summary>
     public static string InWords(TimeSpan time) => time switch
     {
         { TotalMinutes: < 1.5 } => "1 min",

@@ -12,7 +12,6 @@ internal sealed class GitClone : IDisposable
 
     private readonly DirectoryInfo _folder = Folders.CreateTemporary("labs-update-");
 
-    /// <summary>The folder with the files.</summary>
     public string Folder => _folder.FullName;
 
     /// <summary>Clones a repository with the user's settings, so Git can ask for a password.</summary>

@@ -27,7 +27,6 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     /// <summary>The release's name in messages and reports.</summary>
     public string Name => CourseRelease.Name(Number, Id);
 
-    /// <summary>The names of the labs.</summary>
     public IEnumerable<string> Labs => Files.Select(file => LabDefinedBy(file.Path)).OfType<string>();
 
     /// <summary>Creates the files that make a handout updatable: the announcement of its release, and the manifest.</summary>

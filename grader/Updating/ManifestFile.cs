@@ -10,10 +10,8 @@ namespace Labs.Grader.Updating;
 /// <summary>Writes and reads a manifest in the format <c>labs-handout/1</c>.</summary>
 internal static class ManifestFile
 {
-    /// <summary>The format's name.</summary>
     public const string Format = Family + "1";
 
-    /// <summary>The largest size of a manifest.</summary>
     public const int BytesMax = 16 * ArchiveLimits.Megabyte;
 
     private const string Family = "labs-handout/";

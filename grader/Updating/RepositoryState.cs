@@ -8,7 +8,6 @@ namespace Labs.Grader.Updating;
 /// <param name="Pending">The handouts of updates that were interrupted. Any file may already be one of theirs.</param>
 internal sealed record RepositoryState(string Root, Manifest Current, IReadOnlyList<Manifest> Pending)
 {
-    /// <summary>The folder for the state of updates.</summary>
     public const string StateFolder = HandoutPath.LocalFolder + "/updates";
 
     /// <summary>The folder with a manifest for each update that has begun, but not ended.</summary>

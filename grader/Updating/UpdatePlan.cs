@@ -31,7 +31,6 @@ internal sealed record UpdatePlan(
         && From.Pending.Count == 0
         && Changes.All(change => change.Outcome == Outcome.KeptEdited);
 
-    /// <summary>Lists the changes with an outcome.</summary>
     public IEnumerable<FileChange> With(Outcome outcome) => Changes.Where(change => change.Outcome == outcome);
 }
 

@@ -71,7 +71,6 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         }
     }
 
-    /// <summary>Lists the steps, each with the path that it concerns.</summary>
     public IEnumerable<(string Path, Action Run)> Steps()
     {
         yield return OverwriteStep($"{RepositoryState.PendingFolder}/{plan.To.Manifest.Id}.json", plan.To.ManifestContent);

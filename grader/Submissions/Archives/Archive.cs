@@ -31,7 +31,6 @@ internal sealed class Archive : IDisposable
     /// <remarks>Its file is listed without those parts.</remarks>
     public string? NameOutside { get; private set; }
 
-    /// <summary>Whether a name is that of an archive.</summary>
     public static bool IsArchive(ReadOnlySpan<char> name) => EndingOf(name) is not null;
 
     /// <summary>Returns an archive's name without its extension, or the whole name of any other file.</summary>

@@ -12,7 +12,6 @@ internal sealed class ArchiveBudget(ArchiveLimits limits)
     private long _unpackedBytes;
     private long _keptBytes;
 
-    /// <summary>Whether all files of the archive can be read.</summary>
     public bool AllowsAllFiles => limits.AllowsAllFiles;
 
     /// <summary>Counts files and folders.</summary>
@@ -47,7 +46,6 @@ internal sealed class ArchiveBudget(ArchiveLimits limits)
         _keptBytes += bytes;
     }
 
-    /// <summary>Creates the error for files that don't fit into memory.</summary>
     public InputException TooMuchToKeep(string archive) => Refusal(
         $"the C# files and archives in {archive} unpack to more than the limit of {ArchiveLimits.KeptBytesMax / ArchiveLimits.Megabyte} MB");
 

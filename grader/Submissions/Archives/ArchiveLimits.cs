@@ -6,7 +6,6 @@ namespace Labs.Grader.Submissions;
 /// <param name="Fix">What to do about an archive that is too large.</param>
 internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, string Fix)
 {
-    /// <summary>The largest size of an archive inside another.</summary>
     public const int InnerBytesMax = 64 * Megabyte;
 
     /// <summary>The most bytes of a student's C# files and inner archives that are unpacked into memory.</summary>
@@ -15,7 +14,6 @@ internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, stri
     /// <summary>The most levels of archives inside the folder or archive that was handed in.</summary>
     public const int NestingMax = 2;
 
-    /// <summary>The bytes of a megabyte.</summary>
     public const int Megabyte = 1024 * 1024;
 
     /// <summary>The limits for one student's submission, of which only C# files and archives are read.</summary>

@@ -131,7 +131,6 @@ internal sealed class UnpackerReport
     /// <summary>The offset of a block of the archive that the process needs before it can answer.</summary>
     public long? Needs { get; set; }
 
-    /// <summary>The archive's files.</summary>
     public IReadOnlyList<ListedFile> Files { get; set; } = [];
 
     /// <summary>The part of the file.</summary>

@@ -47,7 +47,6 @@ internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<Sou
     /// <summary>The error for a file that the project file takes from outside; null if there is none.</summary>
     public SourceProblem? LinkedFile { get; init; }
 
-    /// <summary>Lists the student's files in some labs.</summary>
     public static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>
         [.. labs.Where(lab => !lab.IsReference).SelectMany(lab => lab.Files)];
 }

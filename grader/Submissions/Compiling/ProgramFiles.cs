@@ -6,7 +6,6 @@ namespace Labs.Grader.Submissions;
 /// <summary>The files of the grader that determine the compiler's answers. A build may replace them while a process runs.</summary>
 internal sealed class ProgramFiles(string folder)
 {
-    /// <summary>The files of this process.</summary>
     public static ProgramFiles Own { get; } = new(AppContext.BaseDirectory);
 
     /// <summary>The paths and times that the files had when this object was created.</summary>

@@ -113,7 +113,6 @@ internal static class RoslynCompiler
         };
     }
 
-    /// <summary>Decodes a single file.</summary>
     public static SourceText TextOf(SourceFile file) => new SourceEncoding([file]).TextOf(file);
 
     private static SyntaxTree Parse(string path, SourceText text) => CSharpSyntaxTree.ParseText(text, ParseOptions, path);
@@ -126,7 +125,6 @@ internal static class RoslynCompiler
 /// <param name="Symbols">The bytes of its portable debug symbols.</param>
 internal sealed record CompiledSubmission(CSharpCompilation Compilation, byte[] Assembly, byte[] Symbols)
 {
-    /// <summary>The compiler's warnings.</summary>
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
     /// <summary>A sentence on the code page that was guessed for some files; null if there was no need to guess.</summary>

@@ -14,7 +14,6 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
     public static SyntaxNode? NodeOf(Diagnostic error) =>
         error.Location.SourceTree?.GetRoot().FindNode(error.Location.SourceSpan, getInnermostNodeForTie: true);
 
-    /// <summary>Returns an error with its help.</summary>
     public SourceProblem Explain(Diagnostic error)
     {
         string link = error.Descriptor.HelpLinkUri;

@@ -6,7 +6,6 @@ namespace Labs.Grader.Submissions;
 /// <summary>Explains a type or a member that is defined twice. Usually, one file is a copy of another.</summary>
 internal static class DoubleDefinition
 {
-    /// <summary>Whether an error says that something is defined twice.</summary>
     public static bool Is(Diagnostic error) => IsOfType(error) || error.Id is "CS0102" or "CS0111" or "CS8863";
 
     /// <summary>Whether an error says that a whole type is defined twice.</summary>

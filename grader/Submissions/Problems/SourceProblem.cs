@@ -33,7 +33,6 @@ internal sealed record SourceProblem(SourceLocation Location, string Rule, strin
             : new SourceProblem(location, rule, problem) { Help = fix.TrimEnd('.') };
     }
 
-    /// <summary>Formats the problem as one line.</summary>
     public override string ToString() => $"{Location}: {Message} ({Rule}){(Fix.Length == 0 ? "" : $": {Fix}")}";
 }
 

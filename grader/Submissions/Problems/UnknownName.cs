@@ -22,7 +22,6 @@ internal static class UnknownName
         (["Xunit", "NUnit", "TestTools", "Moq", "FluentAssertions"], "write your tests in the lab's folder my-tests, with NUnit"),
     ];
 
-    /// <summary>Whether an error says that a name is unknown.</summary>
     public static bool Is(Diagnostic error) => error.Id is "CS0103" or "CS0117" or "CS0234" or "CS0246" or "CS0400" or "CS1061";
 
     /// <summary>Whether an error says that a <c>using</c> directive names an unknown namespace.</summary>

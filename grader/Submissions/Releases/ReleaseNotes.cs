@@ -19,7 +19,6 @@ internal sealed partial record ReleaseNotes(string? Course, string? Source, IRea
     /// <summary>The notes of a course without the file.</summary>
     public static ReleaseNotes None { get; } = new(null, null, new Dictionary<int, string>());
 
-    /// <summary>The number of the latest release.</summary>
     public int Latest => Notes.Keys.DefaultIfEmpty(1).Max();
 
     /// <summary>Reads the file's content.</summary>

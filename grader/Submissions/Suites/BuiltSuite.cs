@@ -15,7 +15,6 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     /// <summary>The name of the course's release; null if it has none.</summary>
     public string? CourseRelease { get; init; }
 
-    /// <summary>A hash of the suite's sources.</summary>
     public string SourceHash => field ??= Grader.SourceHash.Of(Sources);
 
     /// <summary>The hashes that earlier releases may have stored for the same sources.</summary>

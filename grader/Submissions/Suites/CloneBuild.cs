@@ -4,12 +4,11 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Checks whether a suite's build in a clone of Labs is current.</summary>
 /// <remarks>In a clone, the framework can change, and any build of the solution writes the suite. So <c>labs/Suites.targets</c> ends each
-/// build by writing a stamp. Its first line names the labs that the lab builds on, as in <c>buildsOn=raft</c>. Each other line has the hash
+/// build by writing a stamp. Its first line names the labs that the lab builds on, as in <c>buildsOn=a,b</c>. Each other line has the hash
 /// of an input file, a space, and the file's path from the folder <c>tests</c>.</remarks>
 /// <param name="clone">The root folder of the clone.</param>
 internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
 {
-    /// <summary>The stamp's file name.</summary>
     public const string Stamp = "build.stamp";
 
     /// <summary>Whether the build in a folder has a stamp, and nothing that it depends on has changed since.</summary>

@@ -15,10 +15,8 @@ internal static class CourseLayout
     /// <summary>The file beside a built suite with the hash of the sources from which it was built.</summary>
     public const string SuiteStamp = "sources.sha256";
 
-    /// <summary>The solution file.</summary>
     public const string Solution = "Labs.sln";
 
-    /// <summary>Returns the path of the file that lists a lab's due parts.</summary>
     public static string DuePartsOf(string lab) => $"{Suites}/{lab}/due-parts.txt";
 
     /// <summary>Reads the version of the packages; returns null if the repository has the sources of Labs instead.</summary>

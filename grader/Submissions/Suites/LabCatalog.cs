@@ -9,7 +9,6 @@ namespace Labs.Grader.Submissions;
 /// <param name="BuiltIn">Outside a repository, the folder of the labs that came with the tool. It is never changed.</param>
 internal sealed record LabCatalog(string Root, string? BuiltIn = null)
 {
-    /// <summary>The environment variable that names the repository.</summary>
     public const string RootVariable = "LABS_ROOT";
 
     private readonly ConcurrentDictionary<string, bool> _warned = new();
@@ -32,7 +31,6 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <summary>The folder that contains <c>labs/</c>.</summary>
     public string Course => BuiltIn ?? Root;
 
-    /// <summary>The folder of the labs.</summary>
     public string LabsFolder => Path.Combine(Course, "labs");
 
     /// <summary>The folder with the user's own work.</summary>

@@ -49,7 +49,6 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
         .Distinct()
         .Prepend(ContractFolder);
 
-    /// <summary>Returns another entry of the same folder.</summary>
     public LabsEntry Sibling(string name) => this with { Name = name };
 
     private IEnumerable<string> DirectlyNeeded()

@@ -10,7 +10,6 @@ internal static class SuiteInputs
     // labs/Suites.targets has the same list.
     private static readonly string[] Extensions = [".cs", ".csproj", ".json", ".plan", ".props", ".targets", ".txt"];
 
-    /// <summary>Hashes the files of <see cref="FilesOf"/>.</summary>
     public static string HashOf(string labsFolder, string lab, bool withHidden = true) => SourceHash.Of(
         from path in FilesOf(labsFolder, lab, withHidden)
         let name = Path.GetRelativePath(labsFolder, path).Replace(Path.DirectorySeparatorChar, '/')

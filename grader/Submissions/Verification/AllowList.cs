@@ -13,7 +13,6 @@ internal sealed class AllowList
 
     private readonly FrozenDictionary<string, FrozenSet<string>?> _types;
 
-    /// <summary>Parses the lines of a list.</summary>
     public AllowList(IEnumerable<string> lines) => _types = lines
         .Where(line => line.Length > 0 && !line.StartsWith("//", StringComparison.Ordinal))
         .Select(line => line.Split(':', 2))
@@ -33,7 +32,6 @@ internal sealed class AllowList
         }
     }
 
-    /// <summary>Whether a type or a member of the base library is allowed.</summary>
     public bool Allows(MemberReference member)
     {
         var type = (member as TypeReference ?? member.DeclaringType).GetElementType();

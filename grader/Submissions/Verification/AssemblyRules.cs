@@ -19,7 +19,6 @@ internal static class AssemblyRules
     private static readonly FrozenSet<string> Library =
         Net100.ReferenceInfos.All.Select(info => Path.GetFileNameWithoutExtension(info.FileName)).ToFrozenSet();
 
-    /// <summary>Lists the places that break a rule.</summary>
     public static IReadOnlyList<AssemblyProblem> Check(CompiledSubmission submission, BanList bans, AllowList allowed)
     {
         using var module = ModuleDefinition.ReadModule(

@@ -7,7 +7,6 @@ namespace Labs.Grader.Submissions;
 /// <remarks>References in compiler-generated types are left out if no statement of the student's causes them.</remarks>
 internal static class MemberUses
 {
-    /// <summary>Lists the references of a module.</summary>
     public static IEnumerable<MemberUse> Of(ModuleDefinition module) =>
         module.GetTypes().Where(type => !Synthesized.IsData(type)).SelectMany(Of);
 

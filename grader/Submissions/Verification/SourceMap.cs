@@ -138,6 +138,5 @@ internal sealed class SourceMap(CSharpCompilation compilation)
 /// <param name="End">The position after the end.</param>
 internal sealed record SourceSpan(SourceLocation Shown, SourceLocation Start, SourceLocation End)
 {
-    /// <summary>Whether a position is in this range.</summary>
     public bool Contains(SourceLocation place) => Start.CompareTo(place) <= 0 && place.CompareTo(End) < 0;
 }

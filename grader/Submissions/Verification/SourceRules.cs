@@ -46,7 +46,6 @@ internal static class SourceRules
             .Concat(faults.Take(1));
     }
 
-    /// <summary>Converts the report of a broken rule.</summary>
     public static SourceProblem ProblemOf(Diagnostic found) =>
         SourceProblem.OfRule(SourceLocation.Of(found), found.Id, found.GetMessage()) with { Excerpt = SourceExcerpt.Of(found.Location) };
 

@@ -11,7 +11,6 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
     private const string Interop = "N:System.Runtime.InteropServices";
     private const string Initializer = "T:System.Runtime.CompilerServices.ModuleInitializerAttribute";
 
-    /// <summary>Lists the problems.</summary>
     public IEnumerable<AssemblyProblem> Check()
     {
         var types = module.GetTypes().Where(type => !Synthesized.IsData(type)).ToList();
