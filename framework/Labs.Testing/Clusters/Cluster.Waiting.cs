@@ -5,17 +5,12 @@ namespace Labs.Testing;
 /// <content>
 /// <para>Waits with a time limit. Each wait has two forms. One takes a rule, which is a requirement of the lab's README. The other takes a
 /// time and a link to the README, for labs that define no rules. Don't add or move an <c>await</c>: see the comment in Cluster.cs.</para>
-/// <para>A wait's deadline is its start, plus its usual limit, plus the <see cref="Grace"/> of a large trial, plus the extension for failed
-/// elections. For example, a wait of 5 s with a grace of 2 s and no elections ends after 7 s. The last two parts can grow during the wait.
-/// With real processes, a wait has no such deadline.</para>
-/// <para>If the rule is only <i>advice</i>, the three loops differ at the deadline. <see cref="PollAsync"/> ends the faults and returns.
-/// <see cref="WaitAsync"/> ends the faults and waits once more. <see cref="AskAsync"/> has no answer to return, so it throws.
-/// While <see cref="EndingRepair"/> is set, <see cref="PollAsync"/> throws, too.</para>
+/// <para>Each wait gets a <see cref="WaitDeadline"/>, and runs one of three loops: <see cref="PollAsync"/> for a condition,
+/// <see cref="WaitAsync"/> for a task, or <see cref="AskAsync"/> for a question. At the deadline, a loop throws. But if the rule is only
+/// <i>advice</i>, which costs no points, the first two end the faults and let the scenario continue.</para>
 /// </content>
 public abstract partial class Cluster
 {
-    private static readonly TimeSpan LimitOfRealProcesses = TimeSpan.FromDays(1);
-
     private readonly List<Wait> _waits = [];
 
     // The nodes that had what the scenario waits for when it last looked. Only a traced run fills this in.
@@ -29,14 +24,13 @@ public abstract partial class Cluster
     internal Action? EndingRepair { get; set; }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
-    /// <param name="rule">The rule with the time limit.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
     /// by it.</param>
     /// <param name="of">The client, server or key that the wait is about.</param>
     public Task WithinAsync(TimeRule rule, string what, string of, Task task)
     {
-        var limit = StartLimit(rule);
-        return WaitAsync(limit, what, of, task, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({of})"));
+        var deadline = StartDeadline(rule);
+        return WaitAsync(deadline, what, of, task, () => TimedOut(deadline.Extend(rule), $"{what} ({of})"));
     }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long. The failure links to the section
@@ -45,14 +39,12 @@ public abstract partial class Cluster
         WaitAsync(FromNow(within), what, of, task, () => TimedOut(within, $"{what} ({of})", see));
 
     /// <summary>Waits until a condition holds, and fails the trial if it takes too long.</summary>
-    /// <param name="rule">The rule with the time limit.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
     /// <param name="of">The client, server or key that the wait is about.</param>
-    /// <param name="holds">The condition.</param>
     public Task UntilAsync(TimeRule rule, string what, string of, Func<bool> holds)
     {
-        var limit = StartLimit(rule);
-        return PollAsync(limit, what, of, holds, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({of})"));
+        var deadline = StartDeadline(rule);
+        return PollAsync(deadline, what, of, holds, () => TimedOut(deadline.Extend(rule), $"{what} ({of})"));
     }
 
     /// <summary>Waits until a condition holds, and fails the trial if it takes too long. The failure links to the section
@@ -60,17 +52,13 @@ public abstract partial class Cluster
     public Task UntilAsync(TimeSpan within, string what, string of, Func<bool> holds, string see) =>
         PollAsync(FromNow(within), what, of, holds, () => TimedOut(within, $"{what} ({of})", see));
 
-    /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long.</summary>
-    /// <param name="rule">The rule with the time limit.</param>
+    /// <summary>Asks a server repeatedly until its answer is right, and returns it. Fails the trial if it takes too long.</summary>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
-    /// <param name="ask">Asks the server.</param>
-    /// <param name="isRight">Whether an answer is right.</param>
     /// <param name="describe">Describes the last answer for the failure's message.</param>
-    /// <returns>The right answer.</returns>
     public Task<T> UntilAsync<T>(TimeRule rule, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null)
     {
-        var limit = StartLimit(rule);
-        return AskAsync(limit, what, ask, isRight, answer => TimedOut(limit.Extend(rule, Grace), WithAnswer(what, answer, describe)));
+        var deadline = StartDeadline(rule);
+        return AskAsync(deadline, what, ask, isRight, answer => TimedOut(deadline.Extend(rule), WithAnswer(what, answer, describe)));
     }
 
     /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long. The failure links to the
@@ -81,7 +69,6 @@ public abstract partial class Cluster
 
     /// <summary>Whether all of these nodes have what the scenario waits for. Call it in the condition of a wait.</summary>
     /// <remarks>If the wait takes too long, its explanation then begins at the nodes that are late.</remarks>
-    /// <param name="has">Whether a node has it.</param>
     /// <param name="state">The names of the values of <c>World.ShowState</c> that the wait is about. The report compares them.</param>
     public bool AllHave<TNode>(IEnumerable<TNode> nodes, Func<TNode, bool> has, params IReadOnlyList<string> state)
         where TNode : NodeHandle
@@ -115,19 +102,17 @@ public abstract partial class Cluster
     }
 
     /// <summary>Whether the time of a rule is up, for a wait with its own loop. It allows for large trials and elections.</summary>
-    /// <param name="rule">The rule with the time limit.</param>
     /// <param name="start">The time at which the wait began.</param>
-    protected bool IsPastLimit(TimeRule rule, TimeSpan start) => IsPast(LimitSince(rule, start));
+    protected bool IsPastLimit(TimeRule rule, TimeSpan start) => DeadlineOf(rule, start).IsPast();
 
     /// <summary>Returns a rule with the time that failed elections have added, for the timeout of a wait with its own loop.</summary>
     /// <inheritdoc cref="IsPastLimit"/>
-    protected TimeRule ExtendedSince(TimeRule rule, TimeSpan start) => LimitSince(rule, start).Extend(rule, Grace);
+    protected TimeRule ExtendedSince(TimeRule rule, TimeSpan start) => DeadlineOf(rule, start).Extend(rule);
 
     /// <summary>Ends a wait with its own loop, and records how near it came to its limit.</summary>
-    /// <param name="rule">The rule with the time limit.</param>
     /// <param name="start">The time at which the wait began.</param>
     /// <param name="what">A description of what the scenario has waited for. It must be the same in every trial.</param>
-    protected void NoteEndOfWait(TimeRule rule, TimeSpan start, string what) => NoteSuccess(what, LimitSince(rule, start));
+    protected void NoteEndOfWait(TimeRule rule, TimeSpan start, string what) => NoteSuccess(what, DeadlineOf(rule, start));
 
     /// <summary>Counts the elections since a time that have followed a failed one, for a budget that includes their messages.</summary>
     public int CountRepeatedElections(TimeSpan since) => ElectionLog.CountRepeatsSince(since);
@@ -143,54 +128,54 @@ public abstract partial class Cluster
     internal Task AnswerAsync(ClientOperation operation, Task pending, ClientHistory history)
     {
         const string What = "an operation to return";
-        return PatienceRule is { } rule
-            ? WithinAsync(rule, What, $"{operation}", pending)
-            : WaitAsync(FromNow(Patience!.Value), What, $"{operation}", pending, Late(Patience.Value));
+        if (PatienceRule is { } rule)
+            return WithinAsync(rule, What, $"{operation}", pending);
+        var patience = Patience!.Value;
+        return WaitAsync(FromNow(patience), What, $"{operation}", pending, Late);
 
-        Func<Exception> Late(TimeSpan patience) => () => history.RuleOf("no-answer") is { } named
+        Exception Late() => history.RuleOf("no-answer") is { } named
             ? named.Broken(TimedOutText(patience, $"{What} ({operation})"))
             : TimedOut(patience, $"{What} ({operation})", history.See("no-answer"));
     }
 
-    // Notes that the trial has applied the rule, and returns the limit of a wait that begins now.
-    private protected WaitLimit StartLimit(TimeRule rule)
+    // Notes that the trial has applied the rule, and returns the deadline of a wait that begins now.
+    private protected WaitDeadline StartDeadline(TimeRule rule)
     {
         ArgumentNullException.ThrowIfNull(rule);
         rule.ApplyIn(World);
-        return LimitSince(rule, World.Now);
+        return DeadlineOf(rule, World.Now);
     }
 
-    private protected WaitLimit FromNow(TimeSpan within) => new(within, World.Now);
+    private protected WaitDeadline FromNow(TimeSpan within) => new(this, within, World.Now, elections: null);
 
-    private WaitLimit LimitSince(TimeRule rule, TimeSpan start) =>
-        new(UsualLimitOf(rule), start, rule.AllowsForElections ? ElectionLog : null);
+    private WaitDeadline DeadlineOf(TimeRule rule, TimeSpan start) =>
+        new(this, UsualLimitOf(rule), start, rule.AllowsForElections ? ElectionLog : null);
 
     private static TimeSpan UsualLimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
 
     // The loop for a condition, which it checks at intervals. timedOut creates the exception only when the deadline has passed.
-    private protected async Task PollAsync(WaitLimit limit, string what, string of, Func<bool> holds, Func<Exception> timedOut)
+    private protected async Task PollAsync(WaitDeadline deadline, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(holds);
-        using var wait = BeginWait($"{what} ({of})", limit.Usual, timedOut);
+        using var wait = BeginWait($"{what} ({of})", deadline.UsualLimit, timedOut);
         _nodesOnTime = [];
         while (!holds())
         {
-            if (HasTimedOut(limit))
+            if (deadline.HasTimedOut())
             {
                 NoteNodesOnTime();
-                var error = timedOut();
                 // In the first part of a search's ending, even advice throws: the search catches it, and skips the rest of that part.
-                if (EndingRepair is not null || BrokenAdviceIn(error) is not { } advice)
-                    throw NoteTimeout(wait, error);
-                EndFaultsAfter(advice);
+                if (EndingRepair is not null)
+                    throw NoteTimeout(wait, timedOut());
+                ThrowOrEndFaults(wait, timedOut());
                 return;
             }
 
-            await PassAsync(NextPoll(limit.Start));
+            await PassAsync(deadline.NextPoll(PollInterval));
             _nodesOnTime = [];
         }
 
-        NoteSuccess(what, limit);
+        NoteSuccess(what, deadline);
     }
 
     private void NoteNodesOnTime()
@@ -205,59 +190,63 @@ public abstract partial class Cluster
         $"{what} ({describe?.Invoke(answer) ?? $"the last answer is {ValueText.Of(answer)}"})";
 
     // The loop for a task. It sleeps until the deadline, and sleeps again if the deadline has moved meanwhile.
-    private async Task WaitAsync(WaitLimit limit, string what, string of, Task task, Func<Exception> timedOut)
+    private async Task WaitAsync(WaitDeadline deadline, string what, string of, Task task, Func<Exception> timedOut)
     {
         using var ended = new CancellationTokenSource();
-        using var wait = BeginWait($"{what} ({of})", limit.Usual, timedOut);
+        using var wait = BeginWait($"{what} ({of})", deadline.UsualLimit, timedOut);
         World.Kernel.Waits?.Await(task);
-        // The trial may become large, and elections may fail, while this wait is under way.
-        var left = AllowedTime(limit.Usual);
-        while (await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task)
+        var sleep = deadline.InitialLimit;
+        while (await Task.WhenAny(task, World.Tester.Delay(sleep, ended.Token)) != task)
         {
-            var extension = limit.Extension();
-            left = limit.Start + AllowedTime(limit.Usual + extension) - World.Now;
-            bool hasDeadlineMoved = left > TimeSpan.Zero && Grace + extension > TimeSpan.Zero;
-            if (hasDeadlineMoved)
+            if (deadline.HasMoved())
+            {
+                sleep = deadline.TimeLeft();
                 continue;
-            var error = timedOut();
-            if (BrokenAdviceIn(error) is not { } advice)
-                throw NoteTimeout(wait, error);
+            }
+
+            var advice = ThrowOrEndFaults(wait, timedOut());
             // The operation is still under way, so its client can't begin the final reads. Without the faults, it must return.
-            EndFaultsAfter(advice);
             var violation = new Violation($"even after the end of all faults, {advice.Text}", advice.See);
-            await WaitAsync(FromNow(limit.Usual), what, of, task, () => new FailureException(FailureKind.Liveness, violation));
+            await WaitAsync(FromNow(deadline.UsualLimit), what, of, task, () => new FailureException(FailureKind.Liveness, violation));
             return;
         }
 
         ended.Cancel();
-        NoteSuccess(what, limit);
+        NoteSuccess(what, deadline);
         await task;
     }
 
     // The loop for a question. It looks at the deadline only between answers, so it doesn't limit a single call of ask.
-    private async Task<T> AskAsync<T>(WaitLimit limit, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, Exception> timedOut)
+    // It throws even for advice, because it has no answer to return.
+    private async Task<T> AskAsync<T>(
+        WaitDeadline deadline, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(isRight);
-        using var wait = BeginWait(what, limit.Usual, timedOut: null);
+        using var wait = BeginWait(what, deadline.UsualLimit, timedOut: null);
         while (true)
         {
             var answer = await ask();
             if (isRight(answer))
             {
-                NoteSuccess(what, limit);
+                NoteSuccess(what, deadline);
                 return answer;
             }
 
-            if (HasTimedOut(limit))
+            if (deadline.HasTimedOut())
                 throw NoteTimeout(wait, timedOut(answer));
-            await PassAsync(NextPoll(limit.Start));
+            await PassAsync(deadline.NextPoll(PollInterval));
         }
     }
 
-    // Returns null if the timeout is a failure that costs points, or no failure of the submission at all.
-    private Violation? BrokenAdviceIn(Exception error) =>
-        error is FailureException late && !World.Kernel.Judge.Counts(late) ? late.Violation : null;
+    // Throws the exception of a timeout, unless it only breaks advice. In that case, it ends the faults, and returns the broken advice.
+    private Violation ThrowOrEndFaults(Wait wait, Exception timeout)
+    {
+        if (timeout is not FailureException late || World.Kernel.Judge.Counts(late))
+            throw NoteTimeout(wait, timeout);
+        EndFaultsAfter(late.Violation);
+        return late.Violation;
+    }
 
     private void EndFaultsAfter(Violation advice)
     {
@@ -292,36 +281,16 @@ public abstract partial class Cluster
         return error;
     }
 
-    // A large trial may wait for many minutes, and each look at its data is costly. So it looks less often the longer it has waited:
-    // it pauses for a twentieth of the time so far, if that is longer than the usual interval.
-    private TimeSpan NextPoll(TimeSpan start) => Grace == TimeSpan.Zero
-        ? PollInterval
-        : TimeSpan.FromTicks(Math.Max(PollInterval.Ticks, (World.Now - start).Ticks / 20));
-
-    private bool HasTimedOut(WaitLimit limit) => !IsReal && IsPast(limit);
-
-    // The deadline of the comment at the top. WaitAsync calculates the same one, so change both together.
-    private bool IsPast(WaitLimit limit)
-    {
-        var excess = World.Now - limit.Start - limit.Usual - Grace;
-        // Most waits end before their usual limit, and need no look at the elections.
-        return excess >= TimeSpan.Zero && excess >= limit.Extension();
-    }
-
-    // A margin records how near a wait came to its limit. A large trial has more time, so its waits say nothing about that.
-    private void NoteSuccess(string what, WaitLimit limit)
+    private void NoteSuccess(string what, WaitDeadline deadline)
     {
         World.WaitingFor = null;
-        if (Grace == TimeSpan.Zero)
-            limit.NoteMargins(World, what);
+        deadline.NoteMargins(what);
     }
 
     // The limit is zero if the scenario has already let the allowed time pass, and only checks the result.
     private string TimedOutText(TimeSpan within, string what) => WithState(within + Grace > TimeSpan.Zero
         ? $"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}"
         : $"the time is up for {what}");
-
-    private TimeSpan AllowedTime(TimeSpan within) => IsReal ? LimitOfRealProcesses : within + Grace;
 
     /// <summary>A wait of the scenario. It is in the list of open waits until it is disposed.</summary>
     internal sealed record Wait(List<Wait> Open, string What, TimeSpan Limit, Func<Exception>? TimedOut, TraceEvent? Event) : IDisposable

@@ -147,16 +147,14 @@ public abstract class Cluster<TServer> : Cluster
     // ---- Waiting -------------------------------------------------------------------------------------------------------------
 
     /// <summary>Waits until these servers have together made a condition true, and fails the trial if it takes too long.</summary>
-    /// <param name="rule">The rule with the time limit.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
     /// by it.</param>
     /// <param name="needed">The servers that are needed, all of them. If they are not a connected majority that is up, the trial is
     /// inconclusive instead of failed.</param>
-    /// <param name="holds">The condition.</param>
     public Task UntilAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<bool> holds)
     {
-        var limit = StartLimit(rule);
-        return PollAsync(limit, what, Name(needed), holds, () => TimedOut(limit.Extend(rule, Grace), $"{what} ({Name(needed)})", needed));
+        var deadline = StartDeadline(rule);
+        return PollAsync(deadline, what, Name(needed), holds, () => TimedOut(deadline.Extend(rule), $"{what} ({Name(needed)})", needed));
     }
 
     /// <summary>Waits until these servers have together made a condition true, and fails the trial if it takes too long. The failure links
@@ -167,7 +165,6 @@ public abstract class Cluster<TServer> : Cluster
     /// <summary>Waits until one of these servers has a role, such as the leader's, and fails the trial if it takes too long.</summary>
     /// <remarks>Use the result, and don't look for the server again. Other events of the same instant may run before the scenario goes on,
     /// so the server may already have lost its role.</remarks>
-    /// <param name="rule">The rule with the time limit.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
     /// <param name="needed">The servers that are needed, as for <c>UntilAsync</c>.</param>
     /// <param name="find">Returns the server, or null if there is none yet.</param>
@@ -235,9 +232,6 @@ public abstract class Cluster<TServer> : Cluster
     /// <summary>Creates the exception for a wait that took too long. It is a failure only if the needed servers are a connected majority
     /// that is up; otherwise no solution could succeed, and the trial is inconclusive.</summary>
     /// <remarks>This can happen only in a plan or a schedule with fewer servers than the scenario was written for.</remarks>
-    /// <param name="rule">The rule whose time is over.</param>
-    /// <param name="what">A description of what it waited for.</param>
-    /// <param name="needed">The servers that are needed.</param>
     /// <param name="count">The number of these servers that is needed; all by default.</param>
     protected Exception TimedOut(TimeRule rule, string what, IReadOnlyList<TServer> needed, int? count = null) =>
         CouldSucceed(needed, count) ? base.TimedOut(rule, what) : NoMajority(what);

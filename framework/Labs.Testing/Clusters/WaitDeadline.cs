@@ -1,0 +1,84 @@
+namespace Labs.Testing;
+
+/// <summary>Calculates when one wait of a scenario ends. It only reads the clock, and never waits itself.</summary>
+/// <remarks>The deadline is the wait's start, plus its usual limit, plus the <see cref="Cluster.Grace"/> of a large trial, plus the
+/// extension for failed elections. The last two parts can grow during the wait. For example, a wait of 5 s with a grace of 2 s ends after
+/// 7 s. If an election restarts its limit 3 s into the wait, the extension is 3 s, and it ends after 10 s.</remarks>
+/// <param name="elections">The elections that can restart the limit; null if none can.</param>
+internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, TimeSpan start, ElectionLog? elections)
+{
+    private const long TicksPerTenth = TimeSpan.TicksPerSecond / 10;
+
+    // A busy machine can delay real processes for any time, so their limit is one that no run reaches.
+    private static readonly TimeSpan LimitOfRealProcesses = TimeSpan.FromDays(1);
+
+    /// <summary>The limit without grace and extension.</summary>
+    public TimeSpan UsualLimit => usualLimit;
+
+    /// <summary>The time that the wait may take if no election restarts its limit.</summary>
+    public TimeSpan InitialLimit => cluster.IsReal ? LimitOfRealProcesses : usualLimit + cluster.Grace;
+
+    private TimeSpan Elapsed => cluster.World.Now - start;
+
+    private bool HasGrace => cluster.Grace != TimeSpan.Zero;
+
+    /// <summary>Whether the deadline has come, even if the servers are real processes.</summary>
+    public bool IsPast()
+    {
+        var excess = Elapsed - usualLimit - cluster.Grace;
+        // Most waits end before their usual limit, and need no look at the elections.
+        return excess >= TimeSpan.Zero && excess >= Extension();
+    }
+
+    public bool HasTimedOut() => !cluster.IsReal && IsPast();
+
+    public TimeSpan TimeLeft() => (cluster.IsReal ? InitialLimit : InitialLimit + Extension()) - Elapsed;
+
+    /// <summary>Whether grace or elections have moved the deadline into the future, for a wait that has slept until it.</summary>
+    public bool HasMoved() => TimeLeft() > TimeSpan.Zero && cluster.Grace + Extension() > TimeSpan.Zero;
+
+    /// <summary>Returns the pause before the next look at the wait's condition.</summary>
+    /// <remarks>A large trial may wait for many minutes, and each look at its data is costly. So it pauses for a twentieth of the time so
+    /// far, if that is longer than the usual interval.</remarks>
+    public TimeSpan NextPoll(TimeSpan usualInterval) =>
+        HasGrace ? TimeSpan.FromTicks(Math.Max(usualInterval.Ticks, Elapsed.Ticks / 20)) : usualInterval;
+
+    /// <summary>Returns the wait's rule with the current limit, for a message. The extension is rounded down to a tenth of a
+    /// second.</summary>
+    public TimeRule Extend(TimeRule rule)
+    {
+        var extension = TimeSpan.FromTicks(Extension().Ticks / TicksPerTenth * TicksPerTenth);
+        var cause = extension == TimeSpan.Zero ? RestartCause.None : CauseOfLastRestart();
+        return rule with { Limit = usualLimit + extension, Restart = cause, Grace = cluster.Grace };
+    }
+
+    /// <summary>Records the <i>margins</i> of a wait that has just succeeded, which say how near it came to its limits.</summary>
+    public void NoteMargins(string what)
+    {
+        // A large trial has more time, so its waits say nothing about the usual limit.
+        if (HasGrace)
+            return;
+
+        // Each restart begins a new stretch of the wait. The usual limit applies to each stretch, so the longest one counts.
+        var restarts = elections?.RestartsSince(start) ?? [];
+        var stretchStart = start;
+        var longestStretch = TimeSpan.MinValue;
+        foreach (var stretchEnd in restarts.Select(election => election.At).Append(cluster.World.Now))
+        {
+            if (stretchEnd - stretchStart > longestStretch)
+                longestStretch = stretchEnd - stretchStart;
+            stretchStart = stretchEnd;
+        }
+
+        cluster.World.NoteMargin(what, longestStretch, usualLimit);
+        if (restarts.Count > 0)
+            cluster.World.NoteMargin("elections in one wait", restarts.Count, ElectionLog.RestartsMax);
+    }
+
+    private TimeSpan Extension() => LastRestart() is { } election ? election.At - start : TimeSpan.Zero;
+
+    private RestartCause CauseOfLastRestart() =>
+        LastRestart() is { FollowsFailure: true } ? RestartCause.FailedElection : RestartCause.NoLeader;
+
+    private Election? LastRestart() => elections?.RestartsSince(start).LastOrDefault();
+}
