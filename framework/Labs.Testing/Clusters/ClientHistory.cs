@@ -4,7 +4,8 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The operations of all clients of a key/value service, with their results.</summary>
-/// <remarks>The suite records them, not the student's code. The history checks itself at any end of its trial.</remarks>
+/// <remarks>The suite records them, not the student's code. The history checks itself at any end of its trial. Each check has an id, such
+/// as <c>wrong-answer</c>, for which the suite gives the rule that a failure names or, if it has no rules, a link to its README.</remarks>
 /// <example>
 /// A client handle records each operation around the call of the student's clerk:
 /// <code>
@@ -15,7 +16,6 @@ namespace Labs.Testing;
 /// </example>
 public class ClientHistory
 {
-    private const int OrderShownMax = 20;
     private const int WaitingShownMax = 3;
 
     private readonly List<ClientOperation> _operations = [];
@@ -27,7 +27,6 @@ public class ClientHistory
     private SequentialModel? _checkedModel;
 
     /// <summary>Creates a history whose failures name the lab's rules.</summary>
-    /// <param name="world">The world that the clients run in.</param>
     /// <param name="model">The behaviour of a single copy of the data. Pass <see langword="null"/> only if the service need not be
     /// linearizable, and give your own check to <see cref="World.AtAnyEnd"/>.</param>
     /// <param name="ruleOf">Returns the rule for each of the history's checks: <c>wrong-answer</c>, <c>not-linearizable</c> and
@@ -42,7 +41,8 @@ public class ClientHistory
 
     /// <inheritdoc cref="ClientHistory(World, Func{string, Rule})"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public ClientHistory(World world, Func<string, string> see) => (_world, _linkOfCheck) = (world, see);
+    public ClientHistory(World world, Func<string, string> see) =>
+        (_world, _linkOfCheck, Events) = (world, see, new OperationEvents(world));
 
     /// <summary>All operations, in the order of their calls.</summary>
     public IReadOnlyList<ClientOperation> Operations => _operations;
@@ -50,31 +50,30 @@ public class ClientHistory
     /// <summary>The keys of all operations, in the order of their first calls.</summary>
     public IReadOnlyList<string> Keys => [.. _operations.Select(operation => operation.Key).Distinct()];
 
-    // Returns the rule for a check's id. It is null in a suite without rules, whose failures only end with the link from _linkOfCheck.
+    // Null in a suite without rules.
     private protected Func<string, Rule>? Rules { get; init; }
 
+    private protected OperationEvents Events { get; }
+
     /// <summary>Records that a client is about to call an operation.</summary>
-    /// <param name="kind">The kind of operation.</param>
     /// <param name="value">The value that it puts or appends.</param>
     public ClientOperation Begin(NodeHandle client, OperationKind kind, string key, string? value = null) =>
         Add(new ClientOperation(client, TakeSlot(client), kind, key, _world.NextMoment()) { Value = value });
 
-    /// <summary>Records that an operation has returned.</summary>
+    /// <summary>Records that an operation has returned, and passes its value on.</summary>
     /// <param name="value">The result of a get; ignored for other operations.</param>
-    /// <returns>The value.</returns>
     /// <exception cref="FailureException">A get returned <see langword="null"/>.</exception>
     public string End(ClientOperation operation, string? value)
     {
         ArgumentNullException.ThrowIfNull(operation);
-        End(operation);
         if (operation.Kind != OperationKind.Get)
         {
-            NoteResult(operation, "done");
+            Complete(operation, resultText: "done");
             return value ?? "";
         }
 
         operation.Value = value;
-        NoteResult(operation, $"\"{value}\"");
+        Complete(operation, resultText: $"\"{value}\"");
         return value ?? throw Unsafe($"{operation} and is told null; the value of a missing key is the empty string", "wrong-answer");
     }
 
@@ -87,7 +86,9 @@ public class ClientHistory
             return;
         _checkedModel = model;
         var operations = _operations.Select(operation => operation.ToOperation());
-        Expect.Linearizable(_world, model, operations, seen => Describe(seen, "not-linearizable"), found: NoteContradiction);
+        Expect.Linearizable(_world, model, operations, seen => Describe(seen, "not-linearizable"), found: ShowInTrace);
+
+        void ShowInTrace(Contradiction found) => Events.NoteContradiction(found, _operations);
     }
 
     /// <summary>Whether the operations of all clients are linearizable.</summary>
@@ -131,7 +132,7 @@ public class ClientHistory
     {
         ArgumentNullException.ThrowIfNull(about);
         foreach (var operation in about.Concat(LastReadAfterWrite(about)))
-            NoteFinding(operation, EventKind.Conflict, "contradicts the results of other clients");
+            Events.NoteConflict(operation, "contradicts the results of other clients");
         _world.Fail(FailureKind.Safety, Describe(what, anchor));
         return Wrong(what, anchor);
     }
@@ -144,7 +145,7 @@ public class ClientHistory
             .MaxBy(operation => operation.Returned);
         if (last is null)
             return "the answer is not known";
-        NoteFinding(last, EventKind.Conflict, "this answer can't be right");
+        Events.NoteConflict(last, "this answer can't be right");
         return $"{last} and is told {last.ResultText}";
     }
 
@@ -155,10 +156,8 @@ public class ClientHistory
         _world.Kernel.Waits?.NoteLate(operation.Events.Began);
     }
 
-    /// <summary>Returns the handout's section that explains a failure.</summary>
     internal string See(string checkId) => _linkOfCheck(checkId);
 
-    /// <summary>Returns the rule of a check; null if the suite has no rules.</summary>
     internal Rule? RuleOf(string checkId) => Rules?.Invoke(checkId);
 
     /// <summary>Creates the exception for an answer that the scenario didn't expect.</summary>
@@ -186,78 +185,30 @@ public class ClientHistory
     private protected ClientOperation Add(ClientOperation operation)
     {
         _operations.Add(operation);
-        if (_world.Tester.IsLogging)
-            operation.Events = (AddEvent(operation, EventKind.Invoke, $"{operation}"), 0);
+        Events.NoteCall(operation);
         return operation;
     }
 
-    private protected void End(ClientOperation operation)
+    private protected void Complete(ClientOperation operation, string resultText)
     {
-        (operation.Returned, _checkedModel) = (_world.NextMoment(), null);
+        operation.Returned = _world.NextMoment();
+        operation.ResultText = resultText;
+        _checkedModel = null;
         _isSlotTaken[operation.Client][operation.Slot] = false;
+        Events.NoteReturn(operation);
     }
 
-    private protected void NoteResult(ClientOperation operation, string result)
-    {
-        operation.ResultText = result;
-        if (_world.Tester.IsLogging)
-            operation.Events = (operation.Events.Began, AddEvent(operation, EventKind.Return, $"{operation}, and is told {result}"));
-    }
-
-    // Returns the event's number. The place counts from 1 in the longest legal order, and is 0 if the event doesn't show that order.
-    private int AddEvent(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
-        _world.NoteOperation(TraceEvent.Of(_world.Now, operation.Client.Node.Address, kind, text) with
-        {
-            Type = operation.Key,
-            Call = operation.Events.Began,
-            Cause = cause,
-            Operation = new OperationDetail
-            {
-                Kind = $"{operation.Kind}",
-                Value = operation.Value,
-                Version = operation.Version,
-                Result = operation.Returned is null ? null : $"{operation.Result}",
-                Told = operation.ResultText,
-                Place = place,
-            },
-        });
-
-    // Shows the evidence in the trace: the place of each operation in the longest legal order, and the operation that doesn't fit.
-    private void NoteContradiction(Contradiction found)
-    {
-        if (!_world.Tester.IsLogging)
-            return;
-        var known = new Dictionary<Operation, ClientOperation>();
-        foreach (var operation in _operations)
-            known.TryAdd(operation.ToOperation(), operation);
-        for (int i = Math.Max(0, found.Prefix.Count - OrderShownMax); i < found.Prefix.Count; i++)
-            NoteFinding(known[found.Prefix[i]], EventKind.Order, $"{i + 1} of {found.Prefix.Count} in the longest legal order", i + 1);
-        if (found.Missed is { } missed)
-            NoteFinding(known[missed], EventKind.Conflict, "a later operation doesn't show its effect");
-        NoteFinding(known[found.Blocked], EventKind.Conflict, "doesn't fit into any legal order");
-    }
-
-    private protected void NoteFinding(ClientOperation operation, EventKind kind, string text, int place = 0)
-    {
-        if (!_world.Tester.IsLogging)
-            return;
-        string result = operation.Returned is null ? "" : $", and is told {operation.ResultText}";
-        AddEvent(operation, kind, $"{text}: {operation}{result}", operation.Events.Ended, place);
-    }
-
-    // Each pending operation of a client has a slot, which is the lowest free number. One that a crash has ended keeps its slot.
+    // The checker tells a client's concurrent operations apart by their slots. A new operation takes the lowest free one, and frees it when
+    // it returns. An operation that a crash has ended keeps its slot.
     private protected int TakeSlot(NodeHandle client)
     {
         if (!_isSlotTaken.TryGetValue(client, out var isTaken))
             _isSlotTaken.Add(client, isTaken = []);
-        int free = isTaken.IndexOf(false);
-        if (free < 0)
-        {
-            free = isTaken.Count;
-            isTaken.Add(true);
-        }
+        if (!isTaken.Contains(false))
+            isTaken.Add(false);
 
-        isTaken[free] = true;
-        return free;
+        int slot = isTaken.IndexOf(false);
+        isTaken[slot] = true;
+        return slot;
     }
 }
