@@ -13,10 +13,14 @@ internal static class WaitMarks
     private const string Tasks = "System.Threading.Tasks";
     private const string Channels = "System.Threading.Channels";
 
-    /// <summary>Returns the marks before and after an instruction at which code waits or continues, or that makes a thing for which it
-    /// waits; none for any other instruction.</summary>
-    /// <param name="previous">The site before it, which tells what a <see cref="ValueTask"/> comes from.</param>
-    public static (Instruction[] Before, Instruction[] After) Around(MarkSite site, MarkSite? previous)
+    /// <summary>Returns the marks of each site at which code waits or continues, or that makes a thing for which it waits.</summary>
+    public static Dictionary<MarkSite, (Instruction[] Before, Instruction[] After)> FindAll(MarkSite[] sites) => sites
+        .Select((site, i) => (site, Marks: Around(site, previous: i > 0 ? sites[i - 1] : null)))
+        .Where(wait => wait.Marks is not ([], []))
+        .ToDictionary();
+
+    // The previous site tells what a ValueTask comes from.
+    private static (Instruction[] Before, Instruction[] After) Around(MarkSite site, MarkSite? previous)
     {
         if (site.Instruction.Operand is not MethodReference method)
             return ([], []);
