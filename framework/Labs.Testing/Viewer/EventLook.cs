@@ -1,8 +1,9 @@
+using System.Text.Json.Serialization;
 using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The look of a kind of event in the picture.</summary>
+/// <summary>The look of a kind of event in the picture. It is a part of <see cref="PageData"/>.</summary>
 /// <param name="Mark">The shape in the node's column: <c>dot</c>, <c>disc</c>, <c>ring</c>, <c>square</c>, <c>dash</c> or
 /// <c>cross</c>.</param>
 /// <param name="Code">The title above its line of code.</param>
@@ -12,6 +13,9 @@ namespace Labs.Testing;
 internal sealed record EventLook(
     string Mark = "dot", string Code = "Done by", string Arrow = "", bool HasLabel = true, bool IsSetting = false)
 {
+    [JsonPropertyOrder(-1)]
+    public string Kind { get; init; } = "";
+
 #pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
     public static EventLook Of(EventKind kind) => kind switch
     {
