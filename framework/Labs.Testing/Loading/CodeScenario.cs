@@ -11,10 +11,6 @@ namespace Labs.Testing;
 internal static class CodeScenario
 {
     /// <summary>Creates a scenario.</summary>
-    /// <param name="definition">The scenario's code and attribute.</param>
-    /// <param name="entry">The scenario's entry in <c>lab.json</c>.</param>
-    /// <param name="lab">The content of <c>lab.json</c>.</param>
-    /// <param name="labPath">The path of <c>lab.json</c>, for messages.</param>
     /// <exception cref="LabException">The code, the attribute or the entry is wrong.</exception>
     public static Scenario Create(ScenarioDefinition definition, LabScenario entry, Lab lab, string labPath)
     {
@@ -25,7 +21,7 @@ internal static class CodeScenario
         if (attribute.ChangedIn is { } release && !Release.IsVersion(release))
             throw new LabException($"{entry.Name}: ChangedIn is \"{release}\"; write a release of Labs, such as {Release.Current}.");
 
-        scenario.IsHidden = attribute.IsInHiddenFolderOf(lab);
+        scenario.Owner = attribute.IsInHiddenFolderOf(lab) ? ScenarioOwner.Instructor : ScenarioOwner.Lab;
         if (entry.IsHidden)
             CheckThatItIsHidden(scenario, attribute, lab, labPath);
         return scenario;

@@ -6,8 +6,7 @@ namespace Labs.Testing;
 
 /// <summary>The scenarios and plans in a lab's folder <c>my-tests</c>, which belongs to the student. They give no points.</summary>
 /// <remarks>
-/// <para>A <i>plan</i> is a file with the steps of one run. The scenarios are compiled into a separate assembly, and
-/// <see cref="Load(Suite)"/> turns both kinds into a suite that runs like the lab's own.</para>
+/// <para>The scenarios are compiled into a separate assembly. <see cref="Load(Suite)"/> makes one suite of them and the plans.</para>
 /// <para>A change must keep this rule: no grade loads these tests. So a compile error in them can't affect the lab's scenarios, or cost
 /// points.</para>
 /// </remarks>
@@ -46,7 +45,6 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     }
 
     /// <summary>Reads the plans in a lab's folder <c>my-tests</c>.</summary>
-    /// <param name="lab">The lab's name.</param>
     /// <exception cref="LabException">A file can't be read.</exception>
     public static IReadOnlyList<MyPlan> ReadPlans(string folder, string lab) => [.. FilesIn(folder, PlanFile.Extension).Select(file =>
     {
@@ -97,7 +95,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
                     one.Method,
                     one.Attribute,
                     new LabScenario(one.Method!.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
-                    isMine: true)),
+                    ScenarioOwner.Student)),
             ];
         }
         catch (LabException error)

@@ -7,9 +7,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A scenario joins the test's code, which is usually a method with a <see cref="ScenarioAttribute"/>, with its entry in the lab's
 /// <c>lab.json</c>, which gives its points and its number of trials. The lab's scenarios together are its <i>suite</i>.</para>
-/// <para>A <i>search</i> is a scenario with random steps, and its <i>plan</i> is the list of those steps. The other scenarios are
-/// <i>staged</i>. A plan that was saved in a file is a scenario, too, with a single trial. Labs also generates scenarios from a
-/// <i>declaration</i>, which is a class that describes the lab's service or protocol.</para>
+/// <para>Three things give a scenario's kind: its <see cref="ScenarioCode"/>, its <see cref="Owner"/>, and whether a saved
+/// <see cref="Plan"/> fixes its steps. For example, a hidden plan runs a search's code, but with fixed steps and a single trial.</para>
 /// <para>A change must keep this rule: a stored seed gives the same trial as before. So <see cref="SeedName"/> and <see cref="ServersOf"/>
 /// must keep their results, and no <c>await</c> may be added around the test's code, because each one that has to wait is an event of the
 /// simulation.</para>
@@ -19,15 +18,11 @@ public sealed class Scenario
     private readonly ScenarioAttribute _attribute;
     private readonly Func<Trial, Task> _run;
     private readonly int[] _sizes;
+    private readonly ScenarioCode _code;
 
-    // Three questions give a scenario's kind. Is its code a search (this field)? Are its steps fixed (Plan)? Whose is it (IsMine and
-    // IsHidden)? For example, a hidden plan runs a search's code with fixed steps, so this field is true for it, but IsSearch is not.
-    // It is also true for all scenarios that a declaration generates, even for the staged ones.
-    private readonly bool _hasSearchCode;
-
-    private Scenario(ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, bool hasSearchCode)
+    private Scenario(ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, ScenarioCode code)
     {
-        (_attribute, _run, _hasSearchCode) = (attribute, run, hasSearchCode);
+        (_attribute, _run, _code) = (attribute, run, code);
         _sizes = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [attribute.Servers];
         (Name, Part, Servers, LimitSeconds) = (listed.Name, attribute.Part, _sizes.Max(), attribute.LimitSeconds);
         (Points, Trials, Tolerance) = (listed.Points, listed.Trials, listed.Tolerance);
@@ -55,11 +50,13 @@ public sealed class Scenario
     public string Part { get; }
 
     /// <summary>Whether the scenario is a student's own test, from the folder <c>my-tests</c>. It gives no points.</summary>
-    public bool IsMine { get; private init; }
+    public bool IsMine => Owner == ScenarioOwner.Student;
 
     /// <summary>Whether the scenario or plan is in <see cref="Lab.HiddenFolder"/>, which students don't get.</summary>
-    /// <remarks>Like <see cref="DrawnSince"/> and <see cref="AdviceRules"/>, it is set when the suite is loaded.</remarks>
-    public bool IsHidden { get; internal set; }
+    public bool IsHidden => Owner == ScenarioOwner.Instructor;
+
+    /// <summary>Like <see cref="DrawnSince"/> and <see cref="AdviceRules"/>, this is set when the suite is loaded.</summary>
+    internal ScenarioOwner Owner { get; set; }
 
     /// <summary>The file of the saved plan that is the scenario's only trial; null for a scenario that runs with any seed.</summary>
     public MyPlan? Plan { get; private init; }
@@ -87,10 +84,10 @@ public sealed class Scenario
 
     /// <summary>Whether the scenario is a search: its name begins with <c>Search_</c>, or a declaration has generated it.</summary>
     /// <remarks>A hidden plan is not a search, because its steps are fixed. A student's saved plan does count as one.</remarks>
-    public bool IsSearch => _hasSearchCode && (Plan is null || IsMine);
+    public bool IsSearch => RunsPlans && (Plan is null || IsMine);
 
     /// <summary>Whether each trial generates its own random plan, so that a few trials may be too large to check.</summary>
-    internal bool HasDrawnTrials => _hasSearchCode && Plan is null;
+    internal bool HasDrawnTrials => RunsPlans && Plan is null;
 
     /// <summary>The oldest release in which a seed gives the same trial; null for a staged scenario that has never changed.</summary>
     public string? DrawnSince { get; internal set; }
@@ -98,8 +95,7 @@ public sealed class Scenario
     /// <summary>The ids of the lab's rules that cost no points if they are broken.</summary>
     internal IReadOnlyList<string> AdviceRules { get; set; } = [];
 
-    /// <summary>Whether Labs has generated the scenario from a declaration.</summary>
-    internal bool IsDeclared => _attribute.Declared is not null && Plan is null;
+    internal bool IsDeclared => _code == ScenarioCode.Declared && Plan is null;
 
     /// <summary>The line of the scenario's attribute, or the file of the declaration that has generated it.</summary>
     internal SourceLine Source => new(_attribute.SourcePath, _attribute.Line);
@@ -107,10 +103,12 @@ public sealed class Scenario
     /// <summary>Whether reports quote the sentences in which the scenario says what it is doing (<see cref="World.Announce"/>).</summary>
     /// <remarks>Those of a hidden scenario are secret. In a search they could be false, because its steps call the lab's helper methods in
     /// any situation.</remarks>
-    internal bool ShowsAnnouncements => !IsHidden && !_hasSearchCode;
+    internal bool ShowsAnnouncements => !IsHidden && _code == ScenarioCode.Staged;
 
     /// <summary>The first number of servers that the scenario lists. It is used by a search that tries all short plans.</summary>
     public int UsualServers => _sizes[0];
+
+    private bool RunsPlans => _code is ScenarioCode.Search or ScenarioCode.Declared;
 
     /// <summary>Returns the number of servers in the trial with a seed.</summary>
     public int ServersOf(ulong seed) => _sizes[DeterministicRandom.Mix(seed) % (ulong)_sizes.Length];
@@ -121,10 +119,11 @@ public sealed class Scenario
 
     /// <summary>Creates a scenario from a method of the suite, or from a declaration, which has none.</summary>
     /// <exception cref="LabException">The method, its class or its parameter has the wrong form.</exception>
-    internal static Scenario From(MethodInfo? method, ScenarioAttribute attribute, LabScenario listed, bool isMine = false)
+    internal static Scenario From(
+        MethodInfo? method, ScenarioAttribute attribute, LabScenario listed, ScenarioOwner owner = ScenarioOwner.Lab)
     {
         if (method is null)
-            return new Scenario(attribute, listed, attribute.Declared!, hasSearchCode: true);
+            return new Scenario(attribute, listed, attribute.Declared!, ScenarioCode.Declared);
         string at = $"{method.DeclaringType?.Name}.{method.Name}";
         if (method.IsStatic || method.ContainsGenericParameters || method.ReturnType != typeof(Task)
             || method.GetParameters() is not [{ } parameter])
@@ -139,7 +138,8 @@ public sealed class Scenario
             ?? throw new LabException($"{at}: its class needs a public constructor without parameters.");
         var cluster = parameter.ParameterType.GetConstructor([typeof(Trial)])
             ?? throw new LabException($"{at}: {parameter.ParameterType.Name} has no public constructor (Trial trial).");
-        return new Scenario(attribute, listed, InvokeAsync, NamesSearch(method.Name)) { IsMine = isMine };
+        var code = NamesSearch(method.Name) ? ScenarioCode.Search : ScenarioCode.Staged;
+        return new Scenario(attribute, listed, InvokeAsync, code) { Owner = owner };
 
         async Task InvokeAsync(Trial trial)
         {
@@ -152,10 +152,9 @@ public sealed class Scenario
     /// <summary>Creates the scenario that runs one saved plan of this search.</summary>
     /// <remarks><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</remarks>
     internal Scenario ForSavedPlan(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
-        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _hasSearchCode)
+        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _code)
         {
-            IsMine = listed is null,
-            IsHidden = listed is not null,
+            Owner = listed is null ? ScenarioOwner.Student : ScenarioOwner.Instructor,
             Plan = plan,
             ParsedPlan = (attempt, lines),
             AdviceRules = AdviceRules,
@@ -175,7 +174,7 @@ public sealed class Scenario
     internal Task RunAsync(Trial trial)
     {
         trial = trial with { Part = Part };
-        if (_hasSearchCode)
+        if (RunsPlans)
             EqualClocks.Prepare(trial.World);
         return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
     }
@@ -195,4 +194,31 @@ public sealed class Scenario
             trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
     }
+}
+
+/// <summary>The kind of code that a scenario runs.</summary>
+internal enum ScenarioCode
+{
+    /// <summary>A method whose author has written the steps.</summary>
+    Staged,
+
+    /// <summary>A method that runs a <i>plan</i>, which is a list of steps. It draws them at random, unless it is given saved
+    /// ones.</summary>
+    Search,
+
+    /// <summary>Code that Labs has generated from a declaration. It runs like a search, even if its steps are staged.</summary>
+    Declared,
+}
+
+/// <summary>Says to whom a scenario belongs.</summary>
+internal enum ScenarioOwner
+{
+    /// <summary>It is in the lab's suite, which students get.</summary>
+    Lab,
+
+    /// <summary>It is hidden from students.</summary>
+    Instructor,
+
+    /// <summary>It is in a student's <c>my-tests</c>.</summary>
+    Student,
 }

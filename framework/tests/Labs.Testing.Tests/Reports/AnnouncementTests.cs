@@ -132,7 +132,7 @@ public sealed class AnnouncementTests
         AppContext.SetData(name, steps);
         var method = typeof(Steps).GetMethod(nameof(Steps.RunAsync));
         var scenario = Scenario.From(method, new ScenarioAttribute(Scenarios, 3) { Part = "A" }, new("Steps", 1, 1, Tolerance.None));
-        scenario.IsHidden = isHidden;
+        scenario.Owner = isHidden ? ScenarioOwner.Instructor : ScenarioOwner.Lab;
         var traced = TrialRunner.Run(scenario, Toy.WithModels([name]), seed: 1, new TrialOptions { KeepTrace = true });
         return ShownFailure.OfRun(scenario, traced, Place, origin: null).Report;
     }
