@@ -7,13 +7,11 @@ public static class Handout
 {
     /// <summary>Returns a reference to a section for the end of a failure's message, such as <c>see
     /// labs/NAME/README.md#votes</c>.</summary>
-    /// <param name="anchor">The anchor of the section.</param>
     /// <param name="path">The source file of the caller, which the compiler fills in.</param>
     public static string See(string anchor, [CallerFilePath] string path = "")
     {
         ArgumentNullException.ThrowIfNull(path);
-        string[] folders = path.Split('/', '\\');
-        return $"see labs/{folders[Array.LastIndexOf(folders, "labs") + 1]}/README.md#{anchor}";
+        return $"see labs/{LabOf(path)}/README.md#{anchor}";
     }
 
     /// <summary>Returns the anchor of a heading in Markdown, as GitHub makes it; <see langword="null"/> for any other line.</summary>
@@ -21,4 +19,10 @@ public static class Handout
         ? string.Concat(line.TrimStart('#').Trim().ToLowerInvariant().Where(one => char.IsLetterOrDigit(one) || one is ' ' or '-' or '_'))
             .Replace(' ', '-')
         : null;
+
+    internal static string LabOf(string path)
+    {
+        string[] folders = path.Split('/', '\\');
+        return folders[Array.LastIndexOf(folders, "labs") + 1];
+    }
 }

@@ -8,10 +8,7 @@ namespace Labs.Testing;
 /// <para><see cref="ShownFailure.Keep"/> passes each trial that a report shows to <see cref="ShownTrials"/>, which chooses the one to
 /// debug. This class is called by a test, or by <c>labs/DebugEntry.cs</c>, which is the program that F5 starts.</para>
 /// </remarks>
-/// <param name="place">The folders of the submission and the repository.</param>
-/// <param name="lab">The lab's name.</param>
 /// <param name="entry">The code in which the debugger stops; null if the suite has none.</param>
-/// <param name="output">The writer that says which trial runs.</param>
 internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttribute? entry, TextWriter output)
 {
     /// <summary>Runs the trial.</summary>
@@ -21,11 +18,8 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
     public FailureReport? Run(Scenario scenario, Subject subject, ulong? seed)
     {
         var (trial, stop) = Choose(scenario, seed);
-        output.WriteLine($"Debugging {trial.Describe()}.{(trial.Picture is { } picture ? $" Its picture is {picture}." : "")}");
-        if (trial.Submission is { } other && other != place.Submission)
-            output.WriteLine($"That trial was shown for the code in {other}, but the debugger runs the code in {place.Submission}.");
-        if (stop > 0)
-            output.WriteLine($"The debugger stops before event {stop}. To run without this stop: {ShellWord.Launcher} debug --event 0");
+        Announce(trial, stop);
+
         bool isStopped = false;
         var options = new TrialOptions
         {
@@ -41,14 +35,11 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
             output.WriteLine($"The debugger did not stop, because no code ran at event {stop} or after it.");
         if (!isSame)
             output.WriteLine("This run differed from the one that was shown. Has your code, a test or the course changed since?");
-        return result.Verdict == Verdict.Passed ? null : FailureReport.Of(scenario, result) with
-        {
-            Handout = ReportPlace.HandoutOf(lab),
-            Source = TestSource.Of(lab, scenario),
-            PathFor = place.PathFor,
-            PagePathFor = place.PathFor,
-            Picture = isSame ? trial.Picture : null,
-        };
+
+        if (result.Verdict == Verdict.Passed)
+            return null;
+        var report = ReportPlace.WithPaths(FailureReport.Of(scenario, result), lab, scenario, place.PathFor);
+        return report with { Picture = isSame ? trial.Picture : null };
 
         void Stop(string node)
         {
@@ -57,6 +48,16 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
         }
     }
 
+    private void Announce(ShownTrial trial, int stop)
+    {
+        output.WriteLine($"Debugging {trial.Describe()}.{(trial.Picture is { } picture ? $" Its picture is {picture}." : "")}");
+        if (trial.Submission is { } other && other != place.Submission)
+            output.WriteLine($"That trial was shown for the code in {other}, but the debugger runs the code in {place.Submission}.");
+        if (stop > 0)
+            output.WriteLine($"The debugger stops before event {stop}. To run without this stop: {ShellWord.Launcher} debug --event 0");
+    }
+
+    // Stop is the number of the event before which the debugger stops; 0 for none.
     private (ShownTrial Trial, int Stop) Choose(Scenario scenario, ulong? seed)
     {
         if (seed is null && place.Root is { } root)

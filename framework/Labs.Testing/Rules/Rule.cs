@@ -20,7 +20,7 @@ public record Rule
 
     private protected Rule(FailureKind kind, string id, string table, string sentence, string hints, string path)
     {
-        (Kind, Id, Table, Sentence, Hints, _lab) = (kind, id, table, sentence, hints, LabOf(path));
+        (Kind, Id, Table, Sentence, Hints, _lab) = (kind, id, table, sentence, hints, Handout.LabOf(path));
     }
 
     /// <summary>The name in reports and result files, such as <c>one-leader</c>.</summary>
@@ -103,7 +103,6 @@ public record Rule
     public virtual Rule WithHints(string anchor) => this with { Hints = anchor };
 
     /// <summary>Fails the run unless a condition holds.</summary>
-    /// <param name="holds">Whether the rule was kept.</param>
     /// <param name="otherwise">What was seen if not, such as 'term 3 has two leaders: servers 0 and 2'.</param>
     /// <exception cref="FailureException"><paramref name="holds"/> is false.</exception>
     public void Check([DoesNotReturnIf(false)] bool holds, string otherwise)
@@ -126,7 +125,6 @@ public record Rule
     /// <summary>Ends the run with a failure that no fault excuses, such as a wrong answer to a client.</summary>
     /// <remarks>Unlike a failed <see cref="Check(bool, string)"/>, it also counts if faults are suppressed while the run is being
     /// shrunk.</remarks>
-    /// <param name="world">The world in which it happened.</param>
     /// <param name="seen">What was seen.</param>
     /// <param name="details">More information, in lines.</param>
     /// <returns>The exception to throw, which also ends the scenario.</returns>
@@ -139,13 +137,6 @@ public record Rule
 
     /// <summary>Returns what was seen, together with the rule and its hints.</summary>
     public Violation Describe(string seen) => new(seen, See, Id) { Demand = Sentence + LimitRemark };
-
-    /// <summary>Returns the name of the lab to which a source file belongs.</summary>
-    internal static string LabOf(string path)
-    {
-        string[] folders = path.Split('/', '\\');
-        return folders[Array.LastIndexOf(folders, "labs") + 1];
-    }
 
     private static string WithLimit(string id, string sentence, string limit) => sentence.Contains("{}", StringComparison.Ordinal)
         ? sentence.Replace("{}", limit, StringComparison.Ordinal)

@@ -48,7 +48,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     protected Service(Trial trial, TState initial, [CallerFilePath] string path = "")
         : base(trial)
     {
-        _model = new Model<TState>($"labs/{Rule.LabOf(path)}", initial);
+        _model = new Model<TState>($"labs/{Handout.LabOf(path)}", initial);
         _declared = new Declaration(this, trial.Servers, _model, initial, path) { DefineSteps = DefineSteps };
         World.SuiteCode.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TClerk).Assembly);
     }

@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The place where a failure is read, such as a terminal or a result file, with all that differs between these.</summary>
-/// <param name="Lab">The lab's name.</param>
 internal sealed record ReportPlace(string Lab)
 {
     /// <summary>Converts the path of a source file or a handout's page into one that the reader can open.</summary>
@@ -45,20 +44,19 @@ internal sealed record ReportPlace(string Lab)
     /// <inheritdoc cref="ShownTrial.References"/>
     public IReadOnlyList<string> References { get; init; } = [];
 
-    /// <summary>Returns the path of a lab's README in the repository.</summary>
     public static string HandoutOf(string lab) => $"labs/{lab}/README.md";
+
+    /// <summary>Tells a report where the lab's README and the scenario are, and how to write paths for its reader.</summary>
+    public static FailureReport WithPaths(FailureReport report, string lab, Scenario scenario, Func<string, string> pathFor) =>
+        report with { Handout = HandoutOf(lab), Source = TestSource.Of(lab, scenario), PathFor = pathFor, PagePathFor = pathFor };
 
     /// <summary>Returns this place with one command for any failure, such as the one that repeats a saved run.</summary>
     public ReportPlace Offering(string command) => this with { CommandsFor = (_, _) => [command] };
 
     /// <summary>Gives a report the paths and the commands of this place.</summary>
-    public FailureReport Adapt(Scenario scenario, FailureReport report) => report with
+    public FailureReport Adapt(Scenario scenario, FailureReport report) => WithPaths(report, Lab, scenario, PathFor) with
     {
-        Handout = HandoutOf(Lab),
-        Source = TestSource.Of(Lab, scenario),
         Violation = report.Violation.WithTexts(PathFor),
-        PathFor = PathFor,
-        PagePathFor = PathFor,
         TextOf = TextOf,
         ModelAdvice = ModelAdviceFor(scenario),
         Commands = CommandsFor(scenario, report),
