@@ -11,10 +11,7 @@ namespace Labs.Testing;
 /// <para>A change must keep this rule: a report is usable after the first stage alone, because a traced run can exceed its limits or take
 /// another course.</para>
 /// </remarks>
-/// <param name="Part">The scenario's part.</param>
-/// <param name="Scenario">The scenario's name.</param>
 /// <param name="Kind">The kind of failure in one word, as <see cref="Word"/> writes it.</param>
-/// <param name="Reason">A description of the failure.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record FailureReport(string Part, string Scenario, string Kind, string Reason)
 {
@@ -54,7 +51,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The hash of the run's trace; null if another run of the trial would end at another event.</summary>
     internal ulong? TraceHash { get; init; }
 
-    /// <inheritdoc cref="ShownTrial.LoadCutoff"/>
+    /// <summary>The run's <see cref="SearchNotes.SlowSince"/>, which a debugged run must be given.</summary>
     internal long? LoadCutoff { get; init; }
 
     // ---- The evidence of a traced run ------------------------------------------------------------------------------------------

@@ -3,9 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>A trial that a report has shown to a student, with all that a debugger needs to repeat it.</summary>
-/// <param name="Lab">The lab's name.</param>
-/// <param name="Scenario">The scenario's name.</param>
-/// <param name="Attempt">The run.</param>
 /// <param name="TraceHash">The hash of the run's trace; 0 if the host ended the run.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ulong TraceHash)
@@ -38,7 +35,6 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
     internal IReadOnlyList<(int Event, StopPoint Point)> Stops { get; init; } = [];
 
     /// <summary>Describes a trial that was run.</summary>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="result">The trial, traced if possible.</param>
     /// <param name="attempt">The shrunk or planned run; null for the trial of the seed.</param>
     public static ShownTrial Of(string lab, Scenario scenario, TrialResult result, Attempt? attempt = null)
@@ -67,7 +63,6 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
         return $"{run} with seed {Seeds.Format(Attempt.Seed)} of '{TraceText.Plain(Scenario.Replace('_', ' '))}' ({Lab}{models})";
     }
 
-    /// <summary>Returns the run of a scenario's trial.</summary>
     internal static Attempt AttemptOf(Scenario scenario, ulong seed) =>
         scenario.ParsedPlan?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
 

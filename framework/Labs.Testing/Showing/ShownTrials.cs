@@ -8,7 +8,6 @@ namespace Labs.Testing;
 /// <summary>Remembers the trials that reports have shown, in the folder <c>.labs</c>, so that a debugger runs the same ones.</summary>
 /// <remarks>Each scenario has its last trial, and perhaps a shrunk run of it. A file that can't be read or written counts as
 /// missing.</remarks>
-/// <param name="root">The repository's root.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ShownTrials(string root)
 {
