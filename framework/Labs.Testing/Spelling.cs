@@ -5,8 +5,6 @@ namespace Labs.Testing;
 public static class Spelling
 {
     /// <summary>Returns the most similar valid name; <see langword="null"/> if none is similar.</summary>
-    /// <param name="wrong">The wrong name.</param>
-    /// <param name="valid">The valid names.</param>
     public static string? Nearest(string wrong, IEnumerable<string> valid)
     {
         ArgumentNullException.ThrowIfNull(wrong);

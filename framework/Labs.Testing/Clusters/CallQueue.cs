@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>A queue that gives a student's object one call at a time, for a contract that promises this.</summary>
 /// <remarks>A call that need not wait adds no event to the trial.</remarks>
-/// <param name="node">The object's node.</param>
 internal sealed class CallQueue(SimulatedNode node)
 {
     private Task _last = Task.CompletedTask;

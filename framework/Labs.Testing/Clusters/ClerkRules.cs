@@ -6,7 +6,6 @@ namespace Labs.Testing;
 /// <summary>Checks that a clerk claims neither more nor less than it can know, under any faults.</summary>
 /// <remarks>Linearizability alone allows a clerk to return Maybe for every put. These rules also count the client's messages. If its
 /// operations overlap, the counts include those of the others, which can only hide a bug.</remarks>
-/// <param name="history">The history of all clients.</param>
 internal sealed class ClerkRules(VersionedHistory history)
 {
     // After a longer wait, a clerk may have decided to send again just as the reply came.
@@ -24,7 +23,6 @@ internal sealed class ClerkRules(VersionedHistory history)
         Check(client.Node, before, operation, await pending);
     }
 
-    /// <summary>Counts a client's calls so far.</summary>
     public static CallCounts CallsOf(SimulatedNode node) => new(node.CallsSent, node.CallsDelivered, node.CallsAnswered);
 
     /// <summary>Checks an operation that has just returned, given the client's calls before it began.</summary>

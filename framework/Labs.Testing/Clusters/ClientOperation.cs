@@ -32,7 +32,6 @@ public sealed class ClientOperation
     /// <summary>The result, as far as the client knows.</summary>
     public OperationResult Result { get; internal set; }
 
-    /// <summary>The client's result in words.</summary>
     internal string ResultText { get; set; } = "";
 
     /// <summary>The highest version of the key that any client knew at the time of the call.</summary>

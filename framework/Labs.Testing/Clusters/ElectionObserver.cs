@@ -8,7 +8,6 @@ namespace Labs.Testing;
 /// <param name="nodes">The group's servers, by number.</param>
 /// <param name="statusOf">Reads the status of the server with a number; null if it has none.</param>
 /// <param name="countVoters">Returns the number of servers of which a candidate needs a majority.</param>
-/// <param name="log">The log that gets the elections.</param>
 internal sealed class ElectionObserver(
     IReadOnlyList<SimulatedNode> nodes, Func<int, (int Term, bool IsLeader)?> statusOf, Func<int> countVoters, ElectionLog log)
 {

@@ -19,7 +19,6 @@ public sealed class FaultInjector
     private readonly Action<Random>[] _mix;
 
     /// <summary>Draws the mix of faults.</summary>
-    /// <param name="cluster">The cluster that the faults happen to.</param>
     /// <param name="random">The random numbers that decide the mix.</param>
     /// <param name="always">Kinds that every mix has once, such as healing the network.</param>
     /// <param name="kinds">Kinds that a mix has with a probability of one half, and then one to three times.</param>

@@ -9,7 +9,6 @@ namespace Labs.Testing;
 /// <remarks>If a scenario calls a busy client, the operation waits for the earlier ones.</remarks>
 /// <param name="node">The client's node, whose program is a <see cref="KvClerk"/>.</param>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
-/// <param name="history">The history of all clients.</param>
 /// <param name="servers">All servers of the service.</param>
 public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory history, IEnumerable<SimulatedNode> servers)
     : NodeHandle(node, $"client {node.Id}")

@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>A server or client, as a scenario uses it. A scenario can inject faults into its node, but never uses the student's object
 /// directly.</summary>
 /// <remarks>A lab derives its own handle and adds what its contract offers, such as <c>ProposeAsync</c> or <c>GetAsync</c>.</remarks>
-/// <param name="node">The node that it runs on.</param>
 /// <param name="name">Its name in messages, such as <c>server 2</c>.</param>
 public abstract class NodeHandle(SimulatedNode node, string name)
 {

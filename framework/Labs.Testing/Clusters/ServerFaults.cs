@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>The usual faults of a group of servers, for a <see cref="FaultInjector"/>. A lab can add others: any method that takes random
 /// numbers is a fault.</summary>
-/// <param name="cluster">The servers.</param>
 /// <typeparam name="TServer">The lab's handle on a server.</typeparam>
 public sealed class ServerFaults<TServer>(Cluster<TServer> cluster)
     where TServer : NodeHandle

@@ -7,10 +7,7 @@ namespace Labs.Testing;
 /// it when it returns.</summary>
 /// <remarks>A lab derives its own client, which calls the student's clerk. If the clerk may rely on one call at a time, that
 /// client uses <see cref="NodeHandle.OneAtATimeAsync{T}"/>.</remarks>
-/// <param name="node">The client's node.</param>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
-/// <param name="history">The history of all clients.</param>
-/// <param name="answers">The converter for the clerk's results.</param>
 /// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public abstract class VersionedClient<TReply, TResult>(

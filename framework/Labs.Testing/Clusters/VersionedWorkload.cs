@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>Clients that get keys and put new values in them until they are stopped.</summary>
 /// <remarks>A lab derives its own workload, so that its scenarios need not repeat the type arguments.</remarks>
-/// <param name="cluster">The cluster that the clients use.</param>
 /// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public abstract class VersionedWorkload<TReply, TResult>(Cluster cluster) : Workload<VersionedClient<TReply, TResult>>(cluster)

@@ -6,7 +6,6 @@ namespace Labs.Testing;
 /// <summary>Clients that send operations until they are stopped. A client that has crashed continues when it is up again.</summary>
 /// <remarks>A lab derives its own workload, and defines one step of a client. Each client has separate random numbers, so the clients don't
 /// affect each other's steps.</remarks>
-/// <param name="cluster">The cluster that the clients use.</param>
 /// <typeparam name="TClient">The lab's handle on a client.</typeparam>
 public abstract class Workload<TClient>(Cluster cluster)
     where TClient : NodeHandle

@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>A call of a <see cref="ServiceCommand"/>, or a change of the group.</summary>
-/// <param name="Name">The command's name.</param>
 /// <param name="Arguments">The arguments, as many as the command's usage allows.</param>
 /// <param name="Server">The number of the server that the user has chosen; null if the client should choose.</param>
 public sealed record CommandCall(string Name, IReadOnlyList<string> Arguments, int? Server)

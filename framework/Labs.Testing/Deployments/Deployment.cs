@@ -76,8 +76,6 @@ public abstract class Deployment
         StartCoordinator(subject, node);
 
     /// <summary>Creates a client on its node.</summary>
-    /// <param name="subject">The submission.</param>
-    /// <param name="node">The client's node.</param>
     /// <param name="servers">The addresses of all servers.</param>
     /// <returns>A function that carries out an operation, and returns it with its result. It is called again only after the previous
     /// operation has returned.</returns>
@@ -97,8 +95,6 @@ public abstract class Deployment
     public virtual IReadOnlyDictionary<string, string> FindMissing(Subject subject) => new Dictionary<string, string>();
 
     /// <summary>Prepares a client for <see cref="Commands"/>, and for the calls of <see cref="FaultKind.Members"/>.</summary>
-    /// <param name="subject">The submission.</param>
-    /// <param name="node">The client's node.</param>
     /// <param name="servers">The addresses of all servers.</param>
     /// <param name="perform">The function that <see cref="StartClient"/> has returned for this node.</param>
     /// <returns>A function that carries out a call. It is called only while the client has nothing else to do.</returns>
@@ -135,7 +131,6 @@ public abstract class Deployment
         };
 
     /// <summary>Finds the deployment of a suite.</summary>
-    /// <param name="suite">The suite's assembly.</param>
     /// <returns>The deployment; null if the suite has none.</returns>
     public static Deployment? Find(Assembly suite) => Find<Deployment>(suite) ?? DeclaredSuite.ClassIn(suite) switch
     {

@@ -16,15 +16,11 @@ public abstract class JobDeployment
     public static string WorkerAddress(int id) => $"worker/{id}";
 
     /// <summary>Creates the submission's coordinator on its node.</summary>
-    /// <param name="subject">The submission.</param>
-    /// <param name="node">The coordinator's node.</param>
     /// <param name="inputs">The names of the input files.</param>
     /// <returns>A function that returns whether the job is done; it is called on the node's thread.</returns>
     public abstract Func<bool> StartCoordinator(Subject subject, INode node, IReadOnlyList<string> inputs);
 
     /// <summary>Creates a worker of the submission on its node, and lets it work.</summary>
-    /// <param name="subject">The submission.</param>
-    /// <param name="node">The worker's node.</param>
     /// <param name="files">The folder with the input files, which all workers share.</param>
     /// <returns>A task that completes when the worker has ended.</returns>
     public abstract Task RunWorkerAsync(Subject subject, INode node, ISharedFolder files);
@@ -35,7 +31,6 @@ public abstract class JobDeployment
     public abstract IReadOnlyDictionary<string, string> Compute(IReadOnlyDictionary<string, string> inputs);
 
     /// <summary>Finds the job deployment of a suite.</summary>
-    /// <param name="suite">The suite's assembly.</param>
     /// <returns>The deployment; null if the suite has none.</returns>
     public static JobDeployment? Find(Assembly suite) => Deployment.Find<JobDeployment>(suite);
 }

@@ -130,7 +130,6 @@ public sealed class ServiceDeployment : Deployment
     /// <param name="perform">Carries out an operation, and records it.</param>
     /// <param name="prefix">The beginning of each key.</param>
     /// <param name="readsPercent">The share of the reads; null for about half.</param>
-    /// <param name="isOver">Whether the load has ended.</param>
     public Task LoadAsync(INode node, Func<Operation, Task<Operation>> perform, string prefix, int? readsPercent, Func<bool> isOver) =>
         (_load ??= new ServiceLoad(_service, _knownResults, prefix, readsPercent))
             .RunAsync(node, async (one, input) => (await perform(Encode(one, one.CalledBy(node.Id, input)))).Value, isOver);

@@ -42,7 +42,6 @@ internal sealed class ServiceLoad
         _operations = service.Operations.Where(one => !blocking.Contains(one.Name)).ToLookup(one => (one.Role, one.IsObserver));
     }
 
-    /// <summary>Lets a client call operations until the load is over.</summary>
     public async Task RunAsync(INode node, Func<ServiceOperation, object?[], Task<string?>> call, Func<bool> isOver)
     {
         var dice = new Dice(node.Random);

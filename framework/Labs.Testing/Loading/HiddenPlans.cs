@@ -15,10 +15,6 @@ internal sealed class HiddenPlans
     private readonly Dictionary<string, MyPlan> _files = [];
 
     /// <summary>Reads the embedded files, without parsing them.</summary>
-    /// <param name="assembly">The tests' assembly.</param>
-    /// <param name="lab">The content of <c>lab.json</c>.</param>
-    /// <param name="labPath">The path of <c>lab.json</c>, for messages.</param>
-    /// <param name="otherNames">The names of the assembly's other scenarios.</param>
     /// <exception cref="LabException">A plan's name is taken, or its entry asks for several trials.</exception>
     public HiddenPlans(Assembly assembly, Lab lab, string labPath, IEnumerable<string> otherNames)
     {
@@ -40,12 +36,10 @@ internal sealed class HiddenPlans
         }
     }
 
-    /// <summary>The names of the plans' scenarios.</summary>
     public ICollection<string> Names => _files.Keys;
 
     /// <summary>Creates a scenario for each plan whose search is not dropped.</summary>
     /// <param name="suite">The scenarios that are not plans. They include the searches.</param>
-    /// <param name="droppedNames">The names of the dropped scenarios.</param>
     /// <exception cref="LabException">A plan is wrong, or <c>lab.json</c> doesn't list it.</exception>
     public List<Scenario> CreateScenarios(Suite suite, ICollection<string> droppedNames)
     {

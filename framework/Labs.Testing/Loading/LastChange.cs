@@ -10,9 +10,8 @@ namespace Labs.Testing;
 /// This class reads these six:</para>
 /// <list type="bullet">
 /// <item><see cref="ScenarioAttribute.ChangedIn"/>, for the code of one scenario;</item>
-/// <item><see cref="Release.SamePlansSince"/>, for the steps of all <i>searches</i>, which are the scenarios with random steps;</item>
-/// <item><see cref="Release.SameDeclaredPlansSince"/>, for the steps of searches in <i>declared</i> labs. Such a lab describes its service
-/// or protocol in a class, from which the framework generates scenarios;</item>
+/// <item><see cref="Release.SamePlansSince"/>, for the steps of all searches;</item>
+/// <item><see cref="Release.SameDeclaredPlansSince"/>, for the steps of searches in labs with a declaration;</item>
 /// <item><see cref="Release.SameFinalReadsSince"/>, for the other scenarios of declared labs. Their steps are fixed, but at their end the
 /// framework chooses which stored data to read back;</item>
 /// <item><see cref="Lab.SearchesSince"/>, for one lab. Despite its name, it covers each scenario to which one of the three marks above in
@@ -25,9 +24,6 @@ namespace Labs.Testing;
 internal static class LastChange
 {
     /// <summary>Returns the release, such as "1.7.0"; null if none of the six marks names one for the scenario.</summary>
-    /// <param name="lab">The scenario's lab.</param>
-    /// <param name="changedIn">The scenario's <see cref="ScenarioAttribute.ChangedIn"/>, if it has one.</param>
-    /// <param name="isDeclaredLab">Whether the framework generates scenarios for the lab.</param>
     public static string? Of(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)
     {
         string? codeChange = changedIn;

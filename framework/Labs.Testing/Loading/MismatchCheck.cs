@@ -18,10 +18,6 @@ namespace Labs.Testing;
 /// <para>A change must keep two rules. Each error says how to fix it. And a file that was right for an earlier release of Labs must still
 /// pass, because instructors keep theirs when they upgrade.</para>
 /// </remarks>
-/// <param name="assembly">The tests' assembly.</param>
-/// <param name="catalog">The scenarios of that assembly.</param>
-/// <param name="lab">The content of the file.</param>
-/// <param name="path">The path of the file, for messages.</param>
 internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, Lab lab, string path)
 {
     /// <summary>Runs the checks. They are independent, so their order only decides which error an author sees first.</summary>

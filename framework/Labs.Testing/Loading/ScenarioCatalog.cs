@@ -7,9 +7,8 @@ namespace Labs.Testing;
 /// <para>The assembly has three sources of scenarios:</para>
 /// <list type="bullet">
 /// <item>methods with a <see cref="ScenarioAttribute"/>;</item>
-/// <item>a <i>declaration</i>, which is a class that describes the lab's service or protocol, and from which the framework generates
-/// scenarios;</item>
-/// <item><i>plans</i>, which are embedded files that each list the steps of one run.</item>
+/// <item>a declaration, from which the framework generates scenarios;</item>
+/// <item>saved plans, as embedded files.</item>
 /// </list>
 /// <para>The first two are <i>code</i>. Each scenario with code names its <i>part</i> of the lab by a letter, and the lab's file
 /// <c>lab.json</c> lists the parts that the course uses. For example, if the assembly has the parts A, B and C, and the file lists A and
@@ -20,9 +19,6 @@ namespace Labs.Testing;
 internal sealed class ScenarioCatalog
 {
     /// <summary>Finds the scenarios of an assembly.</summary>
-    /// <param name="assembly">The tests' assembly.</param>
-    /// <param name="lab">The content of <c>lab.json</c>.</param>
-    /// <param name="labPath">The path of <c>lab.json</c>, for messages.</param>
     /// <exception cref="LabException">The declaration or a plan is wrong, or two scenarios have the same name.</exception>
     public ScenarioCatalog(Assembly assembly, Lab lab, string labPath)
     {
@@ -38,7 +34,6 @@ internal sealed class ScenarioCatalog
     /// <remarks>Its scenarios are also in <see cref="Kept"/> or <see cref="Dropped"/>.</remarks>
     public OwnScenarios Generated { get; }
 
-    /// <summary>Whether the framework generates scenarios for this lab.</summary>
     public bool IsDeclaredLab => Generated.Scenarios.Count > 0;
 
     /// <summary>The scenarios with code whose part is not dropped, by name.</summary>

@@ -56,7 +56,6 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     /// <summary>Lists the dropped parts of this suite that a student would have to solve before a given part.</summary>
     /// <param name="lab">The lab that contains <paramref name="part"/>. It need not be this suite's lab, because labs build on each
     /// other.</param>
-    /// <param name="part">The given part.</param>
     public IEnumerable<string> DroppedPartsNeededBy(Lab lab, LabPart part)
     {
         ArgumentNullException.ThrowIfNull(lab);

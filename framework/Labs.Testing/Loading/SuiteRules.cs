@@ -14,9 +14,6 @@ internal static class SuiteRules
     public static string[] IdsThatCostNoPoints(IReadOnlyList<Rule> rules, Lab lab) => [.. AdviceIdsIn(rules).Except(lab.Demands)];
 
     /// <summary>Checks that the rules' ids are unique, and that each demanded rule exists.</summary>
-    /// <param name="rules">All rules of the lab.</param>
-    /// <param name="lab">The content of <c>lab.json</c>.</param>
-    /// <param name="labPath">The path of <c>lab.json</c>, for messages.</param>
     /// <exception cref="LabException">An id occurs twice, or the file demands an unknown one.</exception>
     public static void Check(IReadOnlyList<Rule> rules, Lab lab, string labPath)
     {

@@ -3,7 +3,6 @@ using System.Reflection;
 namespace Labs.Testing;
 
 /// <summary>The scenarios that a <c>lab.json</c> lacks. Either its author has forgotten them, or a later release has added them.</summary>
-/// <param name="lab">The content of the file.</param>
 /// <param name="scenarios">The suite's scenarios in the parts that the file lists.</param>
 internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, ScenarioAttribute Attribute)> scenarios)
 {

@@ -14,7 +14,6 @@ public abstract class DebugEntryAttribute : Attribute
 
     /// <summary>Runs the trial that was shown last, without NUnit, and prints its result. It is the suite's entry point.</summary>
     /// <param name="suite">The suite, or a student's own tests.</param>
-    /// <param name="output">The writer for the result.</param>
     /// <returns>The exit status: 0 if the trial has passed, 1 if not, and 2 if it can't be run.</returns>
     public static int RunLast(Assembly suite, TextWriter output)
     {

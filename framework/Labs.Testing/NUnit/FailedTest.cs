@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>A scenario that has not passed under <c>dotnet test</c>.</summary>
-/// <param name="Results">The trials that have run.</param>
 /// <param name="Planned">The number of trials that would have run without a failure.</param>
 internal sealed record FailedTest(Scenario Scenario, List<TrialResult> Results, int Planned)
 {

@@ -5,8 +5,6 @@ namespace Labs.Testing;
 
 /// <summary>The results of <c>dotnet test</c> in each part of a lab, as files <c>.labs/LAB/test-A.json</c>.</summary>
 /// <remarks>A file that can't be read or written counts as missing.</remarks>
-/// <param name="root">The repository's root.</param>
-/// <param name="lab">The lab's name.</param>
 internal sealed partial class LastTestRuns(string root, string lab)
 {
     private const string Schema = "labs-test/1";
@@ -34,7 +32,6 @@ internal sealed partial class LastTestRuns(string root, string lab)
     /// <summary>Removes the results of a part, because another command has newer ones.</summary>
     public void Forget(string part) => Try(() => File.Delete(PathOf(part)));
 
-    /// <summary>Returns the results of a part; null if there are none.</summary>
     public LastTestRun? Find(string part)
     {
         LastTestRun? run = null;
@@ -75,8 +72,6 @@ internal sealed partial class LastTestRuns(string root, string lab)
 }
 
 /// <summary>The stored results of one part.</summary>
-/// <param name="Schema">The file's format.</param>
-/// <param name="Sources">What was tested.</param>
 /// <param name="Scenarios">The number of all scenarios of the part.</param>
 /// <param name="Outcomes">The outcomes of those that were run, by name.</param>
 /// <param name="RequiredParts">The lab's parts that give points, which only its suite knows.</param>

@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Repeats a failed trial as a probed or traced run, within the time and the memory of <c>dotnet test</c>.</summary>
-/// <param name="subject">The submission.</param>
 /// <param name="trialLimit">The wall-clock limit of a trial, of which a traced replay gets a quarter.</param>
 internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
 {

@@ -6,7 +6,6 @@ namespace Labs.Testing;
 /// <param name="Outcomes">The outcomes of those that NUnit was asked to run.</param>
 internal sealed record PartOutcome(string Name, int Scenarios, IReadOnlyList<TestOutcome> Outcomes)
 {
-    /// <summary>Whether any scenario was run.</summary>
     public bool HasRun => Run > 0;
 
     /// <summary>Whether all scenarios were run, and have passed.</summary>

@@ -64,7 +64,6 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
         Submission = IsOwnWork ? null : Submission,
     };
 
-    /// <summary>Returns a command for the submission.</summary>
     public string Command(string verb, string what) =>
         $"{ShellWord.Launcher} {verb} {what}{(IsOwnWork ? "" : $" --submission {ShellWord.Quote(Submission)}")}"
         + string.Concat(ModelOptions.Select(lab => $" --with-model {ShellWord.Quote(lab)}"));
@@ -93,7 +92,6 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
     /// <summary>Returns a file's path, relative to the root if it is in the repository. A link to a section gets its line.</summary>
     public string PathFor(string path) => SectionLinks.WithLines(Relative(Root, path), Root);
 
-    /// <summary>Returns the command that repeats a trial.</summary>
     public string ReplayCommand(Lab lab, Scenario scenario, ulong seed)
     {
         if (scenario.Plan is { } plan)

@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>Writes the commands that run some tests of a lab, to paste into a shell in the repository's root.</summary>
-/// <param name="Models">The lower labs that models replace.</param>
 internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
 {
     // The summary indents a command.
@@ -10,10 +9,8 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
     /// <summary>The submission's folder; null for the default.</summary>
     public string? Submission { get; init; }
 
-    /// <summary>Whether the tests are the student's own.</summary>
     public bool IsMine { get; init; }
 
-    /// <summary>Returns the command for all tests.</summary>
     public string ForAll()
     {
         string command = $"dotnet test labs/{Lab.Name}/{(IsMine ? MyTests.Folder : "tests")}";
@@ -24,11 +21,9 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
         return command;
     }
 
-    /// <summary>Returns the command for one part.</summary>
     public string ForPart(string part) => $"{ForAll()} --filter TestCategory={part}";
 
     /// <summary>Returns the command for one scenario. If its name is too long, the filter has only some of its words.</summary>
-    /// <param name="name">The scenario's name.</param>
     /// <param name="all">The names of all scenarios. The filter matches no other.</param>
     public string ForScenario(string name, IEnumerable<string> all)
     {

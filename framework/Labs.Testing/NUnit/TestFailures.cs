@@ -6,8 +6,6 @@ using NUnit.Framework.Internal;
 namespace Labs.Testing;
 
 /// <summary>The failures of one <c>dotnet test</c>. Each bug gets one report, one replay and one picture.</summary>
-/// <param name="place">The place where the reports are read.</param>
-/// <param name="replay">Repeats a trial as a traced run.</param>
 internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
 {
     // One bug can break many rules, and each replay makes the student wait.

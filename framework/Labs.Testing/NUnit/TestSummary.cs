@@ -3,10 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The end of a <c>dotnet test</c>: advice, the result of each part, the settings, and what to do next.</summary>
-/// <param name="suite">The scenarios.</param>
-/// <param name="place">The folders of the submission and the repository.</param>
-/// <param name="settings">The run's settings.</param>
-/// <param name="isMine">Whether the scenarios are the student's own.</param>
 internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings settings, bool isMine)
 {
     private static readonly ReportLine Blank = new("", "");
@@ -15,7 +11,6 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
 
     /// <summary>Returns the lines, with the most important ones last.</summary>
     /// <param name="outcomes">The scenarios that NUnit was asked to run.</param>
-    /// <param name="failures">The run's failures.</param>
     /// <param name="advice">What the trials have shown without failing.</param>
     public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures, List<Advice> advice)
     {

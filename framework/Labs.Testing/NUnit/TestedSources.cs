@@ -10,8 +10,6 @@ namespace Labs.Testing;
 internal sealed record TestedSources(string SourceHash, string LabHash, IReadOnlyList<string> Models)
 {
     /// <summary>Hashes the files of a repository; returns null if one can't be read.</summary>
-    /// <param name="root">The repository's root.</param>
-    /// <param name="models">The lower labs that models replace.</param>
     /// <param name="builtAt">The time of the build that is tested, in UTC; null if there is none.</param>
     public static TestedSources? Read(string root, Lab lab, IReadOnlyList<string> models, DateTime? builtAt = null)
     {

@@ -17,7 +17,6 @@ internal sealed class TestedSuite
             : tested;
     }
 
-    /// <summary>Whether the tests are the student's own.</summary>
     public bool IsMine => _tested != _lab;
 
     /// <summary>The folders of the submission and the repository.</summary>

@@ -3,8 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Something that a trial has shown, but that costs no points.</summary>
-/// <param name="Seed">The trial's seed.</param>
-/// <param name="Finding">What was found.</param>
 /// <param name="IsOfProbe">Whether it is a wrong state in the student's probe, and not a broken rule that only gives advice.</param>
 internal sealed record Advice(Scenario Scenario, ulong Seed, Violation Finding, bool IsOfProbe)
 {

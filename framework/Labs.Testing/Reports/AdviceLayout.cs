@@ -4,7 +4,6 @@ using static Labs.Testing.ReportLine;
 namespace Labs.Testing;
 
 /// <summary>Chooses the advice to give, and lays it out. All commands, <c>dotnet test</c> and the report files show these lines.</summary>
-/// <param name="rules">The lab's rules.</param>
 internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
 {
     public const string Title = "Advice (no points lost): ";
@@ -15,7 +14,6 @@ internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
     /// <summary>Returns each wrong state and each rule once. A wrong state is left out if its scenario has a failure, or if a failure
     /// already begins with it.</summary>
     /// <param name="found">The advice, in the order of the scenarios and their trials.</param>
-    /// <param name="failures">The failures of the same run.</param>
     public IEnumerable<AdviceBlock> Blocks(IReadOnlyList<Advice> found, IReadOnlyList<FailureReport> failures)
     {
         var known = failures.Select(failure => MarkOf(failure.Violation)).ToHashSet();

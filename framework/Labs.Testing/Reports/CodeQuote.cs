@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Names and quotes the lines of a submission.</summary>
-/// <param name="pathFor">Converts the path of a source file.</param>
 /// <param name="textOf">Returns the text of a line; null if it is unknown.</param>
 internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, string?> textOf)
 {

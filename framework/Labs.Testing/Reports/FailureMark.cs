@@ -17,13 +17,9 @@ public sealed partial record FailureMark(string Kind, string Rule)
     }
 
     /// <summary>Returns the mark of a failure of which only the sentence is known.</summary>
-    /// <param name="kind">The kind's word.</param>
-    /// <param name="reason">The reason of the failure.</param>
     public static FailureMark Of(string kind, string reason) => Of(kind, Violation.Read(reason));
 
     /// <summary>Returns the mark of a failure.</summary>
-    /// <param name="kind">The kind's word.</param>
-    /// <param name="violation">What the check has found.</param>
     public static FailureMark Of(string kind, Violation violation)
     {
         ArgumentNullException.ThrowIfNull(violation);

@@ -50,7 +50,6 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
         static string MoreFail(int count) => count == 1 ? "1 more scenario fails" : $"{count} more scenarios fail";
     }
 
-    /// <summary>Whether two failures count as the same bug.</summary>
     internal static bool AreAlike(FailureReport one, FailureReport other) => one.Bug == other.Bug;
 
     /// <summary>Groups all failures by their bugs, in order. Code that is not written yet is left out, unless it comes first.</summary>

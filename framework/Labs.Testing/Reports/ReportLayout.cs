@@ -14,14 +14,12 @@ internal sealed class ReportLayout(FailureReport report)
     /// <summary>Whether to show all that is known, however long it is.</summary>
     public bool IsVerbose { get; init; }
 
-    /// <summary>Returns the whole report.</summary>
     public List<ReportLine> Lines()
     {
         List<ReportLine> head = [new("", $"{Prefix}{report.Title} (part {report.Part})", LineStyle.Title), .. Reason(), .. Count()];
         return [.. head, .. Body()];
     }
 
-    /// <summary>Returns the reason.</summary>
     public ReportLine[] Reason()
     {
         string reason = report.Headline;

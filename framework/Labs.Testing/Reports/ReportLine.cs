@@ -6,7 +6,6 @@ namespace Labs.Testing;
 /// <param name="Style">The role of the line, by which a terminal chooses its look.</param>
 internal sealed record ReportLine(string Head, string Text, LineStyle Style = LineStyle.Plain)
 {
-    /// <summary>The width of a small terminal.</summary>
     public const int ScreenWidth = 80;
 
     /// <summary>Whether it must stay one line, so that it can be pasted or clicked.</summary>

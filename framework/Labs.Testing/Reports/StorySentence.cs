@@ -1,8 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>A sentence of a run's story.</summary>
-/// <param name="At">The virtual time of the event.</param>
-/// <param name="Text">The sentence.</param>
 /// <param name="Event">The number of the event; 0 if it was dropped.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StorySentence(TimeSpan At, string Text, int Event)

@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Lays out a diagnosis as rows in the order of time. Each row has a time, a node and one fact.</summary>
-/// <param name="code">The submission's lines.</param>
 internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 {
     private readonly Evidence? _lead = diagnosis.Lead;
@@ -12,7 +11,6 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
     /// <summary>Whether each fact has its event, its code and its caller.</summary>
     public bool IsVerbose { get; init; }
 
-    /// <summary>Returns the lines of some facts of the diagnosis.</summary>
     public List<ReportLine> Lines(IReadOnlyList<Evidence> facts)
     {
         if (facts.Count == 0)

@@ -10,7 +10,6 @@ internal static partial class WordWrap
     /// <summary>Breaks a text between its words. A word that is wider than a row stays whole.</summary>
     /// <param name="head">The columns before the text, which are never broken.</param>
     /// <param name="indent">The number of spaces before each later row. A long word gets fewer, but keeps one.</param>
-    /// <param name="width">The width of a row.</param>
     public static List<string> Rows(string head, string text, int indent, int width)
     {
         string[] words = Break().Split(text);

@@ -35,7 +35,6 @@ internal sealed class ShownFailure
     /// <summary>The run that repeated the failure; null if none did.</summary>
     public TrialResult? Run { get; private set; }
 
-    /// <summary>Whether there are events to draw.</summary>
     public bool HasEvents => Run is { Run.Trace.Count: > 0 };
 
     /// <summary>The command that shrinks this failure once it is the last one; null if it can't be shrunk.</summary>
@@ -46,7 +45,6 @@ internal sealed class ShownFailure
     /// <summary>Shows a failure that has only run untraced. If its events can be useful, it is repeated first.</summary>
     /// <param name="graded">The failure that counts, from an untraced run.</param>
     /// <param name="replay">Runs the trial again as a traced run; null to show it untraced.</param>
-    /// <param name="place">The place where it is read.</param>
     /// <param name="origin">The origin of the run; null for the trial of the seed.</param>
     public static ShownFailure Of(
         Scenario scenario, FailureReport graded, Func<TrialResult>? replay, ReportPlace place, RunOrigin? origin = null)
@@ -59,10 +57,7 @@ internal sealed class ShownFailure
     }
 
     /// <summary>Shows a failure that was repeated as a traced run.</summary>
-    /// <param name="graded">The failure that counts, from an untraced run.</param>
-    /// <param name="replayed">The second run.</param>
-    /// <param name="place">The place where it is read.</param>
-    /// <param name="origin">The origin of the run; null for the trial of the seed.</param>
+    /// <inheritdoc cref="Of"/>
     public static ShownFailure OfReplay(Scenario scenario, FailureReport graded, TrialResult replayed, ReportPlace place, RunOrigin? origin)
     {
         // The second run has found a worse failure than the first.
@@ -83,13 +78,10 @@ internal sealed class ShownFailure
     public static ShownFailure OfRun(Scenario scenario, TrialResult traced, ReportPlace place, RunOrigin? origin) =>
         OfReplay(scenario, FailureReport.WithoutEvents(scenario, traced), traced, place, origin);
 
-    /// <summary>Whether a second run of a trial has repeated the first.</summary>
     public static bool IsSameRun(Scenario scenario, TrialResult graded, TrialResult replayed) =>
         graded.Verdict == replayed.Verdict && IsSameRun(scenario, FailureReport.WithoutEvents(scenario, graded), replayed);
 
     /// <summary>Returns the whole report.</summary>
-    /// <param name="prefix">The words before the title.</param>
-    /// <param name="isVerbose">Whether to show all that is known.</param>
     /// <param name="count">The number of failed trials, if more have run since the failure was found.</param>
     public List<ReportLine> Lines(string prefix = "", bool isVerbose = false, string? count = null) =>
         WithOrWithoutDiagnosis(report =>
@@ -154,10 +146,8 @@ internal sealed class ShownFailure
         Report = Report with { ShrinkCommand = ShrinkCommand };
     }
 
-    /// <summary>Runs code that explains the failure. If it throws, the report says what is missing.</summary>
+    /// <summary>Runs code that explains the failure. If it throws, the result is null, and the report says what is missing.</summary>
     /// <param name="part">The name of what the code makes, such as <c>picture</c>.</param>
-    /// <param name="make">The code.</param>
-    /// <returns>The code's result; null if it has thrown.</returns>
     public T? Guarded<T>(string part, Func<T?> make)
         where T : class
     {

@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>An attempt that failed.</summary>
 /// <param name="Attempt">The attempt; its schedule lists only the deviations that happened.</param>
-/// <param name="Result">The attempt's result.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Finding(Attempt Attempt, TrialResult Result)
 {

@@ -5,12 +5,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>A failing run as a file of the schema <c>labs-schedule/1</c>, with everything that is needed to repeat it.</summary>
-/// <param name="Lab">The lab's name.</param>
-/// <param name="Scenario">The scenario's name.</param>
-/// <param name="Attempt">The run.</param>
 /// <param name="Kind">The kind of failure, as in reports.</param>
-/// <param name="Reason">The reason of the failure.</param>
-/// <param name="TraceHash">The hash of the run's trace.</param>
 /// <param name="Deviations">The key and the description of each deviation.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ScheduleFile(
@@ -41,8 +36,6 @@ public sealed record ScheduleFile(
     public string? CourseRelease { get; init; }
 
     /// <summary>Creates the file of a finding.</summary>
-    /// <param name="lab">The lab's name.</param>
-    /// <param name="scenario">The scenario's name.</param>
     /// <param name="finding">The run. Its deviations have descriptions if it was traced.</param>
     public static ScheduleFile Of(string lab, string scenario, Finding finding)
     {
@@ -95,7 +88,6 @@ public sealed record ScheduleFile(
     }
 
     /// <summary>Parses a file.</summary>
-    /// <param name="text">The file's text.</param>
     /// <exception cref="FormatException">The file has another format. The message names the line, and says what to do.</exception>
     public static ScheduleFile Read(string text)
     {

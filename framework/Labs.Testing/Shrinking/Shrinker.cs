@@ -13,7 +13,6 @@ namespace Labs.Testing;
 /// parallel without changing the outcome.</para>
 /// </remarks>
 /// <param name="run">Runs attempts and returns their results in order. It may run attempts ahead, and ends early if it is canceled.</param>
-/// <param name="attemptsMax">The largest number of attempts.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, int attemptsMax = 4000)
 {
@@ -47,7 +46,6 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
 
     /// <summary>Shrinks a run as far as possible. The result is <see cref="Best"/>, even if the search ends early.</summary>
     /// <param name="seed">The seed of the failing trial.</param>
-    /// <param name="servers">The number of servers of the scenario.</param>
     /// <param name="isSame">Whether a failure is the one to shrink; null to accept any.</param>
     /// <returns>The result of the original trial.</returns>
     public TrialResult Run(ulong seed, int servers, Func<Failure, bool>? isSame = null) =>

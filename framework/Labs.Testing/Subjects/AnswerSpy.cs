@@ -23,7 +23,6 @@ internal sealed class AnswerSpy
 
     /// <summary>Runs a lab's code on the submission's object.</summary>
     /// <param name="place">The lab's code, such as <c>the view 'leader'</c>.</param>
-    /// <param name="target">The submission's object.</param>
     /// <param name="code">The code. It may return a task.</param>
     public TResult Run<TContract, TResult>(string place, TContract target, Func<TContract, TResult> code)
     {

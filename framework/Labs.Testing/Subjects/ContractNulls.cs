@@ -17,7 +17,6 @@ internal sealed class ContractNulls(Assembly contract)
         return method.ReturnType == typeof(void) ? null : nulls.Find(returned, nulls._annotations.Create(method.ReturnParameter), "null");
     }
 
-    /// <summary>Returns the result of a task that has completed.</summary>
     public static object? ResultOf(Task task) => task.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(task);
 
     private string? Find(object? value, NullabilityInfo declared, string description)

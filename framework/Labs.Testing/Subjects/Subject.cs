@@ -44,7 +44,6 @@ public sealed class Subject
     internal IStandIns? StandIns { get; }
 
     /// <summary>Loads a submission from bytes.</summary>
-    /// <param name="assembly">The compiled submission.</param>
     /// <param name="symbols">The portable debug symbols; null if there are none.</param>
     /// <param name="weave">Whether to add the checks that stop endless loops and recursions. Debuggers need the original code.</param>
     /// <exception cref="SubjectException">The bytes are not a .NET assembly, or the symbols belong to another assembly.</exception>
@@ -64,14 +63,12 @@ public sealed class Subject
     }
 
     /// <summary>Weaves a submission in advance, so that the processes that load it don't each have to.</summary>
-    /// <param name="images">The assemblies.</param>
     /// <param name="references">The paths of the assemblies that they reference, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>
     public static IReadOnlyList<SubmissionAssembly> Weave(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references) =>
         Weave(images, references, []);
 
     /// <summary>Weaves a submission in advance, in a process that can't open all of its references.</summary>
-    /// <param name="images">The assemblies.</param>
     /// <param name="references">The paths of some assemblies that they reference.</param>
     /// <param name="libraries">The bytes of the other assemblies that they reference, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>

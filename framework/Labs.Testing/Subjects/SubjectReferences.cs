@@ -9,7 +9,6 @@ internal sealed class SubjectReferences : IAssemblyResolver
     private readonly Dictionary<string, string> _files = [];
 
     /// <summary>Reads the submission's assemblies.</summary>
-    /// <param name="images">The assemblies.</param>
     /// <param name="files">The paths of the other assemblies, except those of the runtime. If several have the same name, the first
     /// counts.</param>
     public SubjectReferences(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> files)

@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>One compiled assembly of a submission.</summary>
-/// <param name="Assembly">The assembly's bytes.</param>
 /// <param name="Symbols">The portable debug symbols, without which stack traces have no files and lines; null if there are none.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SubmissionAssembly(byte[] Assembly, byte[]? Symbols = null)

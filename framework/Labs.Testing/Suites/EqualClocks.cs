@@ -17,10 +17,8 @@ internal static class EqualClocks
         ? IsIn(schedule)
         : world.RandomFor("equal clocks").Next(100) < Percent;
 
-    /// <summary>Whether a saved plan has the step.</summary>
     public static bool IsIn(Schedule plan) => PlanStep.In(plan.Keys ?? []).Any(step => step.Text == Step);
 
-    /// <summary>Sets the clocks if the plan has the step.</summary>
     public static void Prepare(World world)
     {
         if (IsPlanned(world))

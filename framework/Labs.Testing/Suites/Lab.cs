@@ -2,7 +2,6 @@ namespace Labs.Testing;
 
 /// <summary>The content of a lab's <c>lab.json</c>.</summary>
 /// <param name="Name">The lab's name, which is also that of its folder, such as <c>raft</c>.</param>
-/// <param name="Title">The title in reports.</param>
 /// <param name="Assembly">The name of the student's assembly, such as <c>Labs.Raft</c>.</param>
 /// <param name="Owns">Patterns for the student's files in the lab's folder, by default <c>src/**/*.cs</c>.</param>
 /// <param name="BuildsOn">The names of the labs that this one builds on.</param>
@@ -63,7 +62,6 @@ public sealed record Lab(
     }
 
     /// <summary>Reads the text of a <c>lab.json</c>.</summary>
-    /// <param name="json">The text.</param>
     /// <param name="path">The path for error messages.</param>
     /// <exception cref="LabException">The text is wrong. The message names the file and the member, and says what to write.</exception>
     public static Lab Parse(string json, string path) => LabFile.Read(json, path);

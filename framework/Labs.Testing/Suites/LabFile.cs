@@ -8,7 +8,6 @@ namespace Labs.Testing;
 /// <summary>Parses a <c>lab.json</c>. Missing, unknown and duplicate members are errors.</summary>
 internal sealed partial class LabFile
 {
-    /// <summary>The largest number of trials of a scenario.</summary>
     public const int TrialsMax = 100_000;
 
     private const int BytesMax = 1024 * 1024;

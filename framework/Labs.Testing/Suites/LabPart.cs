@@ -2,7 +2,6 @@ namespace Labs.Testing;
 
 /// <summary>A part of a lab.</summary>
 /// <param name="Name">A capital letter.</param>
-/// <param name="Title">The subject of the part.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LabPart(string Name, string Title)
 {

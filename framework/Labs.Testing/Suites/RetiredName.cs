@@ -3,6 +3,5 @@ namespace Labs.Testing;
 /// <summary>A name that a scenario had only in a release with other trials. It still selects the scenario, but has no effect on its
 /// seeds.</summary>
 /// <param name="Name">The name in that release.</param>
-/// <param name="Release">The release's version.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RetiredName(string Name, string Release);

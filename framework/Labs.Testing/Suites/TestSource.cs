@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The place of a scenario's code in a student's repository.</summary>
-/// <param name="Lab">The lab's name.</param>
 /// <param name="Begin">The scenario's file as the compiler was given it, and its line; 0 if that is unknown.</param>
 internal sealed record TestSource(string Lab, SourceLine Begin)
 {

@@ -3,9 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>One run of one scenario with one seed. A suite's cluster is created from it.</summary>
-/// <param name="World">The world of this run.</param>
-/// <param name="Subject">The submission under test.</param>
-/// <param name="Servers">The number of servers of the scenario.</param>
 public sealed record Trial(World World, Subject Subject, int Servers)
 {
     /// <summary>The part of the lab to which the scenario belongs; null outside a scenario.</summary>

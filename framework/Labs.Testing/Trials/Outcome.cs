@@ -13,7 +13,6 @@ namespace Labs.Testing;
 /// </remarks>
 internal static class Outcome
 {
-    /// <summary>Returns the result of a run that is over.</summary>
     public static TrialResult Of(ulong seed, RunEnd end, EndRules rules, RunResult run)
     {
         switch (end)
@@ -37,9 +36,7 @@ internal static class Outcome
     }
 
     /// <summary>Returns the result of a run that proves nothing.</summary>
-    /// <param name="seed">The trial's seed.</param>
     /// <param name="run">The run. Its failure, if it has one, is removed.</param>
-    /// <param name="reason">The sentence for reports.</param>
     /// <param name="end">What has stopped the run. It is noted only for a large trial, and only if no earlier stop is noted.</param>
     /// <param name="cause">The cause, from which <see cref="VerdictRule"/> decides whether the trial can be tolerated.</param>
     public static TrialResult NotChecked(ulong seed, RunResult run, string reason, EarlyEnd end, UncheckedCause cause)

@@ -18,10 +18,8 @@ namespace Labs.Testing;
 /// </remarks>
 internal static class Prober
 {
-    /// <summary>Runs a trial, and probes it when the options say so.</summary>
     public static TrialResult Run(TrialSimulator simulator, TrialOptions options)
     {
-        // IsProbed is true for Probing.Always, and for a run that records its events.
         if (options.IsProbed)
             return LoadCutoff.RunProbed(simulator, options);
 
@@ -39,8 +37,7 @@ internal static class Prober
         if (unprobed.Verdict != Verdict.Failed || !unprobed.Run.CanBeExplained)
             return unprobed;
 
-        // A scenario may give a slow submission less work from some event on, the load cutoff. Probes make the submission look slower,
-        // so the probed run must not choose that event itself.
+        // Probes make the submission look slower, so this run must not choose its cutoff itself. See LoadCutoff.
         var probed = simulator.Run(options with { Probing = Probing.Always, LoadCutoff = LoadCutoff.Of(unprobed) });
 
         // If the hashes differ, what the probes have found belongs to another run.

@@ -3,7 +3,6 @@ namespace Labs.Testing;
 /// <summary>Remembers failed seeds in the file <c>.labs/failures</c> in the repository's root, so that they run first next time.</summary>
 /// <remarks>Each line has a lab, a scenario and a seed. If the file can't be read or written, nothing is remembered. It is replaced as a
 /// whole under a lock, because suites of several labs may run at once.</remarks>
-/// <param name="root">The repository's root.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RememberedSeeds(string root)
 {
@@ -27,8 +26,6 @@ public sealed class RememberedSeeds(string root)
     }
 
     /// <summary>Records the results of a scenario.</summary>
-    /// <param name="lab">The lab's name.</param>
-    /// <param name="scenario">The scenario's name.</param>
     /// <param name="failed">The seeds that failed, which come first next time.</param>
     /// <param name="passed">The seeds that passed, which are removed.</param>
     public void Update(string lab, string scenario, IReadOnlyCollection<ulong> failed, IReadOnlyCollection<ulong> passed)

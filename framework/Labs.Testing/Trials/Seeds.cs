@@ -11,7 +11,6 @@ namespace Labs.Testing;
 public static partial class Seeds
 {
     /// <summary>Returns the default base seed of a lab. It is constant, so that a failed test fails again.</summary>
-    /// <param name="lab">The lab's name.</param>
     public static ulong OfLab(string lab)
     {
         ArgumentNullException.ThrowIfNull(lab);

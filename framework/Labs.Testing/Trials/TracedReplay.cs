@@ -4,8 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>Runs a finished trial again to record its events for a report, and checks that it is still the same run.</summary>
 /// <remarks>
-/// <para>A <i>traced</i> run records its events, and executes the student's log statements. That is slow, so trials first run
-/// <i>untraced</i>, and keep only a hash of their events. The same seed must give the same hash in both runs.</para>
+/// <para>Only a traced run executes the student's log statements, but the same seed must give the same hash in both runs.</para>
 /// <para>A submission can break this. For example, a log statement that contains <c>count++</c> changes a server's state only in the traced
 /// run. A report of that run would not show the failure that the student is looking for.</para>
 /// <para>A change must keep this rule: if the hashes differ, the result is a failure that says so, even if both runs have passed. Messages
@@ -29,8 +28,7 @@ internal static class TracedReplay
             // A schedule says which faults may happen. This one allows all, as the default does. But only a run with a schedule lists
             // the faults that did happen, and the report needs that list.
             Schedule = Schedule.Everything,
-            // A scenario may give a slow submission less work from some event on, the load cutoff. Log statements make the submission
-            // look slower, so the traced run must not choose that event itself.
+            // Log statements make the submission look slower, so this run must not choose its cutoff itself. See LoadCutoff.
             LoadCutoff = LoadCutoff.Of(untraced),
             Cancel = cancel,
         };

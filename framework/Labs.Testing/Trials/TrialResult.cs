@@ -4,7 +4,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The result of one trial.</summary>
-/// <param name="Seed">The trial's seed.</param>
 /// <param name="Run">The run, with its failure, figures and trace.</param>
 /// <param name="Console">The submission's console output, up to 64 KiB.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -32,7 +31,6 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     public bool HasEndedEarly() => Verdict != Verdict.Failed && Run.Search is { EarlyEnd: not EarlyEnd.None };
 
     /// <summary>Creates the result of a trial that failed without a complete run, and so has no figures and no events.</summary>
-    /// <param name="seed">The trial's seed.</param>
     public static TrialResult WithoutRun(ulong seed, Failure failure) =>
         new(seed, Verdict.Failed, new RunResult(failure, null, TimeSpan.Zero, 0, 0, 0, 0, [], []));
 }

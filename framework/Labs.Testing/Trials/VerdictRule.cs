@@ -27,7 +27,6 @@ public sealed record VerdictRule(Tolerance Failures, bool ToleratesUnchecked)
     public static VerdictRule OfDebugging(Scenario scenario) => OfGrade(scenario) with { Failures = Tolerance.None };
 
     /// <summary>Returns the verdict of a scenario. Only <see cref="Verdict.Passed"/> gives points.</summary>
-    /// <param name="tally">The trials that have run.</param>
     /// <param name="trialsLeft">The number of trials that will still run. The verdict is the best one that they can lead to.</param>
     public Verdict Judge(TrialTally tally, long trialsLeft = 0)
     {

@@ -7,8 +7,6 @@ namespace Labs.Testing;
 /// <remarks>There are three tables. A <i>path</i> is a field or an item, such as <c>_log[2]</c>. A <i>step</i> is a stretch of code that
 /// ran at a node. A <i>change</i> is the new value that a step gave a path.</remarks>
 /// <param name="run">A traced run that has recorded its fields.</param>
-/// <param name="textIndex">Returns the number of a text in the page's list.</param>
-/// <param name="code">The page's lines of code.</param>
 internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, SourceExcerpts code)
 {
     private const int Removed = -1;

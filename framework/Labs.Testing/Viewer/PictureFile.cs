@@ -5,8 +5,6 @@ namespace Labs.Testing;
 public static class PictureFile
 {
     /// <summary>Writes the picture.</summary>
-    /// <param name="root">The repository's root.</param>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="result">The traced run.</param>
     /// <param name="commands">Commands that repeat the run, to paste into a shell.</param>
     /// <returns>The path relative to the root; null if the file can't be written, which is not treated as an error.</returns>
@@ -14,8 +12,6 @@ public static class PictureFile
         Write(root, lab, scenario, result, commands, path => Path.GetFullPath(path, Path.GetFullPath(root)));
 
     /// <summary>Writes the picture of a submission whose paths don't begin at the root.</summary>
-    /// <param name="root">The repository's root.</param>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="result">The traced run.</param>
     /// <param name="commands">Commands that repeat the run, to paste into a shell.</param>
     /// <param name="pathFor">Converts the path of a source file into one that this process can open.</param>
@@ -42,7 +38,6 @@ public static class PictureFile
     }
 
     /// <summary>Writes a page.</summary>
-    /// <param name="root">The repository's root.</param>
     /// <param name="path">The file's path, relative to the root.</param>
     /// <returns>The path; null if the file can't be written, which is not treated as an error.</returns>
     public static string? Write(string root, string path, RunPage page)

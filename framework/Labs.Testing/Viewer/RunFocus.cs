@@ -12,7 +12,6 @@ internal sealed class RunFocus(FailureScene scene)
     // An event of the kind Expects or Pending shows that the scenario was waiting for something.
     private bool HasStalledInWait => scene.IsStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
 
-    /// <summary>Returns the cause that the picture shows.</summary>
     public TraceEvent? CauseOf(TraceEvent happened)
     {
         // If the failed check has cited events as its proof, the first of them is the cause of the failure.

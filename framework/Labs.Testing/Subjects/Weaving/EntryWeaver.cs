@@ -30,10 +30,8 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     private readonly HashSet<string> _contractSignatures =
         [.. module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf)];
 
-    /// <summary>Whether a type is in the contract of a lab.</summary>
     public static bool IsOfContract(TypeReference type) => type.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
 
-    /// <summary>Adds the marks.</summary>
     public void Weave()
     {
         var methods = module.MethodsWithBody().ToList();

@@ -211,7 +211,6 @@ internal sealed class FieldWeaver(ModuleDefinition module)
 
     /// <summary>An instruction that uses an object or a collection.</summary>
     /// <param name="Operands">The types of the values that lie above that object on the stack. The first one is the key of an item.</param>
-    /// <param name="Uses">What the instruction does.</param>
     private sealed record Site(TypeReference[] Operands, params UseKind[] Uses)
     {
         /// <summary>The name that the compiler has given to the field; empty for a collection.</summary>

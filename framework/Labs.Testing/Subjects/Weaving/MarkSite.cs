@@ -5,7 +5,6 @@ using Mono.Cecil.Cil;
 namespace Labs.Testing;
 
 /// <summary>An instruction that may get calls of <see cref="SourceMarks"/>: a call, a <c>new</c>, or a read of a static field.</summary>
-/// <param name="Point">Its line.</param>
 /// <param name="Owner">The name of its method in the source, also if the compiler has made a state machine of that.</param>
 internal sealed record MarkSite(MethodBody Body, Instruction Instruction, SequencePoint Point, string Owner)
 {
