@@ -1,7 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>The main probabilities with which the scenarios of a declaration draw, in percent unless the name says otherwise.</summary>
-/// <remarks>From a list, one value is drawn. <see cref="KvOdds"/> has those of the keys, the texts and the clients' messages. Many more are
+/// <remarks>From a list, one value is drawn. <see cref="ClientOdds"/> has those of the keys, the texts and the clients' messages. Many more are
 /// literals in the moves and strategies.</remarks>
 internal static class DeclaredOdds
 {

@@ -24,7 +24,7 @@ public sealed class ServiceDeployment : Deployment
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
     private readonly Type _type;
-    private readonly Declaration _service;
+    private readonly ServiceDeclaration _service;
     // The values that clients have got from the service, which a load uses as later inputs.
     private readonly KnownResults _knownResults;
     private ServiceLoad? _load;
@@ -164,8 +164,8 @@ public sealed class ServiceDeployment : Deployment
     // A word is the type and syntax of one input. The user types all but the caller's number, which the client adds.
     private static IStepWord[] TypedWordsOf(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
 
-    private static Declaration Declare(Type type, Subject subject, int servers) =>
-        ((IDeclared)DeclaredSuite.Create(type, subject, servers)).Declaration;
+    private static ServiceDeclaration Declare(Type type, Subject subject, int servers) =>
+        ((IDeclaredService)DeclaredSuite.Create(type, subject, servers)).Declaration;
 
     // For example, put("a", 1) has the name put and the input "a", 1. InModel adds the key, and the meaning that the checker needs.
     private static Operation Encode(ServiceOperation operation, object?[] input) => new(0, OperationKind.Defined, "", 0, null)

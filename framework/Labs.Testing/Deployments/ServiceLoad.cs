@@ -19,7 +19,7 @@ internal sealed class ServiceLoad
     private const int FirstCallsRemembered = KeysAtOnce * KeysAtOnce;
     private const int RememberedMax = 1000;
 
-    private readonly Declaration _service;
+    private readonly ServiceDeclaration _service;
     private readonly KnownResults _known;
     private readonly string _prefix;
     private readonly int _readsPercent;
@@ -34,7 +34,7 @@ internal sealed class ServiceLoad
     private int _callsBegun;
     private int _runningClients;
 
-    public ServiceLoad(Declaration service, KnownResults known, string prefix, int? readsPercent)
+    public ServiceLoad(ServiceDeclaration service, KnownResults known, string prefix, int? readsPercent)
     {
         (_service, _known, _prefix, _readsPercent) = (service, known, prefix, readsPercent ?? 50);
         // A call that waits for another state might never return, and the load could not end.

@@ -29,15 +29,15 @@ internal sealed class ClientMoves<TClient>(
     public void DrawFaultStyle()
     {
         _random.DrawStyle();
-        (_random.PerMille, _random.Left) = (dice.Pick(KvOdds.FaultsPerMille), dice.Pick(KvOdds.FaultCounts));
+        (_random.PerMille, _random.Left) = (dice.Pick(ClientOdds.FaultsPerMille), dice.Pick(ClientOdds.FaultCounts));
     }
 
     /// <summary>Draws how often the other moves happen at points.</summary>
     public void DrawPointStyle()
     {
         _percent = new MovePercents(
-            dice.Pick(KvOdds.Race), dice.Pick(KvOdds.LostAnswer), dice.Pick(KvOdds.EarlierRequest), dice.Pick(KvOdds.ReplyToCopy));
-        (_racesLeft, _slowLink) = (KvOdds.RacesMax, default);
+            dice.Pick(ClientOdds.Race), dice.Pick(ClientOdds.LostAnswer), dice.Pick(ClientOdds.EarlierRequest), dice.Pick(ClientOdds.ReplyToCopy));
+        (_racesLeft, _slowLink) = (ClientOdds.RacesMax, default);
         _repeatedTypes.Clear();
     }
 
@@ -76,7 +76,7 @@ internal sealed class ClientMoves<TClient>(
 
     /// <summary>Lets the next messages from one node to another be late.</summary>
     public void DrawSlowLink(SimulatedNode from, SimulatedNode to) =>
-        _slowLink = new SlowLink(from, to, dice.Pick(KvOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(KvOdds.SlowLinkMessages));
+        _slowLink = new SlowLink(from, to, dice.Pick(ClientOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(ClientOdds.SlowLinkMessages));
 
     /// <summary>Draws an operation whose answer is lost. Its client is cut off, and can repeat it only after something else has
     /// happened.</summary>
@@ -85,8 +85,8 @@ internal sealed class ClientMoves<TClient>(
         if (operations.AnyReady() is not { } client)
             return;
         NextToBeCutOff = client;
-        Draw(client, isWrite: dice.Chance(KvOdds.RetryOfWrite));
-        if (dice.Chance(KvOdds.OperationBeforeRetry))
+        Draw(client, isWrite: dice.Chance(ClientOdds.RetryOfWrite));
+        if (dice.Chance(ClientOdds.OperationBeforeRetry))
             Draw(operations.AnyReady());
         meanwhile();
         DrawEndOfRetry(client);
@@ -104,16 +104,16 @@ internal sealed class ClientMoves<TClient>(
 
     /// <summary>Draws a wait below, around or above the usual timeout.</summary>
     public void DrawWait() =>
-        search.Time.Wait(dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_random.Timeout.Ticks * dice.Pick(KvOdds.WaitPercents) / 100)));
+        search.Time.Wait(dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_random.Timeout.Ticks * dice.Pick(ClientOdds.WaitPercents) / 100)));
 
     /// <summary>Draws a fault of a client.</summary>
     public void DrawClientFault()
     {
         var node = dice.Pick(clients).Node;
-        if (dice.Chance(KvOdds.ClientRestarts))
+        if (dice.Chance(ClientOdds.ClientRestarts))
             _faults.Crash(node, TimeSpan.Zero);
-        else if (dice.Chance(KvOdds.ClientClockJumps))
-            _faults.Jump(node, dice.Pick(KvOdds.JumpSeconds));
+        else if (dice.Chance(ClientOdds.ClientClockJumps))
+            _faults.Jump(node, dice.Pick(ClientOdds.JumpSeconds));
         else
             _random.HarmNode(node);
     }
@@ -121,8 +121,8 @@ internal sealed class ClientMoves<TClient>(
     /// <summary>Draws old requests that a node gets once more.</summary>
     public void DrawOldMessages(SimulatedNode node)
     {
-        int left = dice.Pick(KvOdds.OldMessageCounts);
-        for (; left > 0 && _random.OldMessage(node, dice.Pick(KvOdds.OldMessageAges)) is { } old; left--)
+        int left = dice.Pick(ClientOdds.OldMessageCounts);
+        for (; left > 0 && _random.OldMessage(node, dice.Pick(ClientOdds.OldMessageAges)) is { } old; left--)
             _messages.Deliver(old);
     }
 
@@ -138,7 +138,7 @@ internal sealed class ClientMoves<TClient>(
     private void DrawDelayOnSlowLink(SearchMessage message)
     {
         bool isOnSlowLink = _slowLink.MessagesLeft > 0 && (message.From, message.To) == (_slowLink.From, _slowLink.To);
-        if (!isOnSlowLink || !dice.Chance(KvOdds.LateOnSlowLink))
+        if (!isOnSlowLink || !dice.Chance(ClientOdds.LateOnSlowLink))
             return;
         _slowLink.MessagesLeft--;
         _messages.Hold(dice.Between(_slowLink.DelayMax / 4, _slowLink.DelayMax));

@@ -150,7 +150,7 @@ public abstract class KvSearch : PlanSearch
     protected void DrawCrowd(int count)
     {
         if (AnyReady() is { } client)
-            (Dice.Chance(KvOdds.CrowdOfNewClerks) ? _restartOften : _appendOften)(client, ".", "crowd", count);
+            (Dice.Chance(ClientOdds.CrowdOfNewClerks) ? _restartOften : _appendOften)(client, ".", "crowd", count);
     }
 
     /// <summary>Lets any client get each key, for as long as it gets answers.</summary>
@@ -175,7 +175,7 @@ public abstract class KvSearch : PlanSearch
 
     /// <summary>Draws a wait after which a solution may be tempted to give up, or to forget.</summary>
     /// <remarks>A search that allows <see cref="Dimensions.Durations"/> doesn't need it.</remarks>
-    protected void DrawLongWait() => Time.Wait(Dice.Pick(KvOdds.LongWaitSeconds).Seconds());
+    protected void DrawLongWait() => Time.Wait(Dice.Pick(ClientOdds.LongWaitSeconds).Seconds());
 
     /// <summary>Draws a fault of a client.</summary>
     protected void DrawClientFault() => _moves.DrawClientFault();

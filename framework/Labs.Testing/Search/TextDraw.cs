@@ -19,13 +19,13 @@ internal sealed class TextDraw(Dice dice)
     /// <param name="mayRepeat">Whether values may repeat. If not, they are <c>[1]</c>, <c>[2]</c> and so on.</param>
     public void DrawStyle(bool mayRepeat)
     {
-        _keys = dice.Chance(KvOdds.UnusualKeys)
-            ? [.. dice.Shuffled(dice.Pick(UnusualTexts.Groups)).Take(dice.Pick(KvOdds.UnusualKeyCounts))]
-            : ((string[])["k", "K", "m"])[..dice.Pick(KvOdds.PlainKeyCounts)];
-        _values = !mayRepeat || dice.Chance(KvOdds.UniqueValues) ? []
-            : dice.Chance(KvOdds.TwoValues) ? ["x", dice.OneOf("y", "y", "")]
-            : ["", .. dice.Shuffled(UnusualTexts.All).Take(KvOdds.UnusualValueCount)];
-        (_newKeyPercent, _oldValuePercent) = (dice.Pick(KvOdds.NewKey), mayRepeat ? dice.Pick(KvOdds.OldValue) : 0);
+        _keys = dice.Chance(ClientOdds.UnusualKeys)
+            ? [.. dice.Shuffled(dice.Pick(UnusualTexts.Groups)).Take(dice.Pick(ClientOdds.UnusualKeyCounts))]
+            : ((string[])["k", "K", "m"])[..dice.Pick(ClientOdds.PlainKeyCounts)];
+        _values = !mayRepeat || dice.Chance(ClientOdds.UniqueValues) ? []
+            : dice.Chance(ClientOdds.TwoValues) ? ["x", dice.OneOf("y", "y", "")]
+            : ["", .. dice.Shuffled(UnusualTexts.All).Take(ClientOdds.UnusualValueCount)];
+        (_newKeyPercent, _oldValuePercent) = (dice.Pick(ClientOdds.NewKey), mayRepeat ? dice.Pick(ClientOdds.OldValue) : 0);
     }
 
     /// <summary>Draws the key of an operation. Only a write gets a new one.</summary>
@@ -33,7 +33,7 @@ internal sealed class TextDraw(Dice dice)
     {
         if (isWrite && _keys.Length < KeysMax && dice.Chance(_newKeyPercent))
             _keys = [.. _keys, _key = $"k{_keys.Length}"];
-        else if (dice.Chance(KvOdds.OtherKey) || _key is null)
+        else if (dice.Chance(ClientOdds.OtherKey) || _key is null)
             _key = dice.Pick(_keys);
         return _key;
     }

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <param name="dice">Draws a sample if there are too many inputs.</param>
 /// <param name="call">Calls an operation; returns null if no answer will come.</param>
 internal sealed class FinalReads(
-    Declaration service, IReadOnlyList<PastCall> earlier, Dice dice, Func<ServiceOperation, object?[], Task<string?>> call)
+    ServiceDeclaration service, IReadOnlyList<PastCall> earlier, Dice dice, Func<ServiceOperation, object?[], Task<string?>> call)
 {
     // An operation that keeps returning the same has nothing more to show, like an attempt to take a lock that is held.
     private const int EqualResultsMax = 4;

@@ -12,7 +12,7 @@ internal static class ModelWalk
 
     /// <summary>Tries the model.</summary>
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
-    public static ModelFacts Run(Declaration service)
+    public static ModelFacts Run(ServiceDeclaration service)
     {
         var facts = new ModelFacts([], []);
         for (int walk = 0; walk < Walks; walk++)
@@ -34,12 +34,12 @@ internal static class ModelWalk
     }
 
     /// <summary>Names the types that the model can compare only by their private fields. Call it after <see cref="Run"/>.</summary>
-    public static IEnumerable<string> Warnings(Declaration service) =>
+    public static IEnumerable<string> Warnings(ServiceDeclaration service) =>
         OrdersOf(service).Equality.Warnings(service.Operations.Select(operation => (operation.Name, operation.ResultType)));
 
-    private static CustomSearchModel OrdersOf(Declaration service) => (CustomSearchModel)service.Model.Orders!;
+    private static CustomSearchModel OrdersOf(ServiceDeclaration service) => (CustomSearchModel)service.Model.Orders!;
 
-    private static List<Operation> Walk(Declaration service, Dice dice, ModelFacts facts)
+    private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
         var (inputs, known, fingerprints) =
             (new InputDraw(dice, service.Timeout), new KnownResults(service.Operations), OrdersOf(service).NewFingerprints());
@@ -76,7 +76,7 @@ internal static class ModelWalk
     }
 
     // The walk ends by reading each input as a key. That shows an input which names a piece of the state, but isn't declared as a key.
-    private static IEnumerable<(ServiceOperation, object?[])> Calls(Declaration service, Dice dice, InputDraw inputs, KnownResults known)
+    private static IEnumerable<(ServiceOperation, object?[])> Calls(ServiceDeclaration service, Dice dice, InputDraw inputs, KnownResults known)
     {
         List<(object? Value, IStepWord Word)> used = [];
         for (int step = 0; step < Steps; step++)

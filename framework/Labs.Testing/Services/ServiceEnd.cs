@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// <summary>Demands progress of a declared service at the end of a trial.</summary>
 /// <param name="mayBlock">Whether the model is known to let calls wait.</param>
 /// <param name="isReady">Whether a client can begin an operation, as far as the caller knows.</param>
-internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHandle, bool> isReady)
+internal sealed class ServiceEnd(ServiceDeclaration service, bool mayBlock, Func<NodeHandle, bool> isReady)
 {
     private readonly ServiceHistory _history = service.History;
 

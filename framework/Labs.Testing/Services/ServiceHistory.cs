@@ -9,12 +9,12 @@ internal sealed class ServiceHistory
 {
     private const int PlacesMax = 20;
 
-    private readonly Declaration _service;
+    private readonly ServiceDeclaration _service;
     private readonly World _world;
     private readonly List<ServiceCall> _calls = [];
     private readonly List<ServiceCall> _open = [];
 
-    public ServiceHistory(Declaration service)
+    public ServiceHistory(ServiceDeclaration service)
     {
         (_service, _world, Known) = (service, service.Cluster.World, new KnownResults(service.Operations));
         Room = new HistoryRoom((CustomSearchModel)service.Model.Orders!, _calls);

@@ -35,7 +35,7 @@ internal sealed class ServiceRules
         </details>
         """;
 
-    public ServiceRules(Declaration service)
+    public ServiceRules(ServiceDeclaration service)
     {
         var limit = service.ProgressLimit;
         Linearizable = General(Rule.Safety(
@@ -95,14 +95,14 @@ internal sealed class ServiceRules
     public IReadOnlyList<Rule> All { get; }
 
     // With Recovery, no server crashes while another one is down.
-    private static int MostAway(Declaration service, int size)
+    private static int MostAway(ServiceDeclaration service, int size)
     {
         bool canOnlyCrash = (service.Servers.Faults & DeclaredSystem.Absences) == Harm.Crash;
         int away = service.MayBeAway(size);
         return service.Recovery is not null && canOnlyCrash ? Math.Min(1, away) : away;
     }
 
-    private static string ConditionsOfAbsence(Declaration service)
+    private static string ConditionsOfAbsence(ServiceDeclaration service)
     {
         if ((service.Recovery ?? service.CatchUp) is not { } calm)
             return "";

@@ -9,14 +9,14 @@ internal sealed class ServiceSearch : PlanSearch
     // A service with much data needs more time to copy it.
     private const int GraceShare = 8;
 
-    private readonly Declaration _service;
+    private readonly ServiceDeclaration _service;
     private readonly Rung _rung;
     private readonly ServiceEnd _end;
     private readonly ServiceSteps _calls;
     private readonly DeclaredMoves _moves;
     private readonly bool _hasOwnSteps;
 
-    public ServiceSearch(Declaration service, Rung rung, ModelFacts facts)
+    public ServiceSearch(ServiceDeclaration service, Rung rung, ModelFacts facts)
         : base(service.Cluster)
     {
         service.Prepare(Parts, rung);

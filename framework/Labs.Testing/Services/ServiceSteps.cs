@@ -8,7 +8,7 @@ internal sealed class ServiceSteps : ICallDraw
     private const int AttemptsMax = 5;
 
     private readonly Dice _dice;
-    private readonly Declaration _service;
+    private readonly ServiceDeclaration _service;
     private readonly ServiceHistory _history;
     private readonly Func<NodeHandle, bool> _isReady;
     private readonly Dictionary<ServiceOperation, Action<object?[]>> _steps = [];
@@ -27,7 +27,7 @@ internal sealed class ServiceSteps : ICallDraw
     public ServiceSteps(
         SearchParts search,
         Dice dice,
-        Declaration service,
+        ServiceDeclaration service,
         ModelFacts facts,
         IReadOnlyList<NodeHandle> clients,
         Func<NodeHandle, bool> isReady,

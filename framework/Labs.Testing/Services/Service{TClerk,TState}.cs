@@ -36,11 +36,11 @@ namespace Labs.Testing;
 /// <typeparam name="TClerk">The interface through which a client calls the operations.</typeparam>
 /// <typeparam name="TState">The model's state of the whole service. It is compared by its content, and must never be changed in
 /// place.</typeparam>
-public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDeclared
+public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDeclaredService
     where TClerk : class
 {
     private readonly Model<TState> _model;
-    private readonly Declaration _declared;
+    private readonly ServiceDeclaration _declared;
 
     /// <summary>Begins a declaration.</summary>
     /// <param name="initial">The model's state before the first operation.</param>
@@ -49,7 +49,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
         : base(trial)
     {
         _model = new Model<TState>($"labs/{Handout.LabOf(path)}", initial);
-        _declared = new Declaration(this, trial.Servers, _model, initial, path) { DefineSteps = DefineSteps };
+        _declared = new ServiceDeclaration(this, trial.Servers, _model, initial, path) { DefineSteps = DefineSteps };
         World.SuiteCode.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TClerk).Assembly);
     }
 
@@ -102,7 +102,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <inheritdoc/>
     public override void EndFaults() => base.EndFaults();
 
-    Declaration IDeclared.Declaration => _declared;
+    ServiceDeclaration IDeclaredService.Declaration => _declared;
 
     string IDeclaresScenarios.SourcePath => _declared.Path;
 

@@ -10,7 +10,7 @@ namespace Labs.Testing;
 /// <param name="size">The number of servers.</param>
 /// <param name="initial">The model's first state.</param>
 /// <param name="path">The source file of the declaration.</param>
-internal sealed class Declaration(Cluster cluster, int size, ServiceModel model, object? initial, string path)
+internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel model, object? initial, string path)
     : DeclaredSystem(cluster, size, path)
 {
     private const int ClientCount = 4;
@@ -132,7 +132,7 @@ internal sealed class Declaration(Cluster cluster, int size, ServiceModel model,
     {
         Check();
         var facts = ModelWalk.Run(this);
-        var ladder = new Ladder(this, (declared, rung) => new ServiceSearch(((IDeclared)declared).Declaration, rung, facts).RunAsync());
+        var ladder = new Ladder(this, (declared, rung) => new ServiceSearch(((IDeclaredService)declared).Declaration, rung, facts).RunAsync());
         ladder.AddWithoutFaults("One_client_gets_right_answers", clients: 1);
         ladder.AddWithoutFaults("Concurrent_clients_get_right_answers");
         return ladder.Complete(Rules.All) with { Warnings = [.. ModelWalk.Warnings(this)] };
@@ -140,7 +140,7 @@ internal sealed class Declaration(Cluster cluster, int size, ServiceModel model,
 }
 
 /// <summary>A <see cref="Service{TClerk, TState}"/> of any types.</summary>
-internal interface IDeclared : IDeclaresScenarios
+internal interface IDeclaredService : IDeclaresScenarios
 {
-    Declaration Declaration { get; }
+    ServiceDeclaration Declaration { get; }
 }

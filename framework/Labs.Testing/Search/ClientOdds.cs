@@ -3,7 +3,7 @@ namespace Labs.Testing;
 /// <summary>The probabilities with which <see cref="KvSearch"/> and its parts draw, also for declarations, in percent unless the name says
 /// otherwise.</summary>
 /// <remarks>A trial or a round draws one value from each list. A list with zeros switches its move off in some of them.</remarks>
-internal static class KvOdds
+internal static class ClientOdds
 {
     // Keys and values that are encoded, compared or split wrongly.
     public const int UnusualKeys = 25;
