@@ -15,7 +15,6 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
     /// <summary>Notes the pairs of stresses that have met, for a soak. Call it when the plan has ended.</summary>
     public void NotePairs() => new PairLog(Context).Note();
 
-    /// <summary>Draws the plan.</summary>
     public void Draw()
     {
         Calls.DrawStyle();
@@ -38,7 +37,6 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
         DrawEnd();
     }
 
-    /// <summary>Draws the steps at a point.</summary>
     public void DrawAt(SearchPoint point)
     {
         Hooks.Run(point);

@@ -1,8 +1,8 @@
 namespace Labs.Testing;
 
 /// <summary>The main probabilities with which the scenarios of a declaration draw, in percent unless the name says otherwise.</summary>
-/// <remarks>From a list, one value is drawn. <see cref="ClientOdds"/> has those of the keys, the texts and the clients' messages. Many more are
-/// literals in the moves and strategies.</remarks>
+/// <remarks>From a list, one value is drawn. <see cref="ClientOdds"/> has those of the keys, the texts and the clients' messages. Many more
+/// are literals in the moves and strategies.</remarks>
 internal static class DeclaredOdds
 {
     // The numbers of trials that are suggested for lab.json.
@@ -24,7 +24,7 @@ internal static class DeclaredOdds
     // A transfer to the same account is a classic.
     public const int SameKeyTwice = 10;
 
-    // Tables of clients that overflow, and numbers of clerks that collide.
+    // Finds tables of clients that overflow, and numbers of clerks that collide.
     public const int Crowd = 10;
     public const int CrowdMax = 500;
 
@@ -82,7 +82,7 @@ internal static class DeclaredOdds
     public const int HealthyAgain = 15;
     public const int Large = 10;
 
-    // State that expires.
+    // Finds state that expires.
     public const int SleepSecondsMax = 1000;
 
     // Operations that begin in the middle of other work. The scenario with concurrent clients has nothing else.
@@ -94,7 +94,7 @@ internal static class DeclaredOdds
     // The work for which a long stress lasts.
     public static readonly int[] EventsOfLongTime = [1000, 1500, 2500, 5000];
 
-    // Servers that take equal requests of two clients for one.
+    // Finds servers that take equal requests of two clients for one.
     public static readonly int[] SameCallAgain = [0, 0, 15, 40];
 
     // A scenario with one kind of fault must have some.

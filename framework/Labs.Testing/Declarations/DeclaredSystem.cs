@@ -6,8 +6,8 @@ namespace Labs.Testing;
 /// <summary>The nodes, faults and settings that declared services and protocols have in common, in one trial.</summary>
 /// <remarks>
 /// <para>A <i>declaration</i> is a class in which a lab's author describes a service or a protocol, and from which Labs generates the lab's
-/// scenarios. <see cref="Ladder"/> lists these scenarios, from no faults to all. Each is a <i>search</i>, a scenario with random steps,
-/// with its own set of faults. So every failure is a readable list of steps that can be shrunk, and no scenario is written twice.</para>
+/// scenarios. <see cref="Ladder"/> lists these scenarios, from no faults to all. Each is a search with a different set of faults. So
+/// every failure is a readable list of steps that can be shrunk, and no scenario is written twice.</para>
 /// <para><see cref="DeclaredMoves"/> chooses the steps. It picks one of the <c>Strategies</c>, which are made of <c>Moves</c>. They know
 /// nothing about the protocol, and aim most faults at the server that seems busiest.</para>
 /// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
@@ -16,8 +16,6 @@ namespace Labs.Testing;
 /// large, also needs a <see cref="Stress"/>, so that it is tried together with the others.</para>
 /// </remarks>
 /// <param name="cluster">The service or protocol.</param>
-/// <param name="size">The number of servers.</param>
-/// <param name="path">The source file of the declaration.</param>
 internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 {
     /// <summary>The faults that keep a node away.</summary>
@@ -61,7 +59,6 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 
     public (string WithoutFaults, string OneFault, string AllFaults) Parts { get; set; } = ("A", "B", "C");
 
-    /// <summary>The largest number of servers.</summary>
     protected virtual int ServersMax => 9;
 
     public IReadOnlyList<NodeHandle> AddServers(Harm faults, Func<INode, object> start) =>
@@ -127,7 +124,5 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 
 /// <summary>The servers, the clients, or a given node.</summary>
 /// <param name="Name">The name of their group.</param>
-/// <param name="Faults">The faults that each of them can suffer.</param>
 /// <param name="Start">Creates the program of a node.</param>
-/// <param name="Nodes">The nodes of this trial.</param>
 internal sealed record NodeKind(string Name, Harm Faults, Func<INode, object> Start, IReadOnlyList<SimulatedNode> Nodes);

@@ -20,13 +20,11 @@ internal interface ICallDraw
     /// <summary>Whether the declaration has any operation or request.</summary>
     bool HasCalls { get; }
 
-    /// <summary>Whether any call has a text as an input.</summary>
     bool HasTexts { get; }
 
     /// <summary>The number of calls that have been drawn. It stays 0 in a protocol without requests.</summary>
     int Drawn { get; }
 
-    /// <summary>Whether a client's call has not returned.</summary>
     bool IsWaiting(NodeHandle client);
 
     /// <summary>Lets the calls in a scope use a key of the last change, so that they show its effect.</summary>

@@ -11,7 +11,6 @@ namespace Labs.Testing;
 // 5. To try the fault together with others, add it to Pairs/Stress.cs, and inject it in Pairs/StressMoves.cs.
 // 6. Add a case to ServiceTests, and describe the fault in LAB-AUTHORS.md, under "Declare the service".
 /// <summary>The scenarios of a declared service or protocol, from the simplest to the search.</summary>
-/// <param name="system">The declaration.</param>
 /// <param name="run">Runs a trial, on a new object of the declaration's class.</param>
 internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Rung, Task> run)
 {

@@ -8,7 +8,6 @@ namespace Labs.Testing;
 /// <summary>Makes reliable FIFO links from calls: a message is sent again until it is acknowledged, and only then the next one.</summary>
 /// <remarks>The links are built on ordinary calls, and not on a separate network. So all faults and all steps of a search apply to them,
 /// and they also run in a real process. The price is one round trip for each message on a link.</remarks>
-/// <param name="node">The server's node.</param>
 /// <param name="timeout">The time for which a call waits for its acknowledgement.</param>
 internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
 {

@@ -82,7 +82,7 @@ internal sealed class LastingCut : Moves
 
         // The limits begin again, because new work takes time.
         _late.Make();
-        await new ProtocolEnd(_protocol, cut) { FollowsLateRequests = true }.SettleAsync();
+        await new ProtocolEnd(_protocol, cut, followsLateRequests: true).SettleAsync();
     }
 
     // Making a request lets time pass, so the timer of the cut starts first.

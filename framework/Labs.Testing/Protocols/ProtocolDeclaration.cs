@@ -46,6 +46,9 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     public IReadOnlyList<Goal> Goals =>
         FaultRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
 
+    /// <summary>Whether the steps of a large trial have added grace to the time limits.</summary>
+    public bool HasGrown => Cluster.Grace > TimeSpan.Zero;
+
     protected override int ServersMax => 50;
 
     public int StopsOf(int servers) => MayStop?.Invoke(servers) ?? (servers - 1) / 2;

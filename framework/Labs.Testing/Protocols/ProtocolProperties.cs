@@ -92,7 +92,6 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     /// <summary>Runs a check; returns the first demand that doesn't hold, or null.</summary>
     /// <param name="last">The event that is checked, or the last one of the server that is checked; null if there is none.</param>
-    /// <param name="check">The lab's code.</param>
     public BreachException? Run(Rule rule, ProtocolEvent? last, Action check)
     {
         Current = rule;
@@ -155,12 +154,7 @@ internal sealed record Goal(TimeRule Rule, Action<int> Check);
 /// <summary>A property that must hold eventually while a cut lasts, and its check of one server.</summary>
 internal sealed record CutGoal(TimeRule Rule, Action<int, Reachability> Check)
 {
-    /// <summary>Returns the goal for one cut. It demands nothing of a server that is down or paused.</summary>
-    public Goal During(Reachability cut) => new(Rule, server =>
-    {
-        if (cut.CanReach(server, server))
-            Check(server, cut);
-    });
+    public Goal During(Reachability cut) => new(Rule, server => cut.RunCheck(Check, server));
 }
 
 /// <summary>A limit on the growth of a total, for each second or for each request.</summary>

@@ -67,7 +67,7 @@ internal sealed class ProtocolSearch : PlanSearch
     {
         _moves.NotePairs();
         Repair();
-        World.Search = (World.Search ?? new()) with { AppliedRules = _protocol.Properties.Applied };
+        World.UpdateSearch(notes => notes with { AppliedRules = _protocol.Properties.Applied });
         if (_lastingCut is { IsPlanned: true })
         {
             // What happens during the cut must not be a late effect of the earlier faults.

@@ -54,7 +54,6 @@ internal sealed class ProtocolSteps : ICallDraw
     public bool IsWaiting(NodeHandle client) => client.IsUp && !IsReady(client);
 
     /// <summary>Defines a step for each request, and returns the steps by the names of their requests.</summary>
-    /// <param name="prefix">The beginning of each step's sentence.</param>
     /// <param name="schedule">Gets the action that makes the request, and calls it now or later.</param>
     public IReadOnlyDictionary<string, Action<object?[]>> DefineSteps(string prefix, Action<Action> schedule)
     {

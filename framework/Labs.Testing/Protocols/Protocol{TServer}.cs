@@ -98,6 +98,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <summary>Whether the servers need a majority. They don't, because the properties say what must hold.</summary>
     protected override bool NeedsMajority => false;
 
+    // This override only calls its base. It stays because it was released, and a public member is never removed.
     /// <inheritdoc/>
     protected override Exception TimedOut(TimeRule rule, string what) => base.TimedOut(rule, what);
 }

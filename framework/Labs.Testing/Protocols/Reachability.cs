@@ -11,6 +11,7 @@ public sealed class Reachability
     private readonly IReadOnlyList<int>[] _neighbors;
     private readonly IReadOnlyList<int>[] _groups;
     private readonly TimeSpan _since;
+    private bool _wasSinceRead;
 
     internal Reachability(World world, IReadOnlyList<SimulatedNode> servers)
     {
@@ -34,16 +35,13 @@ public sealed class Reachability
     {
         get
         {
-            WasSinceRead = true;
+            _wasSinceRead = true;
             return _since;
         }
     }
 
     /// <summary>Whether a request came so shortly before the cut that its work may still have been under way.</summary>
     internal bool InterruptsWork { get; init; }
-
-    /// <summary>Whether the current check has read <see cref="Since"/>.</summary>
-    internal bool WasSinceRead { get; set; }
 
     /// <summary>Whether the link between two servers works in both directions.</summary>
     public bool AreLinked(int server, int other) => _neighbors[server].Contains(other);
@@ -53,6 +51,21 @@ public sealed class Reachability
 
     /// <summary>Returns a server and all servers that it reaches, directly or through others, in the order of their numbers.</summary>
     public IReadOnlyList<int> GroupOf(int server) => _groups[server];
+
+    /// <summary>Runs a lab's check of one server. It demands nothing of a server that is down or paused.</summary>
+    internal void RunCheck(Action<int, Reachability> check, int server)
+    {
+        _wasSinceRead = false;
+        try
+        {
+            if (CanReach(server, server))
+                check(server, this);
+        }
+        catch (BreachException) when (InterruptsWork && _wasSinceRead)
+        {
+            // A check that sorts work into before and during the cut can't judge work that the cut has interrupted.
+        }
+    }
 
     /// <summary>Names the other servers that a server reaches, for the message of a failure.</summary>
     internal string Describe(int server)

@@ -4,10 +4,9 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The moves of a search that concern the clients of any service, and their messages. The clocks must run.</summary>
-/// <remarks>A <i>move</i> draws one or more steps. A <i>round</i> lasts until the next style, a set of random weights, is drawn.</remarks>
-/// <param name="dice">The search's random choices.</param>
+/// <remarks>A <i>move</i> draws one or more steps. A <i>round</i> lasts until the next style, a set of random weights, is drawn.
+/// <see cref="KvSearch"/> offers these moves to labs, and describes those that have no comment here.</remarks>
 /// <param name="servers">The nodes that answer operations.</param>
-/// <param name="operations">Draws the service's operations.</param>
 internal sealed class ClientMoves<TClient>(
     SearchParts search, Dice dice, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<TClient> clients, OperationDraw<TClient> operations)
     where TClient : NodeHandle
@@ -36,15 +35,16 @@ internal sealed class ClientMoves<TClient>(
     public void DrawPointStyle()
     {
         _percent = new MovePercents(
-            dice.Pick(ClientOdds.Race), dice.Pick(ClientOdds.LostAnswer), dice.Pick(ClientOdds.EarlierRequest), dice.Pick(ClientOdds.ReplyToCopy));
+            dice.Pick(ClientOdds.Race),
+            dice.Pick(ClientOdds.LostAnswer),
+            dice.Pick(ClientOdds.EarlierRequest),
+            dice.Pick(ClientOdds.ReplyToCopy));
         (_racesLeft, _slowLink) = (ClientOdds.RacesMax, default);
         _repeatedTypes.Clear();
     }
 
-    /// <summary>Lets no more steps happen at points, until the next style is drawn.</summary>
     public void DrawNothingAtPoints() => (_random.Left, _percent, _slowLink) = (0, default, default);
 
-    /// <summary>Draws late messages, operations that race with others, and answers that don't arrive.</summary>
     public void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
@@ -74,12 +74,9 @@ internal sealed class ClientMoves<TClient>(
         }
     }
 
-    /// <summary>Lets the next messages from one node to another be late.</summary>
-    public void DrawSlowLink(SimulatedNode from, SimulatedNode to) =>
-        _slowLink = new SlowLink(from, to, dice.Pick(ClientOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(ClientOdds.SlowLinkMessages));
+    public void DrawSlowLink(SimulatedNode from, SimulatedNode to) => _slowLink = new SlowLink(
+        from, to, dice.Pick(ClientOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(ClientOdds.SlowLinkMessages));
 
-    /// <summary>Draws an operation whose answer is lost. Its client is cut off, and can repeat it only after something else has
-    /// happened.</summary>
     public void DrawRetry(Action meanwhile)
     {
         if (operations.AnyReady() is not { } client)
@@ -102,11 +99,9 @@ internal sealed class ClientMoves<TClient>(
         Draw(client, isWrite: false);
     }
 
-    /// <summary>Draws a wait below, around or above the usual timeout.</summary>
-    public void DrawWait() =>
-        search.Time.Wait(dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_random.Timeout.Ticks * dice.Pick(ClientOdds.WaitPercents) / 100)));
+    public void DrawWait() => search.Time.Wait(
+        dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_random.Timeout.Ticks * dice.Pick(ClientOdds.WaitPercents) / 100)));
 
-    /// <summary>Draws a fault of a client.</summary>
     public void DrawClientFault()
     {
         var node = dice.Pick(clients).Node;
@@ -118,7 +113,6 @@ internal sealed class ClientMoves<TClient>(
             _random.HarmNode(node);
     }
 
-    /// <summary>Draws old requests that a node gets once more.</summary>
     public void DrawOldMessages(SimulatedNode node)
     {
         int left = dice.Pick(ClientOdds.OldMessageCounts);
@@ -126,7 +120,6 @@ internal sealed class ClientMoves<TClient>(
             _messages.Deliver(old);
     }
 
-    /// <summary>Ends the faults of each node with a probability in percent.</summary>
     public void DrawRecovery(int percent)
     {
         foreach (var node in _faults.InForce.Select(fault => fault.Node).Distinct().ToList().Where(_ => dice.Chance(percent)))
@@ -177,7 +170,6 @@ internal sealed class ClientMoves<TClient>(
 /// <param name="AnyReady">Draws a client that can begin an operation; returns null if there is none.</param>
 /// <param name="Draw">Draws an operation of a client that is ready: a write, a read, or any. The plan waits for the answer for the given
 /// time.</param>
-/// <param name="Await">The step that lets time pass until a client is ready, or the time is over.</param>
 internal sealed record OperationDraw<TClient>(
     Func<TClient?> AnyReady, Action<TClient?, bool?, TimeSpan> Draw, Action<TClient, TimeSpan> Await)
     where TClient : NodeHandle;

@@ -1,11 +1,10 @@
 namespace Labs.Testing;
 
-/// <summary>The probabilities with which <see cref="KvSearch"/> and its parts draw, also for declarations, in percent unless the name says
-/// otherwise.</summary>
+/// <summary>The probabilities of the clients' input and faults, in percent unless the name says otherwise.</summary>
 /// <remarks>A trial or a round draws one value from each list. A list with zeros switches its move off in some of them.</remarks>
 internal static class ClientOdds
 {
-    // Keys and values that are encoded, compared or split wrongly.
+    // Finds keys and values that are encoded, compared or split wrongly.
     public const int UnusualKeys = 25;
     public const int UnusualValueCount = 3;
 
@@ -26,10 +25,10 @@ internal static class ClientOdds
     public const int RetryOfWrite = 75;
     public const int OperationBeforeRetry = 50;
 
-    // Tables of clients that overflow, and numbers of clerks that collide.
+    // Finds tables of clients that overflow, and numbers of clerks that collide.
     public const int CrowdOfNewClerks = 70;
 
-    // Clerks whose numbers begin again after a restart, or come from the time of day.
+    // Finds clerks whose numbers begin again after a restart, or come from the time of day.
     public const int ClientRestarts = 40;
     public const int ClientClockJumps = 50;
     public static readonly int[] JumpSeconds = [-3600, -1, 3600];
@@ -39,25 +38,25 @@ internal static class ClientOdds
     public static readonly int[] UnusualKeyCounts = [1, 2, 4];
     public static readonly int[] NewKey = [0, 0, 15, 50];
 
-    // Servers that skip a put because its value seems unchanged.
+    // Finds servers that skip a put because its value seems unchanged.
     public static readonly int[] OldValue = [0, 0, 40];
 
     // Faults at points. Too many would keep the service from doing anything.
     public static readonly int[] FaultsPerMille = [0, 0, 15, 40, 100];
     public static readonly int[] FaultCounts = [1, 2, 4, 8];
 
-    // State that changes during an await.
+    // Finds state that changes during an await.
     public static readonly int[] Race = [0, 0, 5, 20];
 
-    // Filters for duplicates that don't survive what happens before the retry.
+    // Finds filters for duplicates that don't survive what happens before the retry.
     public static readonly int[] LostAnswer = [0, 0, 0, 15];
 
-    // Handlers that take an old request for a new one. An age is a number of messages.
+    // Finds handlers that take an old request for a new one. An age is a number of messages.
     public static readonly int[] EarlierRequest = [0, 0, 10, 100];
     public static readonly int[] OldMessageCounts = [1, 2, 3];
     public static readonly int[] OldMessageAges = [30, 150, 600];
 
-    // Handlers that answer a repeated request differently, and callers that misread that answer.
+    // Finds handlers that answer a repeated request differently, and callers that misread that answer.
     public static readonly int[] ReplyToCopy = [0, 0, 0, 25];
 
     // Replies that arrive after their caller has given up, or has gone on.
@@ -67,6 +66,6 @@ internal static class ClientOdds
     // The longest wait between two steps, as a share of the usual timeout.
     public static readonly int[] WaitPercents = [5, 30, 30, 150, 300];
 
-    // Entries that expire, and clerks that give up.
+    // Finds entries that expire, and clerks that give up.
     public static readonly int[] LongWaitSeconds = [12, 12, 12, 25, 65];
 }

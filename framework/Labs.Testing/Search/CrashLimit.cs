@@ -4,8 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>The condition that a server crashes only after a time without faults.</summary>
 /// <remarks>Faults of clocks don't count, and neither do crashes and pauses of clients.</remarks>
-/// <param name="faults">The faults of the search.</param>
-/// <param name="calm">Returns that time.</param>
+/// <param name="calm">Returns the length of that time.</param>
 internal sealed class CrashLimit(SearchFaults faults, IReadOnlyList<SimulatedNode> servers, Func<TimeSpan> calm)
 {
     /// <summary>The faults of a client that don't disturb the servers.</summary>
@@ -13,14 +12,12 @@ internal sealed class CrashLimit(SearchFaults faults, IReadOnlyList<SimulatedNod
 
     private TimeSpan _lastFault;
 
-    /// <summary>Notes that a fault begins or ends.</summary>
     public void Note(Harm harm, SimulatedNode node)
     {
         if (Disturbs(harm, node))
             _lastFault = node.World.Now;
     }
 
-    /// <summary>Whether a fault may begin now.</summary>
     public bool Allows(Harm harm, SimulatedNode node)
     {
         if (harm != Harm.Crash || !servers.Contains(node))

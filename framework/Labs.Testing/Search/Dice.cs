@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
 /// <summary>The random choices with which a search draws its plan.</summary>
-/// <param name="random">The random numbers.</param>
 public sealed class Dice(Random random)
 {
     /// <summary>The random numbers.</summary>
@@ -19,7 +18,6 @@ public sealed class Dice(Random random)
 
     /// <summary>Returns a number from a range in which each order of magnitude is about equally likely.</summary>
     /// <param name="min">The smallest number, at least 1.</param>
-    /// <param name="max">The largest number.</param>
     public int Magnitude(int min, int max)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(min, 1);

@@ -2,9 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The messages that a search keeps from their receivers.</summary>
-/// <remarks>A message is held for one of two reasons. A <i>delayed</i> one is held by a fault, and arrives when that fault ends. A
-/// <i>waiting</i> one is held because the clocks stand still, and is lost unless a step delivers it.</remarks>
+/// <summary>The messages that a search keeps from their receivers, oldest first. Each has its <see cref="Holding"/>.</summary>
 internal sealed class HeldMessages(World world)
 {
     // Beyond this number of held messages, the oldest waiting one is lost.
@@ -13,10 +11,8 @@ internal sealed class HeldMessages(World world)
     private readonly List<SearchMessage> _held = [];
     private readonly Dictionary<SearchMessage, Action> _endsOfDelays = [];
 
-    /// <summary>The delayed and the waiting messages, oldest first.</summary>
     public IReadOnlyList<SearchMessage> All => _held;
 
-    /// <inheritdoc cref="SearchMessages.LastDelivered"/>
     public SearchMessage? LastDelivered { get; private set; }
 
     /// <summary>Whether the receiver could still use a message: it is a request, or a reply for which the caller waits.</summary>
@@ -25,14 +21,14 @@ internal sealed class HeldMessages(World world)
     /// <summary>Returns a copy of the list with only some messages, so that the caller may deliver or lose them.</summary>
     public List<SearchMessage> FindAll(Predicate<SearchMessage> isChosen) => _held.FindAll(isChosen);
 
-    public void AddWaiting(SearchMessage message) => Add(message);
+    public void AddWaiting(SearchMessage message) => Add(message, Holding.Waiting);
 
     /// <summary>Holds a message during a fault.</summary>
     /// <param name="endFault">Ends the fault early. However it ends, it must call <see cref="Release"/>.</param>
     public void AddDelayed(SearchMessage message, Action endFault)
     {
         _endsOfDelays[message] = endFault;
-        Add(message);
+        Add(message, Holding.Delayed);
     }
 
     /// <summary>Delivers a held message now, and ends the fault that delays it, if there is one.</summary>
@@ -55,11 +51,11 @@ internal sealed class HeldMessages(World world)
 
     public void LoseAllWaiting() => FindAll(IsWaiting).ForEach(Lose);
 
-    private bool IsWaiting(SearchMessage message) => !_endsOfDelays.ContainsKey(message);
+    private static bool IsWaiting(SearchMessage message) => message.Holding == Holding.Waiting;
 
-    private void Add(SearchMessage message)
+    private void Add(SearchMessage message, Holding holding)
     {
-        message.IsHeld = true;
+        message.Holding = holding;
         _held.Add(message);
         if (_held.Count > HeldMax && _held.Find(IsWaiting) is { } oldest)
             Lose(oldest);
@@ -74,7 +70,7 @@ internal sealed class HeldMessages(World world)
 
     private void Remove(SearchMessage message)
     {
-        message.IsHeld = false;
+        message.Holding = Holding.None;
         _held.Remove(message);
         _endsOfDelays.Remove(message);
     }

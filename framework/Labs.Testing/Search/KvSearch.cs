@@ -23,7 +23,6 @@ public abstract class KvSearch : PlanSearch
     /// <summary>Creates a search that allows no faults yet.</summary>
     /// <param name="cluster">The cluster. Its operations get no time limit.</param>
     /// <param name="servers">The nodes that answer operations.</param>
-    /// <param name="history">The history of the clients.</param>
     protected KvSearch(Cluster cluster, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<KvClient> clients, ClientHistory history)
         : base(cluster)
     {
@@ -41,8 +40,7 @@ public abstract class KvSearch : PlanSearch
                 Faults.Crash(one.Node, TimeSpan.Zero);
                 Append(one, value, key);
             }));
-        Await = Steps.Passive.Define("wait for the answer to {}, at most {}", client, StepWord.Time, (one, time) =>
-            Time.WaitUntil(time, () => IsReady(one)));
+        Await = Time.DefineAwait(client, IsReady);
         _texts = new TextDraw(Dice);
         _moves = new ClientMoves<KvClient>(Parts, Dice, servers, clients, new(AnyReady, DrawOperation, Await));
     }

@@ -49,7 +49,7 @@ public abstract class PlanSearch
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
         World.Kernel.Deviations?.IsPlanned = true;
-        _run = new PlanRun(World, DrawAllAt, ListAt, World.Kernel.Checks.IsProbed ? CheckCoverage : null);
+        _run = new PlanRun(World, DrawAllAt, World.Kernel.Checks.IsProbed ? CheckCoverage : null);
         _interceptor = new SearchInterceptor(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
@@ -130,7 +130,7 @@ public abstract class PlanSearch
         _run.End();
         kernel.Interceptor = null;
         if (kernel.Checks.IsProbed)
-            World.Search = World.Search! with { Steps = _run.Notes() };
+            World.UpdateSearch(notes => notes with { Steps = _run.Notes() });
         return Endings.RunAsync(Repair, FinishAsync);
     }
 
@@ -178,7 +178,7 @@ public abstract class PlanSearch
             World.FaultRecorder.RecordEndOfAllFaults();
         _isRepaired = true;
         Time.Repair();
-        Messages.Repair();
+        Messages.LoseAllWaiting();
         Faults.Repair();
     }
 
@@ -198,7 +198,6 @@ public abstract class PlanSearch
 
     /// <summary>Whether the plan will have a step without values. Call it in the constructor, for a step that chooses input which the nodes
     /// need at their start.</summary>
-    /// <param name="sentence">The step.</param>
     /// <param name="isDrawn">The answer for a plan that is drawn. <see cref="Draw"/> must then call the step.</param>
     protected bool WillHave(string sentence, bool isDrawn) =>
         ReplayedSchedule is { } schedule ? PlanStep.In(schedule.Keys!).Any(step => step.Text == sentence) : isDrawn;
@@ -212,7 +211,7 @@ public abstract class PlanSearch
         _unreached.Add((situation, holds));
     }
 
-    /// <summary>Reaches a point of the lab's own, such as a call of the application. Call it while the node's code runs.</summary>
+    /// <summary>Reaches a point that the lab defines, such as a call of the application. Call it while the node's code runs.</summary>
     /// <param name="what">The point's name in plans, as in 'after the 2nd <c>map</c> of worker/0'.</param>
     protected void Reach(SimulatedNode node, string what)
     {
@@ -251,7 +250,7 @@ public abstract class PlanSearch
     {
         if (ReplayedSchedule is { } schedule)
         {
-            _run.Replay(schedule, () => _starts.ForEach(start => start()));
+            new PlanReplay(World, _run, ListAt).Run(schedule, () => _starts.ForEach(start => start()));
             return;
         }
 

@@ -12,12 +12,19 @@ internal static class PlanTime
 
     private const int LimitPerPlanTime = 2;
 
-    public static long TicksLeft(Kernel kernel) => Math.Max(0, (kernel.TimeLimit / LimitPerPlanTime) - kernel.Now);
+    /// <summary>Runs the simulation for a number of ticks. It ends earlier if the plan's time is over, or the condition holds.</summary>
+    public static void Wait(Kernel kernel, long ticks, Func<bool> mayEnd)
+    {
+        // A plan at full size gets the time of each wait in advance, and gives back what it hasn't used.
+        long start = kernel.Now;
+        long lent = kernel.Options.IsFullSize ? ticks : 0;
+        Extend(kernel, lent);
+        kernel.EventLoop.RunUntil(start + Math.Min(ticks, TicksLeft(kernel)), mayEnd);
+        long unused = ticks - (kernel.Now - start);
+        Extend(kernel, -Math.Min(lent, unused));
+    }
 
-    /// <summary>Gives the plan more time, or takes time back if the number is negative.</summary>
-    public static void Extend(Kernel kernel, long ticks) => kernel.ExtraTime += LimitPerPlanTime * ticks;
-
-    /// <summary>Does a step whose length is not known before, and leaves the plan as much time as it had.</summary>
+    /// <summary>Does a step whose length is not known in advance, and leaves the plan as much time as it had.</summary>
     public static void RunUncounted(Kernel kernel, Action step)
     {
         long start = kernel.Now;
@@ -27,4 +34,8 @@ internal static class PlanTime
         kernel.ExtraTime -= LongerThanAnyStep;
         Extend(kernel, kernel.Now - start);
     }
+
+    private static long TicksLeft(Kernel kernel) => Math.Max(0, (kernel.TimeLimit / LimitPerPlanTime) - kernel.Now);
+
+    private static void Extend(Kernel kernel, long ticks) => kernel.ExtraTime += LimitPerPlanTime * ticks;
 }

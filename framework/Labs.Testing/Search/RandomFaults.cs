@@ -120,7 +120,6 @@ public sealed class RandomFaults
     public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushLeft) = ((from, to), FaultOdds.AmbushedMax);
 
     /// <summary>Holds the reply at the current point, and delivers its request again. So the caller gets the reply to the copy.</summary>
-    /// <param name="reply">The message of the point.</param>
     /// <returns>Whether it has done so. It does nothing at a request, or if the fault model forbids one of the two steps.</returns>
     public bool ReplyToCopy(SearchMessage reply)
     {
@@ -129,7 +128,7 @@ public sealed class RandomFaults
             return false;
 
         // If the call has had an earlier reply, this one already belongs to a copy.
-        var earlier = _messages.Before(reply);
+        var earlier = _messages.PreviousOfCall(reply);
         if (earlier is not { IsReply: false } request || !_messages.CanBeLate(request) || !_messages.CanBeLate(reply))
             return false;
         var delay = _dice.Between(Timeout / 8, Timeout / 2);

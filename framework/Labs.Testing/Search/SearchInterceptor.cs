@@ -19,7 +19,7 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 
     /// <summary>The callback that notes a message, and returns whether it may go on to its point. If not, the callback has held or lost
     /// it.</summary>
-    public Func<SearchMessage, bool> MayReachPoint { get; set; } = _ => true;
+    public Func<SearchMessage, bool> TryAdmit { get; set; } = _ => true;
 
     /// <summary>Whether no message counts as idle, because steps cause them all.</summary>
     public bool IsEveryMessageNew { get; set; }
@@ -50,9 +50,9 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
         var name = run.Count(new(message.Request.Type.Name, message.To, message.From, message.IsReply));
         var seen = new SearchMessage(message, name, run.StepNumber)
         {
-            NameWithoutType = run.IsReplayed ? run.Count(name with { What = PointName.AnyType, Ordinal = 0 }) : null,
+            NameWithoutType = run.ReplayAt is null ? null : run.Count(name with { What = PointName.AnyType, Ordinal = 0 }),
         };
-        if (!MayReachPoint(seen))
+        if (!TryAdmit(seen))
             return false;
         bool hasDoneSteps = run.Reach(new SearchPoint(name, message.IsIdle, seen));
         if (!hasDoneSteps)

@@ -26,7 +26,7 @@ public sealed class SearchMessage
     public bool IsAwaited => Transit.IsAwaited;
 
     /// <summary>Whether it, or a copy of it, is being held.</summary>
-    public bool IsHeld { get; internal set; }
+    public bool IsHeld => Holding != Holding.None;
 
     /// <summary>The number of the step in which it reached its receiver.</summary>
     public int Step { get; }
@@ -38,8 +38,25 @@ public sealed class SearchMessage
     /// <summary>Its name among the messages of all types; null in a drawn plan, which uses no such names.</summary>
     internal PointName? NameWithoutType { get; init; }
 
-    /// <summary>Whether a step at its point has lost or held it.</summary>
+    internal Holding Holding { get; set; }
+
+    /// <summary>Whether a step at its point has lost or held it, so that it doesn't arrive when the point is over.</summary>
+    /// <remarks>This is independent of <see cref="Holding"/>: a duplicated request is not taken, but its copy is held.</remarks>
     internal bool IsTaken { get; set; }
 
     internal bool IsNamed(PointName name) => name == Name || name == NameWithoutType;
+
+    internal bool IsWithin(IReadOnlyList<SimulatedNode> group) => group.Contains(From) && group.Contains(To);
+}
+
+/// <summary>The reason why a message, or its copy, is kept from its receiver.</summary>
+internal enum Holding
+{
+    None,
+
+    /// <summary>A fault holds it. It arrives when that fault ends.</summary>
+    Delayed,
+
+    /// <summary>The clocks stand still. It is lost unless a step delivers it.</summary>
+    Waiting,
 }

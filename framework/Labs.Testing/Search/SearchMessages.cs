@@ -1,4 +1,3 @@
-using System.Globalization;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -9,43 +8,30 @@ namespace Labs.Testing;
 /// loses or holds it. A message that waits for stopped clocks has no point.</remarks>
 public sealed class SearchMessages
 {
-    // The most messages in one exchange. A solution may answer each message with another one, forever.
-    private const int ExchangedMax = 120;
-
     private readonly World _world;
     private readonly PlanRun _run;
     private readonly SearchInterceptor _interceptor;
     private readonly SearchFaults _faults;
-    private readonly SearchTime _time;
     private readonly List<SearchMessage> _all = [];
     private readonly HeldMessages _held;
     private readonly Action<(PointName Name, int Step)> _deliver;
 
-    // Decides which new messages arrive although the clocks stand still; null outside an exchange.
-    private Func<SearchMessage, bool>? _joinsExchange;
-
-    // The nodes whose clocks RunTogether is moving; null at other times.
-    private IReadOnlyList<SimulatedNode>? _runningGroup;
-
     internal SearchMessages(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps, SearchFaults faults, SearchTime time)
     {
-        (_world, _run, _interceptor, _faults, _time) = (world, run, interceptor, faults, time);
+        (_world, _run, _interceptor, _faults) = (world, run, interceptor, faults);
         _held = new HeldMessages(world);
-        interceptor.MayReachPoint = Receive;
+        Exchanges = new StoppedClockExchange(world, run, time, _held);
+        interceptor.TryAdmit = TryAdmit;
         Lose = steps.As(StepRole.Loss).Define("lose it", DoLose);
-        Hold = steps.As(StepRole.Loss).Define("hold it {}", StepWord.Duration, duration => DoHold(Harm.Hold, duration));
-        Duplicate = steps.As(StepRole.Duplicate).Define(
-            "duplicate it and hold the copy {}", StepWord.Duration, duration => DoHold(Harm.Duplicate, duration));
-        HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => RestrictExchange(_ => false));
-        HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => RestrictExchange(message => !message.IsReply));
+        Hold = steps.As(StepRole.Loss).Define("hold it {}", StepWord.Duration, DoHold);
+        Duplicate = steps.As(StepRole.Duplicate).Define("duplicate it and hold the copy {}", StepWord.Duration, DoDuplicate);
+        HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => Exchanges.Restrict(_ => false));
+        HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => Exchanges.Restrict(message => !message.IsReply));
         DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
             DeliverHeld([], message => message.IsReply && message.To == node));
         DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.SetOf(StepWord.OneOf(world.Nodes)), group =>
-            DeliverHeld(group, message => IsWithin(group, message)));
-        _deliver = steps.Passive.Define(
-            "deliver {}",
-            MessageWord(),
-            at => DoDeliver(_all.FindLast(message => message.Step == at.Step && message.IsNamed(at.Name))));
+            DeliverHeld(group, message => message.IsWithin(group)));
+        _deliver = steps.Passive.Define("deliver {}", MessageWord.For(world), at => DoDeliver(at.Name, at.Step));
     }
 
     /// <summary>The step, at the point of a message, that loses it. The caller is told at once, unless the network is silent.</summary>
@@ -84,7 +70,12 @@ public sealed class SearchMessages
     public SearchMessage? LastDelivered => _held.LastDelivered;
 
     /// <summary>Whether a step at a point has lost or held a message since the last <see cref="Exchange"/> began.</summary>
-    public bool WasCutShort { get; private set; }
+    public bool WasCutShort => Exchanges.WasCutShort;
+
+    internal StoppedClockExchange Exchanges { get; }
+
+    // The message of the current point; null if there is none, or if it is taken or held.
+    private SearchMessage? UntouchedMessage => _run.Point?.Message is { IsTaken: false, IsHeld: false } message ? message : null;
 
     /// <summary>Delivers a held message, or any other request once more. This is the step <c>deliver MESSAGE</c>.</summary>
     public void Deliver(SearchMessage message)
@@ -100,28 +91,7 @@ public sealed class SearchMessages
     public void Exchange(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
     {
         ArgumentNullException.ThrowIfNull(begin);
-        // No time passes at a point, so no exchange begins there. One that is under way goes on.
-        if (_run.Point is not null)
-        {
-            begin();
-            _time.Settle();
-            return;
-        }
-
-        var (outerExchange, messagesLeft) = (_joinsExchange, ExchangedMax);
-        WasCutShort = false;
-        _joinsExchange = Admit;
-        begin();
-        _time.Settle();
-        _joinsExchange = outerExchange;
-
-        bool Admit(SearchMessage message)
-        {
-            if (!IsWithin(group, message) || until?.Invoke() == true)
-                return false;
-            messagesLeft--;
-            return messagesLeft >= 0;
-        }
+        Exchanges.Run(group, begin, until);
     }
 
     /// <summary>Ends the calls from one node to another whose request or reply is held. Call it inside a step.</summary>
@@ -133,38 +103,17 @@ public sealed class SearchMessages
             _world.Network.Lose(message.Transit);
     }
 
-    /// <summary>Moves the stopped clocks of some nodes in step, from timer to timer. Their messages to each other arrive, and all other new
-    /// messages are lost, so that they don't push out the held ones.</summary>
-    internal void RunTogether(IReadOnlyList<SimulatedNode> group, TimeSpan time, Func<bool> mayGoOn)
-    {
-        _runningGroup = group;
-        // Each round moves all clocks to the earliest next timer of any of them.
-        for (long left = time.Ticks; left > 0 && mayGoOn();)
-        {
-            var clocks = group.Where(node => !node.IsPaused).Select(node => node.Clock.Stopped).OfType<StoppedClock>().ToList();
-            long ticks = Math.Max(1, clocks.Select(clock => clock.Next ?? left).Append(left).Min());
-            Exchange(group, () => clocks.ForEach(clock => clock.Skip(ticks)));
-            left -= ticks;
-        }
-
-        _runningGroup = null;
-    }
-
     /// <summary>Returns the previous message of the same call; null if the search has seen none.</summary>
-    internal SearchMessage? Before(SearchMessage latest) =>
+    internal SearchMessage? PreviousOfCall(SearchMessage latest) =>
         _all.FindLast(message => message != latest && message.Transit.Request == latest.Transit.Request);
 
-    /// <summary>Loses the messages that wait only because the clocks stood still.</summary>
-    internal void Repair() => _held.LoseAllWaiting();
+    internal void LoseAllWaiting() => _held.LoseAllWaiting();
 
     internal void LoseNow(SearchMessage message)
     {
         _world.Network.Lose(message.Transit);
         DoInstantFault(Harm.Lose, message, () => { });
     }
-
-    private static bool IsWithin(IReadOnlyList<SimulatedNode> group, SearchMessage message) =>
-        group.Contains(message.From) && group.Contains(message.To);
 
     // The fault begins and ends at once, so that the fault model and the timeline learn of it.
     private void DoInstantFault(Harm harm, SearchMessage message, Action effect)
@@ -173,41 +122,37 @@ public sealed class SearchMessages
         end();
     }
 
-    // Notes a message that has reached its receiver, and returns whether it goes on to its point. If not, it is lost or waits.
-    private bool Receive(SearchMessage message)
+    private bool TryAdmit(SearchMessage message)
     {
         _all.Add(message);
-        if (!_time.AreClocksStopped || _joinsExchange?.Invoke(message) == true)
-            return true;
-        if (_runningGroup is { } group && !IsWithin(group, message))
-            _world.Network.Lose(message.Transit);
-        else
-            _held.AddWaiting(message);
-        return false;
-    }
-
-    // A message that a step has taken doesn't arrive when its point is over.
-    private void Take(SearchMessage message)
-    {
-        message.IsTaken = true;
-        WasCutShort = true;
+        return Exchanges.TryAdmit(message);
     }
 
     private void DoLose()
     {
         if (_run.Point?.Message is not { IsTaken: false } message || !_faults.Allows(Harm.Lose, message.Caller))
             return;
-        Take(message);
+        Exchanges.Take(message);
         LoseNow(message);
     }
 
-    // A duplicated request is held without being taken, so it arrives now and again later.
-    private void DoHold(Harm harm, TimeSpan duration)
+    private void DoHold(TimeSpan duration)
     {
-        if (_run.Point?.Message is not { IsTaken: false, IsHeld: false } message || !MayArriveLate(message, harm, duration))
+        if (UntouchedMessage is not { } message || !MayArriveLate(message, Harm.Hold, duration))
             return;
-        if (harm == Harm.Hold)
-            Take(message);
+        Exchanges.Take(message);
+        Delay(message, Harm.Hold, duration);
+    }
+
+    // The request is held without being taken, so it arrives now and again later.
+    private void DoDuplicate(TimeSpan duration)
+    {
+        if (UntouchedMessage is { } message && MayArriveLate(message, Harm.Duplicate, duration))
+            Delay(message, Harm.Duplicate, duration);
+    }
+
+    private void Delay(SearchMessage message, Harm harm, TimeSpan duration)
+    {
         _interceptor.ResetRepeats(message.Caller);
         var endFault = _faults.Begin(harm, message.Caller, duration, () => _held.Release(message));
         _held.AddDelayed(message, endFault);
@@ -217,26 +162,13 @@ public sealed class SearchMessages
     private bool MayArriveLate(SearchMessage message, Harm harm, TimeSpan duration) =>
         !(harm == Harm.Duplicate && message.IsReply) && CanBeLate(message) && _faults.Allows(harm, message.Caller, duration);
 
-    // Lets only some messages go on in the current exchange; the others wait. That also applies to the message of the current point.
-    private void RestrictExchange(Func<SearchMessage, bool> goesOn)
-    {
-        if (_joinsExchange is not { } before || !_time.AreClocksStopped)
-            return;
-        _joinsExchange = message => goesOn(message) && before(message);
-        WasCutShort = true;
-        if (_run.Point?.Message is { IsTaken: false, IsHeld: false } current && !goesOn(current))
-        {
-            Take(current);
-            _held.AddWaiting(current);
-        }
-    }
-
     // Delivers the chosen held messages. While the clocks stand still, the messages that they cause arrive only within the group.
     private void DeliverHeld(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
         Exchange(group, () => _held.FindAll(message => HeldMessages.IsUsable(message) && isChosen(message)).ForEach(DeliverOrDuplicate));
 
-    private void DoDeliver(SearchMessage? message)
+    private void DoDeliver(PointName name, int step)
     {
+        var message = _all.FindLast(seen => seen.Step == step && seen.IsNamed(name));
         if (message is null)
             _world.Tell("there is no such message");
         else
@@ -250,19 +182,4 @@ public sealed class SearchMessages
         else if (MayArriveLate(message, Harm.Duplicate, TimeSpan.Zero))
             DoInstantFault(Harm.Duplicate, message, () => _world.Network.Deliver(message.Transit));
     }
-
-    // A plan names a message by its point and its step.
-    private StepWord<(PointName Name, int Step)> MessageWord() => new(
-        "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'")
-    {
-        Examples = from node in _world.Nodes.Take(1)
-                   from type in _world.Network.HandledRequests.Order(StringComparer.Ordinal).Take(1)
-                   select $"{new PointName(type, node, node, IsReply: false, Ordinal: 1)}{PlanStep.Reference}1",
-    };
-
-    private (bool, (PointName, int)) ReadMessage(string text) => text.Split(PlanStep.Reference) is [var name, var digits]
-        && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int step)
-        && PointName.Read(name, _world.Nodes) is { From: not null } point
-            ? (true, (point, step))
-            : default;
 }

@@ -19,7 +19,7 @@ public sealed class SearchTime
     // A node that polls always has a short wait, so Settle ends such waits only this often in a row without any activity.
     private const int QuietRoundsMax = 2;
 
-    // A long timeout that is nearly over looks like a short wait. So this many don't show that the solution waits during its work.
+    // A long timeout that is nearly over looks like a short wait. So only a larger number shows that the solution waits during its work.
     private const int ShortWaitsByChance = 2;
 
     // No message of the reliable network takes longer.
@@ -120,6 +120,11 @@ public sealed class SearchTime
     /// <remarks>A server must not forget anything because it is old.</remarks>
     public void Sleep(SimulatedNode node, int minutes) => _sleep?.Invoke(node, minutes);
 
+    /// <summary>Defines the step that lets time pass until a client is ready, or the time is over.</summary>
+    internal Action<TClient, TimeSpan> DefineAwait<TClient>(StepWord<TClient> clients, Func<TClient, bool> isReady) =>
+        _steps.Passive.Define("wait for the answer to {}, at most {}", clients, StepWord.Time, (client, time) =>
+            WaitUntil(time, () => isReady(client)));
+
     internal void StopClocks()
     {
         AreClocksStopped = true;
@@ -176,15 +181,9 @@ public sealed class SearchTime
         var kernel = _world.Kernel;
         long start = kernel.Now;
         long wanted = _run.Point is null ? Math.Clamp(time.Ticks, 0, PlanTime.LongerThanAnyStep) : 0;
-
-        // A plan at full size gets the time of each wait in advance, and gives back what it hasn't used.
-        long lent = kernel.Options.IsFullSize ? wanted : 0;
-        PlanTime.Extend(kernel, lent);
         bool hasHappened = false;
-        kernel.EventLoop.RunUntil(start + Math.Min(wanted, PlanTime.TicksLeft(kernel)), MayEnd);
-        long unused = wanted - (kernel.Now - start);
-        PlanTime.Extend(kernel, -Math.Min(lent, unused));
-        if (unused > 0 && !hasHappened)
+        PlanTime.Wait(kernel, wanted, MayEnd);
+        if (kernel.Now - start < wanted && !hasHappened)
             NoteCutShort();
 
         bool MayEnd()
@@ -195,5 +194,5 @@ public sealed class SearchTime
     }
 
     /// <summary>Notes that a step has done less than it says, so that a saved plan can't pass in this run.</summary>
-    internal void NoteCutShort() => _world.Search = (_world.Search ?? new()) with { IsCutShort = true };
+    internal void NoteCutShort() => _world.UpdateSearch(notes => notes with { IsCutShort = true });
 }

@@ -22,9 +22,7 @@ internal sealed class TextDraw(Dice dice)
         _keys = dice.Chance(ClientOdds.UnusualKeys)
             ? [.. dice.Shuffled(dice.Pick(UnusualTexts.Groups)).Take(dice.Pick(ClientOdds.UnusualKeyCounts))]
             : ((string[])["k", "K", "m"])[..dice.Pick(ClientOdds.PlainKeyCounts)];
-        _values = !mayRepeat || dice.Chance(ClientOdds.UniqueValues) ? []
-            : dice.Chance(ClientOdds.TwoValues) ? ["x", dice.OneOf("y", "y", "")]
-            : ["", .. dice.Shuffled(UnusualTexts.All).Take(ClientOdds.UnusualValueCount)];
+        _values = !mayRepeat || dice.Chance(ClientOdds.UniqueValues) ? [] : DrawRepeatingValues();
         (_newKeyPercent, _oldValuePercent) = (dice.Pick(ClientOdds.NewKey), mayRepeat ? dice.Pick(ClientOdds.OldValue) : 0);
     }
 
@@ -46,11 +44,14 @@ internal sealed class TextDraw(Dice dice)
         return dice.Pick(Array.FindAll(_keys, key => key != Key));
     }
 
-    /// <summary>Draws a value.</summary>
     public string NextValue() => _values.Count > 0 ? dice.Pick(_values) : $"[{++_written}]";
 
     /// <summary>Draws a value, which may be one of those before the last. A server that has missed some writes may wrongly skip one that
     /// brings an old value back.</summary>
     public string NextValue(IReadOnlyList<string> earlier) =>
         earlier.Count > 1 && dice.Chance(_oldValuePercent) ? dice.Pick(earlier.TakeLast(3).SkipLast(1).ToList()) : NextValue();
+
+    private IReadOnlyList<string> DrawRepeatingValues() => dice.Chance(ClientOdds.TwoValues)
+        ? ["x", dice.OneOf("y", "y", "")]
+        : ["", .. dice.Shuffled(UnusualTexts.All).Take(ClientOdds.UnusualValueCount)];
 }

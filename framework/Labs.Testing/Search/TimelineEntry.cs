@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>A fault or a call of a plan, with its time.</summary>
 /// <param name="Harm">The fault; none for a call.</param>
 /// <param name="Node">The node of the fault, or the node at which the call begins.</param>
-/// <param name="Start">The time at which it has begun.</param>
 internal sealed record TimelineEntry(Harm Harm, SimulatedNode Node, TimeSpan Start)
 {
     /// <summary>The seconds of a jump, the number of further losses in a row, or the length of a call's longest text.</summary>

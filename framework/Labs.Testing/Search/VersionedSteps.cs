@@ -45,10 +45,7 @@ public sealed class VersionedSteps<TReply, TResult>
     private int _values;
 
     /// <summary>Defines the steps.</summary>
-    /// <param name="steps">The search's kinds of step.</param>
     /// <param name="faults">The search's faults. If a request is duplicated during a put, a mismatch counts as a maybe.</param>
-    /// <param name="dice">The search's random choices.</param>
-    /// <param name="history">The history of the clients.</param>
     /// <param name="operate">Begins an operation of a client, as <see cref="PlanSearch.Operate"/> does.</param>
     public VersionedSteps(
         StepKinds steps,

@@ -17,7 +17,6 @@ internal sealed class InputDraw
         _words = new WordDice(dice, timeout, DrawText);
     }
 
-    /// <summary>Draws which keys and texts the trial has.</summary>
     public void DrawStyle() => _texts.DrawStyle(mayRepeat: true);
 
     /// <summary>Draws the values of an operation's step.</summary>

@@ -2,7 +2,6 @@ namespace Labs.Testing;
 
 /// <summary>The values that clients have got from the service, and that later calls can use as input.</summary>
 /// <remarks>A plan names such a value by its age. So the step stays fair if the steps before it are left out.</remarks>
-/// <param name="operations">The service's operations.</param>
 internal sealed class KnownResults(IReadOnlyList<ServiceOperation> operations)
 {
     private readonly List<(ResultSource Source, string? Key, int Client, object Value)> _known = [];

@@ -10,7 +10,6 @@ internal static class ModelWalk
     private const int Steps = 25;
     private const int Clients = 2;
 
-    /// <summary>Tries the model.</summary>
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
     public static ModelFacts Run(ServiceDeclaration service)
     {
@@ -76,7 +75,8 @@ internal static class ModelWalk
     }
 
     // The walk ends by reading each input as a key. That shows an input which names a piece of the state, but isn't declared as a key.
-    private static IEnumerable<(ServiceOperation, object?[])> Calls(ServiceDeclaration service, Dice dice, InputDraw inputs, KnownResults known)
+    private static IEnumerable<(ServiceOperation, object?[])> Calls(
+        ServiceDeclaration service, Dice dice, InputDraw inputs, KnownResults known)
     {
         List<(object? Value, IStepWord Word)> used = [];
         for (int step = 0; step < Steps; step++)

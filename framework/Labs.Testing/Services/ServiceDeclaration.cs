@@ -6,10 +6,6 @@ using Labs.Framework;
 namespace Labs.Testing;
 
 /// <summary>The content of a <see cref="Service{TClerk, TState}"/>, with the nodes and the history of one trial.</summary>
-/// <param name="cluster">The service.</param>
-/// <param name="size">The number of servers.</param>
-/// <param name="initial">The model's first state.</param>
-/// <param name="path">The source file of the declaration.</param>
 internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel model, object? initial, string path)
     : DeclaredSystem(cluster, size, path)
 {
@@ -132,7 +128,8 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     {
         Check();
         var facts = ModelWalk.Run(this);
-        var ladder = new Ladder(this, (declared, rung) => new ServiceSearch(((IDeclaredService)declared).Declaration, rung, facts).RunAsync());
+        var ladder = new Ladder(
+            this, (declared, rung) => new ServiceSearch(((IDeclaredService)declared).Declaration, rung, facts).RunAsync());
         ladder.AddWithoutFaults("One_client_gets_right_answers", clients: 1);
         ladder.AddWithoutFaults("Concurrent_clients_get_right_answers");
         return ladder.Complete(Rules.All) with { Warnings = [.. ModelWalk.Warnings(this)] };

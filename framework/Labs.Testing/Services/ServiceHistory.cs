@@ -45,14 +45,13 @@ internal sealed class ServiceHistory
         return call.Answer ?? throw new NodeDownException(client.Node.Address);
     }
 
-    /// <summary>Lets a client begin an operation.</summary>
     public ServiceCall Begin(NodeHandle client, ServiceOperation operation, object?[] input)
     {
         if (Waiting.FirstOrDefault(other => other.Client == client && other.Life == client.Node.Incarnation && client.IsUp) is { } busy)
             throw new InvalidOperationException($"{busy}, and has no answer yet; a client does one operation at a time");
         input = operation.CalledBy(client.Id, input);
         var call = new ServiceCall(client, operation, input, operation.Begin(client.Id, input, _world.NextMoment().Ticks));
-        Room.Note(operation.Role, _open.Count(other => !other.Entry.IsRead));
+        Room.NoteCall(operation.Role, _open.Count(other => !other.Entry.IsRead));
         _calls.Add(call);
         _open.Add(call);
         call.Began = Note(call, EventKind.Invoke);

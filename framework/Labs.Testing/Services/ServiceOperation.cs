@@ -5,9 +5,6 @@ using Labs.Checking.Models;
 namespace Labs.Testing;
 
 /// <summary>An operation of a declared service, without the types of its input and result.</summary>
-/// <param name="role">What it does.</param>
-/// <param name="words">The kinds of its inputs.</param>
-/// <param name="resultType">The type of its result.</param>
 internal sealed class ServiceOperation(string name, OperationRole role, IStepWord[] words, Type resultType)
 {
     public string Name => name;
@@ -40,7 +37,6 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepWor
     public string? KeyOf(object?[] input) => new Arguments(input).KeysFor(words).FirstOrDefault();
 }
 
-/// <summary>The kinds of operation.</summary>
 internal enum OperationRole
 {
     /// <summary>It has a result, and changes nothing.</summary>

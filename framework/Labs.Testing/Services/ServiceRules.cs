@@ -91,7 +91,6 @@ internal sealed class ServiceRules
     /// <summary>The longest time of a message over a bad link.</summary>
     public TimeSpan SlowMessage { get; }
 
-    /// <summary>The rules that the service's scenarios check.</summary>
     public IReadOnlyList<Rule> All { get; }
 
     // With Recovery, no server crashes while another one is down.

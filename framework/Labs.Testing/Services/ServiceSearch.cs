@@ -38,7 +38,7 @@ internal sealed class ServiceSearch : PlanSearch
             Sometimes($"{operation.Name} returns", _ =>
                 service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null));
         DefineEndings();
-        Scale.MayRepeat = service.History.Room.ForRepetition;
+        Scale.MayRepeat = service.History.Room.CheckForRepetition;
         _moves.AllowLargeSteps();
     }
 
@@ -88,7 +88,7 @@ internal sealed class ServiceSearch : PlanSearch
     private void DrawOwn(StepForm step)
     {
         // The step may begin operations.
-        if (_service.History.Room.ForOperation() && _calls.Inputs.Draw(step) is { } values)
+        if (_service.History.Room.CheckForOperation() && _calls.Inputs.Draw(step) is { } values)
             Parts.Run.Call(new StepCall(step, values));
     }
 

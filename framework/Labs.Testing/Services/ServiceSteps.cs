@@ -48,8 +48,7 @@ internal sealed class ServiceSteps : ICallDraw
             });
         }
 
-        Await = search.Steps.Passive.Define("wait for the answer to {}, at most {}", word, StepWord.Time, (client, time) =>
-            search.Time.WaitUntil(time, () => isReady(client)));
+        Await = search.Time.DefineAwait(word, isReady);
         _observers = Preferring(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
         _changersOfRound = _changers = Preferring(
             operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
@@ -137,7 +136,7 @@ internal sealed class ServiceSteps : ICallDraw
     }
 
     private bool CanCall(NodeHandle? client) =>
-        client is not null && _isReady(client) && _drawn.Count < DeclaredOdds.OperationsMax && _history.Room.ForOperation();
+        client is not null && _isReady(client) && _drawn.Count < DeclaredOdds.OperationsMax && _history.Room.CheckForOperation();
 
     private ServiceOperation DrawOperation(bool? isWrite, IReadOnlyList<ServiceOperation> changers)
     {

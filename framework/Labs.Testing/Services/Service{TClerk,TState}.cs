@@ -99,6 +99,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
         return new ServiceEnd(_declared, mayBlock: true, _ => true) { Story = story }.DemandServiceAsync(AfterFaults);
     }
 
+    // This override only calls its base. It stays because it was released, and a public member is never removed.
     /// <inheritdoc/>
     public override void EndFaults() => base.EndFaults();
 
@@ -150,6 +151,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
 
     private protected override IEnumerable<SimulatedNode> OtherNodes => World.Nodes;
 
+    // This override only calls its base. It stays because it was released, and a public member is never removed.
     /// <inheritdoc/>
     protected override Exception TimedOut(TimeRule rule, string what) => base.TimedOut(rule, what);
 }

@@ -1,12 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>The objects that all moves and strategies of one trial share.</summary>
-/// <param name="Search">The steps of the search.</param>
 /// <param name="Dice">The random choices. They are one stream, so another order of the draws gives other plans.</param>
-/// <param name="Declared">The service or protocol.</param>
-/// <param name="Rung">The faults and clients of the scenario.</param>
-/// <param name="Calls">Draws the operations or requests.</param>
-/// <param name="Scale">Draws the large steps.</param>
 internal sealed record MoveContext(SearchParts Search, Dice Dice, DeclaredSystem Declared, Rung Rung, ICallDraw Calls, SearchScale Scale)
 {
     public PointHooks Hooks { get; } = new();

@@ -114,7 +114,7 @@ internal abstract class Moves(MoveContext context)
     }
 
     /// <summary>Waits until a server without a disk may crash.</summary>
-    protected void AwaitRest()
+    protected void AwaitRecoveryTime()
     {
         if (Declared.Recovery is null || !Can(Harm.Crash))
             return;

@@ -8,7 +8,6 @@ internal sealed class PointHooks
 {
     private ImmutableArray<Action<SearchPoint>> _hooks = [];
 
-    /// <summary>Adds a hook that gets each point.</summary>
     public Scope OnPoint(Action<SearchPoint> hook)
     {
         _hooks = _hooks.Add(hook);

@@ -99,7 +99,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     /// <summary>The busiest server goes away while all is well, and the others must have all data.</summary>
     public void FailOver()
     {
-        AwaitRest();
+        AwaitRecoveryTime();
         var server = Busiest();
         SendAway(server, Forever);
         Observe(Reaction);
@@ -148,7 +148,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     /// <summary>A server crashes in the middle of an operation.</summary>
     public void CrashDuringWork()
     {
-        AwaitRest();
+        AwaitRecoveryTime();
         var crash = StrikeSoon(point =>
         {
             var server = Servers.Contains(point.Node) ? point.Node : Target();

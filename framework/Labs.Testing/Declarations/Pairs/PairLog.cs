@@ -27,7 +27,7 @@ internal sealed class PairLog(MoveContext context)
         }
 
         var pairs = followers.ToDictionary(first => first.Key, IReadOnlyList<string> (first) => [.. first.Value]);
-        _world.Search = (_world.Search ?? new()) with { Pairs = pairs };
+        _world.UpdateSearch(notes => notes with { Pairs = pairs });
     }
 
     // A burst is many calls in a row at one node.

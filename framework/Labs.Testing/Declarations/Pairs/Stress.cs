@@ -12,7 +12,6 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
     /// <summary>The least number of losses or requests that counts as many.</summary>
     public const int Many = 16;
 
-    /// <summary>The least length of a long text.</summary>
     public const int LongLetters = 1000;
 
     public static Stress Loss { get; } = new("lost message", Harm.Lose, 1);

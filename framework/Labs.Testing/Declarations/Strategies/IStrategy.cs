@@ -5,6 +5,5 @@ namespace Labs.Testing;
 /// its own rates, and leaves some faults out, because one kind of fault can hide what another shows.</remarks>
 internal interface IStrategy
 {
-    /// <summary>Draws the steps.</summary>
     void Draw();
 }

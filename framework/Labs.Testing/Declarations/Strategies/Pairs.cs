@@ -40,7 +40,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     private void DrawPair(Stress first, Stress second)
     {
         // The servers recover from the last pair, and get something to lose.
-        AwaitRest();
+        AwaitRecoveryTime();
         Calls.DrawStyle();
         Times(Dice.Between(0, 2), () => Write(Reaction));
         Time.Wait(AnyTime(Timeout / 4, Reaction));

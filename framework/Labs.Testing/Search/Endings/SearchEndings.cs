@@ -120,7 +120,6 @@ public sealed class SearchEndings
     }
 
     /// <summary>Ends the trial.</summary>
-    /// <param name="repair">Ends all faults.</param>
     /// <param name="finish">The lab's usual end, which begins with a repair.</param>
     internal Task RunAsync(Action repair, Func<Task> finish)
     {

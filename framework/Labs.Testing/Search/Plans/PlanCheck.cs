@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>Checks that the plans of a search can be saved: a plan that is written and read again must give the same run.</summary>
 /// <remarks>Otherwise a failure can't be shrunk or replayed, and the fault would look like the student's.</remarks>
-/// <param name="scenario">The search.</param>
 /// <param name="subject">A correct solution.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlanCheck(Scenario scenario, Subject subject)

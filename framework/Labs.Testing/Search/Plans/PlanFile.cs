@@ -8,9 +8,6 @@ namespace Labs.Testing;
 /// <summary>A plan as a text file of the format <c>labs-plan/1</c>, which a student can read, edit and replay.</summary>
 /// <remarks>The file has lines <c>NAME: VALUE</c>, then one step on each line, with or without its number. Lines that begin with
 /// <c>#</c> are comments. Only the search knows its steps, so a wrong one shows when the plan runs.</remarks>
-/// <param name="Lab">The lab's name.</param>
-/// <param name="Scenario">The scenario's name.</param>
-/// <param name="Attempt">The run.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attempt)
 {

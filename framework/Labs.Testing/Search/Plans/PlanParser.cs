@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>Turns the texts of a saved plan into steps, and checks the names of messages and effects in them.</summary>
 /// <remarks>A wrong step makes the run inconclusive, and its number is noted in the run's result.</remarks>
-/// <param name="forms">The kinds of step of the search.</param>
 internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
 {
     private readonly StepReader _reader = new(forms, world.Nodes);
@@ -67,7 +66,7 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
 
     private InconclusiveException Wrong(PlanStep step, string message)
     {
-        world.Search = (world.Search ?? new()) with { WrongStep = step.Number };
+        world.UpdateSearch(notes => notes with { WrongStep = step.Number });
         return new InconclusiveException(message);
     }
 }

@@ -9,7 +9,6 @@ namespace Labs.Testing;
 /// <param name="What">The type of the request, or the word for the effect.</param>
 /// <param name="Node">The receiver of the message, or the node that has the effect.</param>
 /// <param name="From">The sender of the message; null for an effect.</param>
-/// <param name="IsReply">Whether the message is a reply.</param>
 /// <param name="Ordinal">The number among the equal points of the step, from 1.</param>
 internal readonly partial record struct PointName(string What, SimulatedNode Node, SimulatedNode? From, bool IsReply, int Ordinal = 0)
 {

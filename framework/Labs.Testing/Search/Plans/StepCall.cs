@@ -3,6 +3,9 @@ namespace Labs.Testing;
 /// <summary>A step: its kind and its values.</summary>
 internal readonly record struct StepCall(StepForm Form, object?[] Values)
 {
+    /// <summary>The place of a write's value among its texts. Declared keys come last, and KvSearch's steps name the value first.</summary>
+    public const int FirstText = 0;
+
     /// <summary>The number of values that have texts.</summary>
     public int Texts => Form.Words.Count(word => word.HasTexts);
 

@@ -4,8 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>One kind of step: a sentence with holes for values.</summary>
 /// <param name="Sentence">The sentence, with <c>{}</c> for each value.</param>
-/// <param name="Words">The kinds of the values, in order.</param>
-/// <param name="Perform">Does the step with some values.</param>
 internal sealed record StepForm(string Sentence, IStepWord[] Words, Action<object?[]> Perform)
 {
     private const string Hole = "{}";
@@ -18,7 +16,6 @@ internal sealed record StepForm(string Sentence, IStepWord[] Words, Action<objec
     /// <summary>A step of this kind, as text; null if one of its words has no example.</summary>
     public string? Example => Words.All(word => word.Examples.Any()) ? Fill(Words.Select(word => word.Examples.First())) : null;
 
-    /// <summary>Returns the text of a step with these values.</summary>
     public string Write(object?[] values) => Fill(Words.Select((word, i) => word.Write(values[i])));
 
     public override string ToString() => Fill(Words.Select(word => word.Name));

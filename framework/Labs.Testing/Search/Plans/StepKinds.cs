@@ -61,7 +61,6 @@ public sealed class StepKinds
         return (one, two, three, four) => _run.Call(new(form, [one, two, three, four]));
     }
 
-    /// <summary>Defines a step with any number of values.</summary>
     internal Action<object?[]> Define(string sentence, IStepWord[] words, Action<object?[]> perform)
     {
         var form = Add(sentence, words, perform);

@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>Reads the steps of a plan, whose texts are a stored format. For a wrong step, it suggests the nearest right one.</summary>
 /// <param name="forms">The kinds of step of the search. If a text fits several, the first one wins.</param>
-/// <param name="nodes">The nodes that steps can name.</param>
 internal sealed class StepReader(IReadOnlyList<StepForm> forms, IReadOnlyList<SimulatedNode> nodes)
 {
     /// <summary>Reads a step, with its point if it has one.</summary>

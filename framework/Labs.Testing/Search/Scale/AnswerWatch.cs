@@ -47,7 +47,6 @@ internal sealed class AnswerWatch(SearchParts search)
     private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.Progress.WaitingFor ?? "an operation to return";
 
     /// <summary>Ends the run if too much work was done since the last answer. If links are still bad, it repairs them instead.</summary>
-    /// <param name="work">The trial's work so far.</param>
     public void EnforceLimits(long work)
     {
         if (work < _workAtNextCheck)
@@ -67,7 +66,6 @@ internal sealed class AnswerWatch(SearchParts search)
 
     /// <summary>Fails the trial if its faults are over, and its wait would have failed at the usual size. Call it when the trial is near
     /// its limit of processor time or memory.</summary>
-    /// <param name="work">The trial's work so far.</param>
     public void FailIfOverdue(long work)
     {
         NoteProgress(work);
@@ -134,7 +132,7 @@ internal sealed class AnswerWatch(SearchParts search)
     {
         var world = search.World;
         world.Tell("the bad links are repaired, because this large trial has done much work over them without an answer");
-        world.Search = (world.Search ?? new()) with { HasRepairedLinksEarly = true };
+        world.UpdateSearch(notes => notes with { HasRepairedLinksEarly = true });
         search.RepairLinks();
     }
 

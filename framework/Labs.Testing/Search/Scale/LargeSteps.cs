@@ -4,51 +4,36 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The steps that make a trial large. They know no lab, only the kinds of value in its steps.</summary>
-/// <remarks>This class only defines and does the steps; <see cref="LargeTrial"/> draws most of them. A step that takes long stops early
-/// when <see cref="WorkCap.MayGrow"/> becomes false. <see cref="SearchScale.Grow"/> gives the trial's later waits more time.</remarks>
+/// <remarks><see cref="LargeTrial"/> draws most of them. A step that takes long stops early when <see cref="WorkCap.MayGrow"/> becomes
+/// false. <see cref="SearchScale.Grow"/> gives the trial's later waits more time.</remarks>
 internal sealed class LargeSteps
 {
     public const int RepetitionsMax = 3000;
     public const int LossesMax = 3000;
     public const int LettersMax = 100_000;
 
-    // The place of the value in a write. StepCall.WithTexts counts declared keys last, and KvSearch's steps name the value first.
-    private const int FirstText = 0;
-
-    // A caller sends again after the default timeout of a call at the latest.
-    private static readonly TimeSpan ResendWait = 12.Seconds();
-
     // If stopped clocks run for longer than this, no faults are drawn during that time.
     private static readonly TimeSpan RunWithFaultsMax = 2.Seconds();
-
-    // The wait for a repeated operation. If the operation has no answer by then, the repetitions stop.
-    // The wait can't depend on the drawn style, which a saved plan doesn't have.
-    private static readonly TimeSpan AnswerWait = 3.Seconds();
 
     private readonly SearchParts _search;
     private readonly SearchScale _scale;
     private readonly WorkCap _cap;
 
-    // The losses in a row: the message that began them, and how many more on its link are lost. The timeline has one entry for them all.
-    private (SearchMessage? First, int Left) _losses;
-    private TimelineEntry? _lossEntry;
-
-    // The repetitions of the whole trial, which number the new texts.
-    private int _repetitions;
-
     public LargeSteps(SearchParts search, SearchScale scale, WorkCap cap)
     {
         (_search, _scale, _cap) = (search, scale, cap);
-        var (steps, first) = (search.Steps, search.Run.Forms.Count);
+        var (steps, firstForm) = (search.Steps, search.Run.Forms.Count);
+        var repeater = new StepRepeater(search, scale, cap);
+        var losses = new LossesInRow(search, cap);
         Repeat = steps.Define(
             "repeat the last {} {} times, with {}",
             StepWord.Choice("STEPS", [1, 2, 3], count => count == 1 ? "step" : $"{count} steps"),
             StepWord.Number(1, RepetitionsMax),
             StepWord.Choice("CHANGE", Enum.GetValues<Change>(), Describe),
-            (count, times, change) => RunWithoutFaults(Dimensions.Repetitions, () => DoRepeat(count, times, change)));
-        Lose = steps.As(StepRole.Loss).Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), DoLose);
+            (count, times, change) => RunWithoutFaults(Dimensions.Repetitions, () => repeater.Repeat(count, times, change)));
+        Lose = steps.As(StepRole.Loss).Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), losses.Begin);
         AwaitLosses = steps.Passive.Define(
-            "wait until these messages are lost", () => RunWithoutFaults(Dimensions.Losses, DoAwaitLosses));
+            "wait until these messages are lost", () => RunWithoutFaults(Dimensions.Losses, losses.AwaitEnd));
         Lengthen = steps.Define(
             "in the next step, {} has {} letters",
             StepWord.Choice("TEXTS", [false, true], isEach => isEach ? "each text" : "the first text"),
@@ -61,18 +46,18 @@ internal sealed class LargeSteps
             (time, sleepers) => RunWithoutFaults(Dimensions.Durations, () => DoLetTimePass(time, sleepers)));
         if (search.Time.AreClocksStopped)
         {
-            Run = steps.Define(
+            RunClocks = steps.Define(
                 "the clocks of {} run for {}, and they reach only each other",
                 StepWord.ListOf(StepWord.OneOf(search.World.Nodes)),
                 StepWord.Time,
                 DoRunClocks);
         }
 
-        search.Run.ExcludeFromRepeats(first);
+        search.Run.ExcludeFromRepeats(firstForm);
 
         // The losses in a row come before the usual handling, so these messages have no points and are not listed.
-        var usualHandling = search.Interceptor.MayReachPoint;
-        search.Interceptor.MayReachPoint = message => !TryLoseInRow(message) && usualHandling(message);
+        var usualHandling = search.Interceptor.TryAdmit;
+        search.Interceptor.TryAdmit = message => !losses.TryLose(message) && usualHandling(message);
     }
 
     /// <summary>The difference between the repetitions of a step. New clients are restarted ones, and use new values, too.</summary>
@@ -101,7 +86,7 @@ internal sealed class LargeSteps
     public Action<TimeSpan, IReadOnlyList<SimulatedNode>> LetTimePass { get; }
 
     /// <summary>The step that lets some stopped clocks run; null if the search's clocks run anyway.</summary>
-    public Action<IReadOnlyList<SimulatedNode>, TimeSpan>? Run { get; }
+    public Action<IReadOnlyList<SimulatedNode>, TimeSpan>? RunClocks { get; }
 
     private static string Describe(Change change) => change switch
     {
@@ -123,109 +108,15 @@ internal sealed class LargeSteps
             _search.Run.WithoutDrawing(() => _cap.RunLongStep(dimension, step));
     }
 
-    private void DoRepeat(int count, int times, Change change)
-    {
-        _cap.MakeLarge(Dimensions.Repetitions);
-        var calls = _search.Run.Recent.TakeLast(count).ToList();
-        _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : AnswerWait, () => _search.Pending() == 0);
-        // Operations that pile up would make the history too hard to check.
-        int pendingBefore = _search.Pending();
-        int done = 0;
-        for (; done < times && _search.Pending() <= pendingBefore; done++)
-        {
-            if (!MayRepeat(done))
-            {
-                _search.Time.NoteCutShort();
-                break;
-            }
-
-            RepeatOnce(calls, change, pendingBefore);
-        }
-
-        _scale.Grow(done * calls.Count);
-    }
-
-    // A new text is the old one with the repetition's number, such as "x#7".
-    private void RepeatOnce(List<StepCall> calls, Change change, int pendingBefore)
-    {
-        _repetitions++;
-        string suffix = $"#{_repetitions}";
-        foreach (var call in calls)
-        {
-            if (change == Change.Clients)
-                RestartClientsOf(call);
-            call.WithTexts((text, place) => IsNew(place) ? text + suffix : text).Perform();
-            if (_search.Pending() > pendingBefore && !_search.Time.AreClocksStopped)
-                _search.Time.WaitUntil(AnswerWait, () => _search.Pending() <= pendingBefore);
-        }
-
-        bool IsNew(int place) => change == Change.KeysAndValues || (place == FirstText && change != Change.Nothing);
-    }
-
-    // At full size, a plan's steps do all that they say, so they ignore the lab's limits on repetitions. If the history is then too long
-    // for the lab's checks, the trial stays unchecked.
-    private bool MayRepeat(int done) =>
-        _cap.MayGrow && (_search.World.Kernel.Options.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
-
-    private void RestartClientsOf(StepCall call)
-    {
-        var nodes = call.Values.Select(value => (value as NodeHandle)?.Node ?? value as SimulatedNode);
-        foreach (var client in nodes.OfType<SimulatedNode>().Where(node => node.IsClient))
-            _search.Faults.Crash(client, TimeSpan.Zero);
-    }
-
-    private void DoLose(int more)
-    {
-        if (_search.Run.Point?.Message is not { IsTaken: false } message || !_search.Faults.Allows(Harm.Lose, message.Caller))
-            return;
-        _cap.MakeLarge(Dimensions.Losses);
-        _search.Messages.Lose();
-        _losses = (message, more);
-        _lossEntry = _search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
-    }
-
-    private bool TryLoseInRow(SearchMessage message)
-    {
-        if (_losses is not { Left: > 0, First: { } first } || (message.From, message.To) != (first.From, first.To)
-            || !_search.Faults.Allows(Harm.Lose, message.Caller))
-        {
-            return false;
-        }
-
-        _losses.Left--;
-        _lossEntry?.Amount += 1;
-        _lossEntry?.End = _search.World.Now;
-        _search.World.SuiteCode.Run(() => _search.Messages.LoseNow(message));
-        return true;
-    }
-
-    private void DoAwaitLosses()
-    {
-        // While the clocks stand still, a timeout may send to another node first.
-        int waitsMax = _search.Time.AreClocksStopped ? 3 : 1;
-        for (int waitsWithoutLoss = 0; _losses.Left > 0 && _cap.MayGrow && waitsWithoutLoss < waitsMax;)
-        {
-            int left = _losses.Left;
-            if (_search.Time.AreClocksStopped)
-                _search.Messages.Exchange(
-                    [_losses.First!.From, _losses.First.To], () => _search.Time.TimeOut(_losses.First.Caller, ResendWait));
-            else
-                _search.Time.WaitUntil(ResendWait, () => _losses.Left < left);
-            waitsWithoutLoss = _losses.Left < left ? 0 : waitsWithoutLoss + 1;
-        }
-
-        _losses = default;
-    }
-
-    // A solution that sends a long value in small pieces needs more time. The texts after the first are usually keys. They grow at the
-    // front, so that two of them differ only at their ends.
-    private void DoLengthen(bool isEach, int letters) => _search.Run.ChangeNext(call =>
+    // The texts after the first are usually keys. They grow at the front, so that two of them differ only at their ends.
+    private void DoLengthen(bool isEach, int letters) => _search.Run.Repeatable.ChangeNext(call =>
     {
         _cap.MakeLarge(Dimensions.Lengths);
+        // A solution that sends a long value in small pieces needs more time.
         _scale.Grow(letters / 100);
         return call.WithTexts((text, place) => place switch
         {
-            FirstText => text + Filler(letters - text.Length),
+            StepCall.FirstText => text + Filler(letters - text.Length),
             _ when isEach => Filler(letters - text.Length) + text,
             _ => text,
         });
@@ -259,6 +150,6 @@ internal sealed class LargeSteps
         else if (_search.Run.Point is null)
             _cap.RunLongStep(Dimensions.Durations, Together);
 
-        void Together() => _search.Messages.RunTogether(group, time, () => _cap.MayGrow);
+        void Together() => _search.Messages.Exchanges.RunTogether(group, time, () => _cap.MayGrow);
     }
 }

@@ -116,7 +116,7 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
         var (nodes, areStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
         if (areStopped && dice.Chance(StoppedClocksRunPercent))
         {
-            steps.Run!(dice.SomeOf(nodes), dice.Magnitude(SecondsMin, SecondsAwakeMax).Seconds());
+            steps.RunClocks!(dice.SomeOf(nodes), dice.Magnitude(SecondsMin, SecondsAwakeMax).Seconds());
             return;
         }
 

@@ -43,8 +43,8 @@ public sealed class SearchScale
     /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>
     public Dimensions Drawn { get; private set; }
 
-    /// <summary>The largest number of times that steps are repeated, up to 3,000. Lower it if the lab's checks can't take so long a
-    /// history.</summary>
+    /// <summary>The largest number of times that steps are repeated, up to 3,000. Lower it if the lab's checks can't take a history that
+    /// long.</summary>
     public int RepetitionsMax { get; set; } = LargeSteps.RepetitionsMax;
 
     /// <summary>Returns whether the lab's checks can take one more repetition.</summary>
@@ -70,7 +70,7 @@ public sealed class SearchScale
             Drawn = _dice.Pick(allowed);
     }
 
-    /// <summary>Makes the trial a large one. Call it inside a step of the lab's own that can be large, such as one that sets the
+    /// <summary>Makes the trial a large one. Call it inside one of the lab's steps that can be large, such as one that sets the
     /// input.</summary>
     /// <param name="units">The number of things that a solution has to deal with. Each gives all later waits 400 ms more.</param>
     public void Grow(int units)
@@ -117,7 +117,8 @@ public sealed class SearchScale
     /// <inheritdoc cref="DrawSleep"/>
     public void DrawRun(IReadOnlyList<SimulatedNode> nodes, TimeSpan most)
     {
-        var run = Steps.Run ?? throw new InvalidOperationException("Scale.DrawRun is for stopped clocks; call StopClocks before Scale.Allow");
+        var run = Steps.RunClocks
+            ?? throw new InvalidOperationException("Scale.DrawRun is for stopped clocks; call StopClocks before Scale.Allow");
         run(nodes, LargeTrial.DrawTime(_dice, most));
     }
 
@@ -129,7 +130,8 @@ public sealed class SearchScale
     internal void Draw(Action draw)
     {
         _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
-        using var enlarging = _search.Run.AroundSteps(DoUnlessPlanIsFull);
+        _search.Run.Repeatable.Around = DoUnlessPlanIsFull;
+        using var enlarging = new Scope(() => _search.Run.Repeatable.Around = null);
         try
         {
             draw();

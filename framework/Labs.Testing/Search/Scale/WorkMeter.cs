@@ -15,7 +15,6 @@ internal sealed class WorkMeter(World world)
 
     public long Work => UnitsOf(world.Kernel.Events, world.Network.Recorder.BytesSent + _savedBytes);
 
-    /// <summary>Converts events and bytes to work units.</summary>
     public static long UnitsOf(long events, long bytes) => events + (bytes / BytesPerEvent);
 
     public void IgnoreEarlierSaves()
