@@ -4,14 +4,11 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Asks a student for answers, at a terminal or through a pipe.</summary>
 /// <param name="input">The answers, one on each line.</param>
-/// <param name="output">The writer for questions.</param>
-/// <param name="cancel">Ends the wait for an answer.</param>
 internal sealed class Dialogue(TextReader input, TextWriter output, CancellationToken cancel)
 {
     /// <summary>Whether answers are printed, because no terminal shows them.</summary>
     public bool Echoes { get; init; }
 
-    /// <summary>Opens a command's console.</summary>
     public static Dialogue On(CommandContext context) =>
         new(context.Input, context.Output, context.Cancel) { Echoes = context.ReadKey is null };
 

@@ -6,7 +6,6 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Labs.Grader.Questions;
 
 /// <summary>A bug that was planted in a copy of a student's code, for the student to find. The copy exists only in memory.</summary>
-/// <param name="Change">The bug.</param>
 /// <param name="Failing">A shrunk, traced run in which it breaks a rule.</param>
 /// <param name="Original">The same run of the unchanged code, which passes.</param>
 /// <param name="Files">The paths of the files that may have the bug.</param>
@@ -19,7 +18,6 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
 
     /// <summary>Plants a bug that needs a fault, and that the earlier parts don't notice.</summary>
     /// <param name="scenarios">The scenarios of the chosen parts. Searches are preferred.</param>
-    /// <param name="seed">The seed from which all choices are drawn.</param>
     /// <param name="avoided">The fingerprints of the lines that must stay as they are.</param>
     /// <returns>Null if no such bug was found.</returns>
     /// <exception cref="InputException">The code passes no scenario.</exception>

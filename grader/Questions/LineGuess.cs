@@ -8,7 +8,6 @@ namespace Labs.Grader.Questions;
 internal sealed partial record LineGuess(string? Path, int Line, string? Problem)
 {
     /// <summary>Reads an answer such as <c>Server.cs:12</c>, <c>server line 12</c>, <c>src/Server.cs(12,5)</c> or <c>12</c>.</summary>
-    /// <param name="answer">What the student typed.</param>
     /// <param name="files">The paths of the files that may be meant.</param>
     /// <param name="knownFile">The path that a hint has named; null if none has. A bare number is a line of this file.</param>
     public static LineGuess Read(string answer, IReadOnlyList<string> files, string? knownFile)

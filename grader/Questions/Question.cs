@@ -24,7 +24,6 @@ internal sealed partial record Question
     /// <summary>The indexes of the right options, in ascending order.</summary>
     public required IReadOnlyList<int> Right { get; init; }
 
-    /// <summary>The reason for the answer.</summary>
     public required string Explanation { get; init; }
 
     /// <summary>A sentence about the plan that repeats the run, which only a key has; empty if there is none.</summary>
@@ -33,7 +32,6 @@ internal sealed partial record Question
     /// <summary>The student's lines that decide the answer.</summary>
     public required IReadOnlyList<CodeLines> Lines { get; init; }
 
-    /// <summary>The run that the table shows.</summary>
     public required Run Run { get; init; }
 
     /// <summary>The change with which the run was made; null for the student's own code.</summary>
@@ -46,7 +44,6 @@ internal sealed partial record Question
     public int Height => 1 + Count($"1. {Setting}", ProseWidth) + Count(Prompt, ProseWidth) + 1
         + Rows.Sum(row => Count(row.Text, RowWidth)) + Options.Sum(option => Count(option, RowWidth));
 
-    /// <summary>Returns the letter of an option.</summary>
     public static char Letter(int option) => (char)('A' + option);
 
     /// <summary>Whether it shows few enough events and no control character, and needs at most this many printed lines.</summary>

@@ -43,7 +43,6 @@ internal sealed class Quiz
 
     /// <summary>Makes the questions.</summary>
     /// <param name="scenarios">The searches from which the runs come.</param>
-    /// <param name="seed">The seed from which all choices are drawn.</param>
     /// <exception cref="InputException">No question can be made; the message says why.</exception>
     public static IReadOnlyList<Question> Make(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed)
     {

@@ -109,7 +109,7 @@ internal sealed class MutationWalker
 
     // Removing a log line would not change the program's behaviour.
     private static bool IsLog(SyntaxNode node) =>
-        node is ExpressionStatementSyntax { Expression: InvocationExpressionSyntax call } && NameOf(call) == "Log";
+        node is ExpressionStatementSyntax { Expression: InvocationExpressionSyntax call } && MethodOf(call) == "Log";
 
     private void Step(SyntaxToken token)
     {
@@ -121,8 +121,7 @@ internal sealed class MutationWalker
 
     private void Replace(SyntaxNodeOrToken node, string text) => _found.Add(new Mutation(node.Span, text));
 
-    /// <summary>Returns the name of the method that is called.</summary>
-    public static string NameOf(InvocationExpressionSyntax call) => call.Expression switch
+    public static string MethodOf(InvocationExpressionSyntax call) => call.Expression switch
     {
         MemberAccessExpressionSyntax access => access.Name.Identifier.Text,
         SimpleNameSyntax name => name.Identifier.Text,
@@ -131,6 +130,4 @@ internal sealed class MutationWalker
 }
 
 /// <summary>A change of a source text.</summary>
-/// <param name="Span">The range to replace.</param>
-/// <param name="Replacement">The new text.</param>
 internal readonly record struct Mutation(TextSpan Span, string Replacement);

@@ -86,7 +86,6 @@ internal sealed class CodeChange
             .Select(drawn => drawn.Change),
     ];
 
-    /// <summary>Returns the files with the change.</summary>
     public IReadOnlyList<SourceFile> Apply(IReadOnlyList<SourceFile> files) =>
     [
         .. files.Select(file => file.Path == Path
@@ -94,7 +93,6 @@ internal sealed class CodeChange
             : file),
     ];
 
-    /// <summary>Describes the change in one line.</summary>
     public override string ToString() => $"{Place} `{Before}` {(After.Length == 0 ? "is removed" : $"becomes `{After}`")}";
 
     // Fields, enums, attributes, parameters, throw statements, interpolated strings, logging and the lengths of delays.
@@ -102,7 +100,7 @@ internal sealed class CodeChange
     {
         BaseFieldDeclarationSyntax or EnumDeclarationSyntax or AttributeSyntax or ParameterSyntax or ThrowStatementSyntax => true,
         InterpolatedStringExpressionSyntax => true,
-        InvocationExpressionSyntax call => MutationWalker.NameOf(call) is "Log" or "Show" or "Delay",
+        InvocationExpressionSyntax call => MutationWalker.MethodOf(call) is "Log" or "Show" or "Delay",
         IfStatementSyntax { Condition: MemberAccessExpressionSyntax { Name.Identifier.Text: "IsLogging" } } => true,
         _ => false,
     };
@@ -131,5 +129,5 @@ internal sealed class CodeChange
     }
 
     private static bool IsCallOf(ExpressionSyntax expression, string method) =>
-        expression is InvocationExpressionSyntax call && MutationWalker.NameOf(call) == method;
+        expression is InvocationExpressionSyntax call && MutationWalker.MethodOf(call) == method;
 }

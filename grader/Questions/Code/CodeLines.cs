@@ -13,18 +13,15 @@ internal sealed record CodeLines(string Path, int First, IReadOnlyList<string> L
     /// <summary>The number of the line that matters most; 0 if there is none.</summary>
     public int Marked { get; init; }
 
-    /// <summary>The number of the last line.</summary>
     public int Last => First + Lines.Count - 1;
 
     /// <summary>The lines with their numbers, safe to print. The marked one begins with an arrow.</summary>
     public string Text => string.Join(
         '\n', Lines.Select((line, i) => $"{(First + i == Marked ? '>' : ' ')}{First + i,4}  {PlainText.Line(line, LineMax)}".TrimEnd()));
 
-    /// <summary>Whether both have a line in common.</summary>
     public bool Overlaps(CodeLines other) => Path == other.Path && First <= other.Last && other.First <= Last;
 
     /// <summary>Returns the lines of a part of the code. If it is long, those around one line are chosen.</summary>
-    /// <param name="node">The part.</param>
     /// <param name="around">The number of the line to include and mark; 0 for none.</param>
     public static CodeLines Of(SyntaxNode node, int around = 0)
     {

@@ -28,13 +28,12 @@ internal sealed class SourceIndex
 
     public IReadOnlyList<SyntaxTree> Trees { get; }
 
-    /// <summary>Whether the files declare a type of this name.</summary>
     public bool Declares(string type) => _types.Contains(type);
 
     /// <summary>Returns the handler of a type of request, and the methods that it calls; empty if the files have none.</summary>
     public IReadOnlyList<CodeLines> HandlerOf(string request)
     {
-        var waiting = new Queue<SyntaxNode>(_calls.Where(call => MutationWalker.NameOf(call) == "Handle" && Handles(call, request)));
+        var waiting = new Queue<SyntaxNode>(_calls.Where(call => MutationWalker.MethodOf(call) == "Handle" && Handles(call, request)));
         var seen = waiting.ToHashSet();
         List<CodeLines> found = [];
         while (found.Sum(part => part.Lines.Count) < LinesWanted && waiting.TryDequeue(out var node))
@@ -49,18 +48,20 @@ internal sealed class SourceIndex
     /// <summary>Returns the lines that load a type of state.</summary>
     public IReadOnlyList<CodeLines> LoadsOf(string state) =>
     [
-        .. _calls.Where(call => MutationWalker.NameOf(call) == "Load" && Names(call.Expression, state)).Select(call => CodeLines.Of(call)),
+        .. _calls.Where(call => MutationWalker.MethodOf(call) == "Load" && Names(call.Expression, state))
+            .Select(call => CodeLines.Of(call)),
     ];
 
     /// <summary>Returns the method, constructor or property around a line; empty if the files don't have the line.</summary>
-    public IReadOnlyList<CodeLines> MemberAt(SourceLine source) =>
-    [
-        .. Trees.Where(tree => tree.FilePath == source.File && source.Line >= 1 && source.Line <= tree.GetText().Lines.Count)
+    public IReadOnlyList<CodeLines> MemberAt(SourceLine? source)
+    {
+        if (source is null) return [];
+        return Trees.Where(tree => tree.FilePath == source.File && source.Line >= 1 && source.Line <= tree.GetText().Lines.Count)
             .Select(tree => tree.GetRoot().FindToken(tree.GetText().Lines[source.Line - 1].Start).Parent)
             .Select(node => node?.FirstAncestorOrSelf<MemberDeclarationSyntax>())
             .OfType<SyntaxNode>()
-            .Select(member => CodeLines.Of(member, source.Line)),
-    ];
+            .Select(member => CodeLines.Of(member, source.Line)).ToList();
+    }
 
     private static bool Names(SyntaxNode? node, string type) =>
         node?.DescendantNodesAndSelf().OfType<SimpleNameSyntax>().Any(name => name.Identifier.Text == type) == true;

@@ -1,6 +1,7 @@
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
+using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
@@ -41,6 +42,12 @@ internal sealed class StudentCode
 
     /// <summary>The sources of all <see cref="Files"/>.</summary>
     public SourceIndex All { get; }
+
+    /// <summary>Whether an event may be shown. A type that the student hasn't declared is secret in a save, and also in a
+    /// message if a reference solution takes part in the run.</summary>
+    public bool MayDisclose(TraceEvent happened) => happened.Event == EventKind.Save
+        ? All.Declares(happened.Type ?? "")
+        : happened.Peer is null || WithReference.Count == 0 || All.Declares(happened.Type ?? "");
 
     /// <summary>Compiles a copy with a change; returns null if it does not compile, or breaks a rule.</summary>
     public WorkerJob? With(CodeChange change, CancellationToken cancel)

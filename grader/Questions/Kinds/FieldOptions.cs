@@ -26,7 +26,6 @@ internal static partial class FieldOptions
     /// <param name="near">The node's other records of this type in the run, the most tempting first.</param>
     /// <param name="far">Records of this type from other nodes and runs.</param>
     /// <param name="shown">All that the question shows. A string or a long number that it lacks can't be known.</param>
-    /// <param name="random">Chooses the fields and the order.</param>
     /// <returns>The options, and the index of the right one.</returns>
     public static (string[] Options, int Right)? Make(
         string right, IEnumerable<string> near, IEnumerable<string> far, string shown, Random random)

@@ -8,7 +8,6 @@ namespace Labs.Grader.Questions;
 /// <remarks>Event ids serve as times. So an operation's <c>Call</c> is the id of its call's event, and also identifies it.</remarks>
 /// <param name="Events">The calls and returns. The last is the return of the get.</param>
 /// <param name="Others">The other operations; those that have not returned by then have no result.</param>
-/// <param name="Get">The get, with its result.</param>
 /// <param name="HasVersions">Whether puts name a version.</param>
 internal sealed record KeyHistory(
     IReadOnlyList<TraceEvent> Events, IReadOnlyList<Operation> Others, Operation Get, bool HasVersions)

@@ -5,7 +5,6 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Asks which values a read may return. The linearizability checker decides each option.</summary>
 /// <param name="runs">Traced runs of the student's code.</param>
-/// <param name="random">Chooses the questions.</param>
 internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {
     private const int OptionsMin = 3;

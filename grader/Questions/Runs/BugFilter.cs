@@ -5,7 +5,6 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Tells the bugs that are worth a hunt or a question from those that any run shows, and from those of an earlier part.</summary>
 /// <param name="chosen">The scenarios of the chosen parts.</param>
-/// <param name="random">The source of seeds.</param>
 internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, Random random)
 {
     // The earlier searches get as many trials as it may have taken to find the bug.

@@ -5,7 +5,6 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Plants bugs in copies of a student's code, and looks for runs in which they break a rule.</summary>
 /// <param name="scenarios">The scenarios that the unchanged code passes.</param>
-/// <param name="random">The source of changes and seeds.</param>
 internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios, Random random)
 {
     // A change that gets this far without a failure is harmless, or too hard to find.
@@ -48,4 +47,7 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
 /// <summary>A bug, with a run in which it breaks a rule.</summary>
 /// <param name="Change">The change that planted it; null if it is the student's own.</param>
 /// <param name="Job">The code with the bug.</param>
-internal sealed record Bug(CodeChange? Change, WorkerJob Job, Run Failing);
+internal sealed record Bug(CodeChange? Change, WorkerJob Job, Run Failing)
+{
+    public Run ReplayWithout(FaultStep fault, Runner runner) => runner.Repeat(Job, Failing.With(Failing.Keys.Except([fault.Key])));
+}

@@ -38,8 +38,7 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         .Count();
 
     /// <summary>Whether a sheet may show both events.</summary>
-    public bool MayDisclose(StudentCode code) =>
-        new[] { Expected, Seen }.All(one => one is null || NodeHistory.MayDisclose(one, code));
+    public bool MayDisclose(StudentCode code) => new[] { Expected, Seen }.OfType<TraceEvent>().All(code.MayDisclose);
 
     /// <summary>Says what the two versions do, in a sentence.</summary>
     public string Tell(Wording wording) => $"At {Wording.Time(At)} ms, {wording.NameOf(Node)} " + (Expected, Seen) switch

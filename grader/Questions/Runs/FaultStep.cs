@@ -4,12 +4,10 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>A step of a plan that harms a node, a link or a message.</summary>
-/// <param name="Role">The harm that it does.</param>
 internal sealed record FaultStep(PlanStep Step, StepRole Role)
 {
     public string Key => Step.Key;
 
-    /// <summary>Whether the fault keeps messages from arriving.</summary>
     public bool LosesMessages => Role is StepRole.Cut or StepRole.Loss;
 
     /// <summary>Whether two faults do the same to one node, so that only details of timing tell their effects apart.</summary>

@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Grader.Questions;
 
 /// <summary>A row in the table of a question.</summary>
-/// <param name="Text">What happens.</param>
 /// <param name="Events">The events that it shows: one, or the same request to several nodes.</param>
 internal sealed record Row(string Text, IReadOnlyList<TraceEvent> Events)
 {

@@ -36,7 +36,6 @@ internal sealed record Run(Scenario Scenario, Attempt Attempt, TrialResult Resul
     /// <summary>Whether a step can call a node or move its clock. The others show in the node's own events.</summary>
     public bool IsInput(PlanStep step) => Result.Run.Deviations.Any(one => one.Role == StepRole.Input && one.Key == step.Key);
 
-    /// <summary>Whether another run fails in the same way.</summary>
     public bool FailsLike(Run other) =>
         Result.Run.Failure is { } own && other.Result.Run.Failure is { } others && FailureMark.Of(own) == FailureMark.Of(others);
 

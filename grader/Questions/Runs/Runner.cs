@@ -84,7 +84,6 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
     /// <inheritdoc/>
     public void Dispose() => _pool.Dispose();
 
-    /// <summary>Runs an attempt.</summary>
     public Run Try(WorkerJob job, Scenario scenario, Attempt attempt, bool keepTrace)
     {
         var request = TrialRequest.For(scenario, attempt, keepTrace) with

@@ -32,7 +32,6 @@ internal sealed class ClassQuiz
     public ConcurrentDictionary<string, string> Failed { get; } = new();
 
     /// <summary>Writes all sheets that the folder lacks.</summary>
-    /// <param name="jobs">The number of sheets that are made at the same time.</param>
     /// <param name="finished">Called for each student, from any thread, with the new sheet, or null if there is none.</param>
     /// <param name="cancel">Cancels the work; finished sheets are kept.</param>
     public void Write(QuizFolder folder, int jobs, Action<Sheet?> finished, CancellationToken cancel)
