@@ -53,7 +53,7 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         // The trials of a search are costly, and so are those on a real Raft.
         List<Mutant> staged =
             [.. bank.All().Where(mutant => mutant.ShownIn is { } name && !Scenario.NamesSearch(name) && mutant.Expect.All(Kinds.Contains))];
-        var compiler = new MutantCompiler(suite, catalog, hasRules: false, suite.Suite.Lab.Models);
+        var compiler = new MutantCompiler(suite, catalog, checksBans: false, suite.Suite.Lab.Models);
         foreach (var mutant in MutantSample.Of(staged, skipped + count, key).Except(MutantSample.Of(staged, skipped, key)))
         {
             Console.Write($"{lab} {mutant.Name}: ");

@@ -111,13 +111,13 @@ internal sealed class MutantsCommand(CommandContext context)
         var tested = WithoutUntestedStubs(mutants, suite.Suite, plan, report);
         var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []);
         // Variants must obey the compiler's rules for students' code. Mutants needn't.
-        var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants, models);
+        var compiler = new MutantCompiler(suite, Catalog, checksBans: areVariants, models);
         var lab = suite.Suite.Lab;
         string title = models.Count == 0 ? lab.Name : $"{lab.Name} on the model of {string.Join(" and ", models)}";
         var matrix = areVariants ? RunVariants() : RunMutants();
         if (PathOf(parsed, _json) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
-        if (areVariants) return matrix.Results.All(result => result.IsJudgedRight);
+        if (areVariants) return matrix.Results.All(result => VariantVerdict.Of(result).IsRight);
         // Each mutant must fail a scenario (be "dead"), and often enough. The reference solution must not fail.
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
 

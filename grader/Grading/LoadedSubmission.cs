@@ -86,7 +86,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
 
     /// <summary>Compiles an instructor's sources, with the reference solutions of lower labs.</summary>
     /// <param name="below">The compiled reference solutions of the labs that it builds on.</param>
-    /// <param name="hasRules">Whether the rules for students apply.</param>
+    /// <param name="checksBans">Whether the rules for students apply.</param>
     /// <param name="models">The lower labs that the suite's models replace.</param>
     /// <exception cref="InputException">It does not compile, or it breaks a rule.</exception>
     public static LoadedSubmission Compile(
@@ -94,11 +94,11 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         string name,
         IReadOnlyList<SourceFile> files,
         IReadOnlyList<CompiledSubmission> below,
-        bool hasRules = false,
+        bool checksBans = false,
         IReadOnlyList<string>? models = null)
     {
         var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, files, suite.Files.Contracts);
-        var findings = hasRules ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
+        var findings = checksBans ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
         var references = below.Select(one => one.Image with { IsReference = true });
         var job = new WorkerJob(suite.Files, [compiled.Image, .. references]) { Models = models ?? [] };

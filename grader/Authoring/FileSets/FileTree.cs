@@ -3,7 +3,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>Reads files for a handout or a package. All paths are relative to one folder, with slashes.</summary>
 internal sealed class FileTree(string root)
 {
-    /// <summary>Whether a file exists.</summary>
     public bool Has(string path) => File.Exists(Path.Combine(root, path));
 
     /// <summary>Reads a file.</summary>

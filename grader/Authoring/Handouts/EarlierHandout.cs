@@ -16,7 +16,6 @@ internal sealed class EarlierHandout
         _manifest = manifest;
     }
 
-    /// <summary>The names of its labs.</summary>
     public IEnumerable<string> Labs => _manifest.Labs;
 
     /// <summary>Reads the handout in a folder; returns null if there is none.</summary>
@@ -48,7 +47,6 @@ internal sealed class EarlierHandout
             hashes.GetValueOrDefault(path) is { } hash && hash == FileContent.Hash(File.ReadAllBytes(_folder.Combine(path)));
     }
 
-    /// <summary>Whether a new handout is this same one.</summary>
     public bool IsSameAs(IReadOnlyList<SourceFile> files) =>
         files.Single(file => file.Path == CourseRelease.ManifestName).Content.AsSpan().SequenceEqual(ManifestFile.Write(_manifest));
 

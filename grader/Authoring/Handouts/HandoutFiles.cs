@@ -1,14 +1,17 @@
 using Labs.Grader.Files;
+using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Grader.Updating;
+using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
 /// <summary>Collects the files of a <i>handout</i>, which is the repository that students get.</summary>
 /// <remarks>
 /// <para>A change must preserve this: no solution and no hidden scenario gets to students. So a handout takes only listed folders and kinds
-/// of file; with a list of files to exclude, any new private file would be handed out. <see cref="CourseFiles"/> selects the labs' files,
-/// and also looks for leaks: <see cref="SolutionLeak"/> for solutions, <see cref="HiddenLeak"/> for the names of hidden scenarios,
+/// of file; with a list of files to exclude, any new private file would be handed out. <see cref="CourseFiles"/> collects the labs' files,
+/// and has them checked for leaks: <see cref="SolutionLeak"/> for solutions, <see cref="HiddenLeak"/> for the names of hidden scenarios,
 /// <see cref="HiddenCopies"/> for their content, and <see cref="StrayFiles"/> for files that don't belong. <c>HandoutSlipTests</c> has
 /// their cases.</para>
 /// <para>Hints, and the parts that a course has dropped, are cut only when the handout is written (<see cref="LabPages"/>,
@@ -22,8 +25,6 @@ namespace Labs.Grader.Authoring;
 /// packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and <c>Rules</c> that its
 /// checks match the lab's stated rules.</para>
 /// </remarks>
-/// <param name="course">The files of its labs.</param>
-/// <param name="feed">The feed from which the handout gets the packages.</param>
 internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed feed)
 {
     private const string Agents = "AGENTS.md";
@@ -37,7 +38,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
     public IReadOnlyList<SourceFile> ForStudents(IReadOnlyList<string> labs)
     {
         var files = course.Of(labs);
-        course.CheckExamples(labs);
+        CheckExamples(labs);
         var more = Kit.Files.ContentOf(Kit.Students).Select(file => file.Path == Agents ? OwnOr(file) : file);
         var command = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
         var withPages = files.UnionBy(LinkedPages.Select(StandardPage), file => file.Path, StringComparer.OrdinalIgnoreCase);
@@ -58,7 +59,25 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
             more.Add(SourceFile.OfText("INCOMPLETE.txt", warning));
         }
 
-        return Complete(course.Of(course.WithNeeded(lab), isForStudents: false), more);
+        return Complete(course.Of(new CourseSources(catalog).WithNeeded(lab), isForStudents: false), more);
+    }
+
+    // Compiles the examples in my-tests with the students' suites, which no other command of an instructor does.
+    private void CheckExamples(IReadOnlyList<string> labs)
+    {
+        using var compiler = new CompilerClient(ProcessLimits.Default, catalog.Cache);
+        foreach (var suite in labs.Select(lab => new SuiteCopy(catalog, lab, isForStudents: true)))
+        {
+            var built = suite.Built with { Files = suite.Build };
+            try
+            {
+                MyTestsBuild.Load(compiler, catalog with { Root = catalog.Course, BuiltIn = null }, built, catalog.Cancel);
+            }
+            catch (InputException error)
+            {
+                throw new InputException($"students would get a broken example in labs/{built.Suite.Lab.Name}/{MyTests.Folder}; correct it:\n{error.Message}");
+            }
+        }
     }
 
     private static SourceFile StandardPage(string path) => Kit.Files.Read($"{Kit.Scaffolding}/course/{path}.template") with { Path = path };
@@ -70,7 +89,8 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         if (own.Has(OwnAgents)) return NotBlank(own.Read(OwnAgents) with { Path = Agents });
         bool wasHandedOut = own.Has(CourseRelease.ManifestName)
             && RepositoryState.Read(catalog.Course, force: true).Current.Files.Any(file => file.Path == Agents);
-        return !wasHandedOut ? standard : own.Has(Agents) ? NotBlank(own.Read(Agents)) : null;
+        if (!wasHandedOut) return standard;
+        return own.Has(Agents) ? NotBlank(own.Read(Agents)) : null;
 
         static SourceFile? NotBlank(SourceFile file) => string.IsNullOrWhiteSpace(TextDecoder.Decode(file.Content).Text) ? null : file;
     }

@@ -6,7 +6,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Tells the instructor what students get, and what they don't.</summary>
-/// <param name="settings">The course's settings, after the options have overridden them.</param>
 internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
 {
     /// <summary>Describes what a students' repository has of a lab.</summary>

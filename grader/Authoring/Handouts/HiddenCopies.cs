@@ -12,8 +12,6 @@ internal static class HiddenCopies
     private const int SharedMin = 50;
 
     /// <summary>Refuses files that have all steps of a hidden plan, or all statements of a hidden method.</summary>
-    /// <param name="files">The students' sources and pages.</param>
-    /// <param name="hidden">The files that students don't get.</param>
     /// <returns>A warning for each file that has at least half of them.</returns>
     /// <exception cref="InputException">A file has all of them.</exception>
     public static IReadOnlyList<string> Refuse(IReadOnlyList<SourceFile> files, IReadOnlyList<SourceFile> hidden)

@@ -8,7 +8,6 @@ internal static class SolutionLeak
     private const int LineMin = 30;
 
     /// <summary>Refuses a handout that contains solutions.</summary>
-    /// <param name="files">The handout.</param>
     /// <param name="solutions">The folder of the solutions, which may be missing.</param>
     /// <exception cref="InputException">A file contains many statements of a solution.</exception>
     public static void Refuse(IEnumerable<SourceFile> files, string solutions)

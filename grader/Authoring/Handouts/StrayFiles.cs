@@ -16,7 +16,6 @@ internal static partial class StrayFiles
     }
 
     /// <summary>Leaves out the pictures to which only the text that was cut from the pages links.</summary>
-    /// <param name="files">The files for students.</param>
     /// <param name="uncut">The files before dropped parts and hints were cut.</param>
     public static IReadOnlyList<SourceFile> WithoutCutPictures(IReadOnlyList<SourceFile> files, IEnumerable<SourceFile> uncut)
     {

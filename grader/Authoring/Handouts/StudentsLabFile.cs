@@ -18,7 +18,6 @@ internal static class StudentsLabFile
     };
 
     /// <summary>Returns the file for students. If it is changed, it loses its comments, which may be about hidden scenarios.</summary>
-    /// <param name="file">The course's file.</param>
     /// <param name="hidden">The scenarios that students don't get.</param>
     public static SourceFile Of(SourceFile file, Suite suite, IReadOnlyList<Scenario> hidden)
     {

@@ -18,7 +18,6 @@ internal sealed class SuiteCopy(LabCatalog catalog, string lab, bool isForStuden
     /// <summary>The scenarios that the copy lacks, because they are hidden.</summary>
     public IReadOnlyList<Scenario> Withheld => [.. Built.Suite.Scenarios.Where(scenario => scenario.IsHidden && !HasHidden)];
 
-    /// <summary>The tables of rules in the lab's pages.</summary>
     public RuleTables Tables => new(Path.Combine(catalog.LabsFolder, lab), Built.Suite);
 
     /// <summary>The build that is copied.</summary>

@@ -26,13 +26,11 @@ internal sealed class EditFile
 
     private EditFile(string path, string text) => (Path, _lines) = (path, text.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n'));
 
-    /// <summary>The file's path.</summary>
     public string Path { get; }
 
     /// <summary>The values above the first edit, by key.</summary>
     public IReadOnlyDictionary<string, string> Header => _header;
 
-    /// <summary>The edits, in order.</summary>
     public IReadOnlyList<SourceEdit> Edits => _edits;
 
     /// <summary>Reads a file.</summary>
@@ -201,6 +199,5 @@ internal sealed class EditFile
 /// <summary>A change of one file.</summary>
 /// <param name="File">The file's path, as the edit names it.</param>
 /// <param name="Search">The text to replace, which must occur exactly once; null for a new file.</param>
-/// <param name="Replacement">The new text.</param>
 /// <param name="Line">The line number of the edit in its own file, for error messages.</param>
 internal sealed record SourceEdit(string File, string? Search, string Replacement, int Line);

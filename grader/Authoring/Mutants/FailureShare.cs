@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The least share of a scenario's trials that a blunt mutant must fail.</summary>
+/// <summary>A mutant's minimum failure rate in one scenario, which its file states after <c>share:</c>.</summary>
 /// <remarks>Such a mutant fails whenever one move of a search runs. If it dies only rarely, the move's result is not checked.</remarks>
-/// <param name="Percent">The share, above 0 and up to 100.</param>
+/// <param name="Percent">The rate, above 0 and up to 100.</param>
 internal sealed record FailureShare(decimal Percent, string Scenario)
 {
     /// <summary>Reads a text such as <c>4% of Search_in_restarts</c>.</summary>

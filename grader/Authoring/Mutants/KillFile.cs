@@ -8,7 +8,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>Writes a kill matrix as JSON.</summary>
 internal static class KillFile
 {
-    /// <summary>The name of the file's schema.</summary>
     public const string Schema = "labs-mutants/1";
 
     private static readonly JsonSerializerOptions Options = new()
@@ -22,7 +21,6 @@ internal static class KillFile
 
     /// <summary>Writes the matrix.</summary>
     /// <remarks>Equal matrices give the same bytes.</remarks>
-    /// <param name="baseSeed">The seed from which all trial seeds were derived.</param>
     /// <param name="isComplete">Whether all mutants got all trials. If not, the file says only whether a mutant died, and how.</param>
     public static void Write(Stream stream, string lab, ulong baseSeed, KillMatrix matrix, bool isComplete)
     {

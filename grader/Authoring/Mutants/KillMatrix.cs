@@ -4,7 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>The scenarios that detected each mutant, with the probability that the next grading detects it, too.</summary>
-/// <param name="Scenarios">The scenarios that were run.</param>
 /// <param name="Results">The result of each mutant, in the bank's order.</param>
 internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<MutantResult> Results)
 {
@@ -31,6 +30,16 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
         .Select(result => TrialsFor(scenario, result))
         .Append(MutantPlan.FirstTrials)
         .Max();
+
+    /// <summary>Calculates the time that the best scenario needs to detect a dead mutant with a probability of 99 %.</summary>
+    public static TimeSpan TimeToDeath(MutantResult result)
+    {
+        var best = result.Killers[0];
+        var timeOfTrial = result.Times[result.Tests.ToList().IndexOf(best)] / best.Trials;
+        double rate = Math.Min((double)best.Failed / best.Trials, 0.99);
+        // All of n trials pass with the probability (1 - rate)^n, which must fall to 0.01.
+        return timeOfTrial * Math.Ceiling(Math.Log(0.01) / Math.Log(1 - rate));
+    }
 
     private static int TrialsFor(Scenario scenario, MutantResult result)
     {

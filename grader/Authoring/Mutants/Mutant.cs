@@ -1,7 +1,6 @@
 namespace Labs.Grader.Authoring;
 
 /// <summary>A solution that tests a suite: usually one with a known bug, but also a variant, a stub or a vacuous one.</summary>
-/// <param name="Name">The mutant's name in reports.</param>
 /// <param name="Title">The description of the bug or of the variant, in a sentence.</param>
 /// <param name="Rule">The rule that it breaks, as a section of the paper; empty unless it comes from a mutant's file.</param>
 /// <param name="Expect">The expected kinds of failure; empty for any.</param>
@@ -14,7 +13,7 @@ internal sealed record Mutant(string Name, string Title, string Rule, IReadOnlyL
     /// <summary>What it omits; null unless it is a stub.</summary>
     public Stub? Stub { get; init; }
 
-    /// <summary>The share of a scenario's trials that it must fail; null if it only has to lose points.</summary>
+    /// <summary>Its minimum failure rate in one scenario; null if it only has to lose points.</summary>
     public FailureShare? Share { get; init; }
 
     /// <summary>The ids of the lab's rules by which a search must find it.</summary>

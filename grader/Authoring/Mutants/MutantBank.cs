@@ -39,10 +39,8 @@ internal sealed class MutantBank
         Reference = SubmissionLocator.ReadSolution(catalog, lab).Files;
     }
 
-    /// <summary>The folder with the mutants' files.</summary>
     public string Folder => Path.Combine(_solution, "mutants");
 
-    /// <summary>The reference solution.</summary>
     public IReadOnlyList<SourceFile> Reference { get; }
 
     /// <summary>Opens the mutant bank of a lab.</summary>
@@ -122,7 +120,6 @@ internal sealed class MutantBank
     public static bool IsSubmission(string path) =>
         (IsAttack(path) || path.EndsWith(VariantExtension, StringComparison.Ordinal)) && File.Exists(path);
 
-    /// <summary>Whether a file is a stub.</summary>
     public static bool IsStub(string path) => IsSubmission(path) && new FileInfo(path).Directory?.Name == StubsFolder;
 
     private static bool IsAttack(string path) => path.EndsWith(".attack", StringComparison.Ordinal);

@@ -5,11 +5,10 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Compiles the mutants of a lab in parallel, in this process.</summary>
-/// <remarks>Mutants are the instructors' own code, so they need no sandboxed compiler. They are checked for forbidden code only if the
-/// rules for students apply.</remarks>
-/// <param name="hasRules">Whether the rules for students apply.</param>
+/// <remarks>Mutants are the instructors' own code, so they need no sandboxed compiler.</remarks>
+/// <param name="checksBans">Whether to refuse the code that is forbidden to students.</param>
 /// <param name="models">The lower labs that the suite's models replace.</param>
-internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool hasRules, IReadOnlyList<string>? models = null)
+internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool checksBans, IReadOnlyList<string>? models = null)
 {
     private readonly IReadOnlyList<CompiledSubmission> _below = LoadedSubmission.CompileBelow(suite, catalog, models);
 
@@ -31,7 +30,8 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     /// <exception cref="InputException">It does not compile.</exception>
     public WorkerJob Reference(MutantBank bank) => Compile(new Mutant("the reference", "", "", [], bank.Reference)).Job;
 
-    private LoadedSubmission Compile(Mutant mutant) => LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, hasRules, models);
+    private LoadedSubmission Compile(Mutant mutant) =>
+        LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, checksBans, models);
 
     private (string Name, CompiledMutant? Compiled, string Error)[] Try(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
         [.. mutants.AsParallel().AsOrdered().WithCancellation(cancel).Select(Try)];
@@ -66,7 +66,8 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
 }
 
 /// <summary>A mutant that is ready to run.</summary>
-/// <param name="ShownIn">A scenario that shows the bug, which is that of its share if it has one; null if none is known.</param>
+/// <param name="ShownIn">A scenario that shows the bug, which is that of its minimum failure rate if it has one; null if none is
+/// known.</param>
 internal sealed record CompiledMutant(Mutant Mutant, LoadedSubmission Submission, Scenario? ShownIn)
 {
     /// <summary>What the suite must do with a stub; null for other solutions.</summary>

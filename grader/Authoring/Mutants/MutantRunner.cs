@@ -6,9 +6,6 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Runs a suite on several mutants at a time.</summary>
 /// <remarks>The mutants share workers, because starting one takes as long as many trials.</remarks>
-/// <param name="plan">The trials of each mutant.</param>
-/// <param name="jobs">The number of trials that run at the same time.</param>
-/// <param name="limits">The limits at which the grader kills a trial.</param>
 internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLimits limits)
 {
     /// <summary>Runs the suite on all mutants.</summary>
@@ -62,7 +59,6 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
 
 /// <summary>The trials that each mutant gets.</summary>
 /// <param name="Scenarios">The scenarios, in the suite's order.</param>
-/// <param name="BaseSeed">The seed from which all trial seeds are derived.</param>
 /// <param name="Trials">The number of trials of each scenario; null for the number in <c>lab.json</c>.</param>
 /// <param name="StopsAtDeath">Whether to stop the trials of a mutant as soon as it loses points. Its other figures are meaningless
 /// then.</param>
@@ -76,6 +72,5 @@ internal sealed record MutantPlan(IReadOnlyList<Scenario> Scenarios, ulong BaseS
     /// <summary>The maximum number of trials for one mutant.</summary>
     public int TrialsOfAll => Scenarios.Sum(TrialsOf);
 
-    /// <summary>Returns the number of trials of a scenario.</summary>
     public int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 }

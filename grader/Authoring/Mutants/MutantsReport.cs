@@ -24,7 +24,6 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         if (!isQuiet) console.Print(line);
     }
 
-    /// <summary>Prints what the run doesn't check.</summary>
     public void PrintUnchecked(string what) => console.Print($"Not checked: {what}.");
 
     /// <summary>Prints how many generated mutants a list keeps out of the run, because the summary doesn't count them.</summary>
@@ -55,7 +54,6 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
 
     /// <summary>Shows the progress.</summary>
     /// <param name="trials">The maximum number of trials.</param>
-    /// <param name="run">The work.</param>
     public void Watch(int trials, Action run) => console.Watch(isQuiet, "Starting workers", trials, bar =>
     {
         _progress = bar;
@@ -93,11 +91,10 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     }
 
     /// <summary>Prints the surviving mutants and the summary.</summary>
-    /// <param name="time">The duration of the run.</param>
     public void PrintSummary(KillMatrix matrix, string lab, TimeSpan time)
     {
         foreach (var result in matrix.Survivors) PrintDetail($"survives: {result.Mutant.Name}{Colon(result.Mutant.Title)}");
-        foreach (var result in matrix.Results.Where(result => result.IsDead && !result.FailsInExpectedKind))
+        foreach (var result in matrix.Results.Where(DiesDifferently))
             PrintDetail($"dies differently: {result.Mutant.Name} was expected to fail on {string.Join(" or ", result.Mutant.Expect)}, but failed on {string.Join(", ", result.Kinds)}");
         foreach (var result in matrix.Results) PrintShare(result);
         PrintReferenceFailures(matrix);
@@ -117,11 +114,12 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             string name = result.Mutant.Name;
             string lazy = stub is null ? "does nothing useful" : $"is a stub of part {stub.Part}";
             string right = stub is null ? "is correct" : $"must be right before part {stub.Part}";
-            PrintList($"{name} {lazy}, but passes:", result.Unearned);
-            PrintList($"{name} {right}, but fails:", result.Unfair);
-            if (result.Proof is { Defect: { } defect } proof)
-                PrintList($"{name} must work apart from its subject, but {defect}:", [.. proof.Tests.Take(DefectsListedMax)]);
-            if (result.Proof?.Gap is { } gap) PrintUnchecked($"whether {name} works apart from its subject, because {gap}");
+            var verdict = VariantVerdict.Of(result);
+            PrintList($"{name} {lazy}, but passes:", verdict.Unearned);
+            PrintList($"{name} {right}, but fails:", verdict.Unfair);
+            if (verdict.Proof is StubProof.Defect defect)
+                PrintList($"{name} must work apart from its subject, but {defect.Reason}:", [.. defect.Tests.Take(DefectsListedMax)]);
+            if (verdict.Proof is StubProof.Gap gap) PrintUnchecked($"whether {name} works apart from its subject, because {gap.Reason}");
         }
 
         PrintSuiteExceptions(matrix);
@@ -133,7 +131,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             $"{lab}: {variants.Count(IsAsExpected):N0} of {Count(variants.Count, "variant")} pass all trials, "
             + $"{vacuous.Count(IsAsExpected):N0} of {Count(vacuous.Count, "vacuous solution")} get no points, {ofStubs}in {time.TotalSeconds:0.0} s.");
 
-        static bool IsAsExpected(MutantResult result) => result.IsJudgedRight;
+        static bool IsAsExpected(MutantResult result) => VariantVerdict.Of(result).IsRight;
     }
 
     /// <summary>Prints the parts of the chosen scenarios that have no stub. Generated scenarios need none.</summary>
@@ -144,6 +142,9 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         foreach (string part in parts.Except(stubbed, StringComparer.Ordinal))
             console.Print($"Part {part} has no stub, so nothing shows that its points must be earned; see framework/LAB-REFERENCE.md#stubs.");
     }
+
+    private static bool DiesDifferently(MutantResult result) =>
+        result.IsDead && result.Mutant.Expect.Count > 0 && !result.Kinds.Any(result.Mutant.Expect.Contains);
 
     private void PrintShare(MutantResult result)
     {
@@ -224,7 +225,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
                 best is null ? "" : $"{best.Failed:N0}/{best.Trials:N0}",
                 $"{result.Killers.Count:N0}",
                 best is null ? "" : Percent(matrix.ChanceOfDeath(result)),
-                result.TimeToDeath is { } time ? $"{time.TotalSeconds:0.000} s" : "",
+                best is null ? "" : $"{KillMatrix.TimeToDeath(result).TotalSeconds:0.000} s",
             ];
             table.AddRow([.. cells.Select(cell => new Markup($"[{color}]{Markup.Escape(cell)}[/]"))]);
         }
@@ -244,11 +245,12 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
 
     private string Fate(MutantResult result)
     {
-        if (result.Mutant.IsVacuous) return $"passes in {Count(result.Unearned.Count, "scenario")}";
-        if (result.Proof?.Defect is not null) return "is broken";
-        if (result.Mutant.Stub is not null && result.Misjudged.Count == 0) return "loses its points";
-        if (result.Mutant.Stub is not null) return $"is judged wrongly in {Count(result.Misjudged.Count, "scenario")}";
-        if (areVariants) return $"fails in {Count(result.Unfair.Count, "scenario")}";
+        var verdict = VariantVerdict.Of(result);
+        if (result.Mutant.IsVacuous) return $"passes in {Count(verdict.Unearned.Count, "scenario")}";
+        if (verdict.Proof is StubProof.Defect) return "is broken";
+        if (result.Mutant.Stub is not null && verdict.Misjudged.Count == 0) return "loses its points";
+        if (result.Mutant.Stub is not null) return $"is judged wrongly in {Count(verdict.Misjudged.Count, "scenario")}";
+        if (areVariants) return $"fails in {Count(verdict.Unfair.Count, "scenario")}";
         if (result.Killers is not [var best, ..]) return "SURVIVES";
         string others = result.Killers.Count == 1 ? "" : $", and in {Count(result.Killers.Count - 1, "other scenario")}";
         return $"dies in {best.Name}, {best.Failed:N0} of {best.Trials:N0} ({string.Join(", ", result.Kinds)}){others}";

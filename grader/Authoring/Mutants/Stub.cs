@@ -88,11 +88,8 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
 /// <summary>What a suite must do with a stub. Scenarios in none of the sets don't run.</summary>
 /// <param name="MustLose">The names of the scenarios that must give it no points.</param>
 /// <param name="MustPass">The names of the earlier parts' scenarios, whose first trials it must pass.</param>
-/// <param name="OthersOfPart">The names of other scenarios of its part. Passing the first trial of one shows that it works.</param>
+/// <param name="OthersOfPart">The names of other scenarios of its part. Passing the first trial of one shows that it works. It is empty
+/// if there are <paramref name="Breaks"/>.</param>
 /// <param name="Breaks">The ids of rules, one of which it must break; empty for any.</param>
 internal sealed record StubDemands(
-    IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass, IReadOnlySet<string> OthersOfPart, IReadOnlyList<string> Breaks)
-{
-    /// <summary>Whether a scenario can show that the stub works apart from what it omits.</summary>
-    public bool HasScenarioToPass => MustPass.Count > 0 || OthersOfPart.Count > 0;
-}
+    IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass, IReadOnlySet<string> OthersOfPart, IReadOnlyList<string> Breaks);

@@ -10,8 +10,6 @@ internal sealed record SurvivorList(string FileName, string Judgment)
     public static readonly IReadOnlyList<SurvivorList> All = [new("equivalent.txt", "equivalent"), new("gaps.txt", "known gaps")];
 
     /// <summary>Finds the listed mutants; returns none if there is no file.</summary>
-    /// <param name="folder">The bank's folder.</param>
-    /// <param name="generated">All generated mutants.</param>
     /// <exception cref="InputException">The file is malformed, or lists a mutant that is not generated.</exception>
     public IReadOnlyList<Mutant> Find(string folder, IReadOnlyList<Mutant> generated)
     {

@@ -10,7 +10,6 @@ internal static class CourseSetup
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     /// <summary>Lists the files.</summary>
-    /// <param name="feed">The feed with the packages.</param>
     /// <param name="course">The instructor's repository, whose license and settings replace those of Labs.</param>
     public static IEnumerable<SourceFile> Files(Feed feed, string course)
     {

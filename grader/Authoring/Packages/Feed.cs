@@ -6,7 +6,6 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>The NuGet feed from which a repository gets the packages of Labs.</summary>
 /// <param name="Source">Its address, or its folder.</param>
-/// <param name="Version">The version of the packages.</param>
 /// <param name="Files">The packages, if the feed is a folder of the repository.</param>
 internal sealed record Feed(string Source, string Version, IEnumerable<SourceFile> Files)
 {
@@ -36,7 +35,6 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
     }
 
     /// <summary>Refers to a feed that the instructor names.</summary>
-    /// <param name="source">The feed's address or folder.</param>
     /// <param name="packages">The packages that the instructor will put there; null if the feed already has this release.</param>
     /// <exception cref="InputException">The address has a password, or the folder lacks a package.</exception>
     public static Feed Named(UserPath source, PackageSet? packages)

@@ -8,7 +8,6 @@ internal static class Kit
     /// <summary>The folder with the files that only the students' repository has.</summary>
     public const string Students = "grader/Authoring/Handouts/students";
 
-    /// <summary>The folder with the scripts for Gradescope.</summary>
     public const string Gradescope = "grader/Authoring/Handouts/gradescope";
 
     /// <summary>The folder with the root files of each repository that uses the packages.</summary>
@@ -20,19 +19,16 @@ internal static class Kit
     /// <summary>The folder with the templates of <c>labs new</c>.</summary>
     public const string Scaffolding = "grader/Authoring/Scaffolding/Template";
 
-    /// <summary>The readme of the packages.</summary>
     public const string Readme = "grader/Authoring/Packages/README.md";
 
     /// <summary>The copyrights and licenses of the other people's libraries in <c>Labs.Tool</c>.</summary>
     public const string Notices = "grader/Authoring/Packages/THIRD-PARTY-NOTICES.txt";
 
-    /// <summary>The license.</summary>
     public const string License = "LICENSE";
 
     /// <summary>The file that names the version of the .NET SDK.</summary>
     public const string GlobalJson = "global.json";
 
-    /// <summary>The folder with the students' API.</summary>
     public const string Api = "framework/Labs.Framework";
 
     private static readonly string[] Folders = [Students, Gradescope, Course, Sdk, Scaffolding];
@@ -51,7 +47,6 @@ internal static class Kit
     /// <summary>The clone, or the copy in the package.</summary>
     public static FileTree Files => new(Installation.Folder);
 
-    /// <summary>Reads all files.</summary>
     public static IEnumerable<SourceFile> All() => Folders.SelectMany(folder => Files.Walk(folder, _ => true))
         .Concat([Files.Read(Readme), Files.Read(Notices), .. AuthorsGuides(), Files.Read(GlobalJson)])
         .Concat([.. RootFiles(), .. Documents(), .. BuildFiles()])

@@ -6,12 +6,8 @@ using System.Xml.Linq;
 namespace Labs.Grader.Authoring;
 
 /// <summary>A NuGet package, without its version.</summary>
-/// <param name="Id">The package's name.</param>
-/// <param name="Description">One sentence about it.</param>
-/// <param name="Files">Its content.</param>
 internal sealed record Package(string Id, string Description, IReadOnlyList<SourceFile> Files)
 {
-    /// <summary>The target framework of all packages.</summary>
     public const string Framework = "net10.0";
 
     private const string Readme = "README.md";

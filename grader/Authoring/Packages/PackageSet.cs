@@ -14,10 +14,8 @@ namespace Labs.Grader.Authoring;
 /// </remarks>
 internal sealed class PackageSet
 {
-    /// <summary>The name of the tool's package.</summary>
     public const string ToolId = "Labs.Tool";
 
-    /// <summary>The name of the SDK's package.</summary>
     public const string SdkId = "Labs.Sdk";
 
     private const int HashLength = 10;
@@ -52,13 +50,10 @@ internal sealed class PackageSet
         Version = version ?? $"{Release.Current}-h{Hash()}";
     }
 
-    /// <summary>The names of all packages.</summary>
     public static IEnumerable<string> Ids => [.. Libraries.Select(library => library.Id), SdkId, ToolId];
 
-    /// <summary>The version of all packages.</summary>
     public string Version { get; }
 
-    /// <summary>The packages' files.</summary>
     public IReadOnlyList<SourceFile> Files => field ??= [.. Packages(Version).Select(package => package.Write(Version))];
 
     /// <summary>Creates the packages of this release.</summary>
@@ -68,7 +63,6 @@ internal sealed class PackageSet
     /// <summary>Creates the packages for a repository. They contain no lab, so they stay the same when a lab changes.</summary>
     public static PackageSet ForRepository() => new([], version: null);
 
-    /// <summary>Creates the package of the tool.</summary>
     public Package Tool()
     {
         var files = _program.All()

@@ -39,7 +39,6 @@ internal sealed class ProgramFiles
     /// <summary>Reads one of the framework's assemblies, with its symbols and documentation.</summary>
     public IEnumerable<SourceFile> Of(string assembly) => PathsOf(assembly).Select(_folder.Read);
 
-    /// <summary>Reads the analyzers that find forbidden code.</summary>
     public IEnumerable<SourceFile> Analyzers() => [.. Of("Labs.Analyzers"), .. BanAnalyzers.Select(_folder.Read)];
 
     /// <summary>Lists the packages that one of the framework's assemblies needs. The framework's own ones have no version.</summary>

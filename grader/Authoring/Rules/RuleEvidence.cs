@@ -11,7 +11,6 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
 
     private readonly IReadOnlyList<Mutant> _mutants = MutantBank.Open(catalog, suite.Suite.Lab).WithAdvice();
 
-    /// <summary>The warnings about the mutants' files.</summary>
     public IEnumerable<string> Warnings => _mutants.SelectMany(mutant => mutant.Warnings);
 
     private IReadOnlyList<Rule> Rules => suite.Suite.KeptRules;
@@ -32,13 +31,12 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
     }
 
     /// <summary>Looks for a failure by each rule in the mutants that break it, and prints the results.</summary>
-    /// <param name="isChosen">Selects the rules.</param>
     /// <param name="trialsMax">The largest number of trials of each scenario; it never has more than in a grade.</param>
     /// <returns>Whether each mutant was found by its rules.</returns>
     public bool Run(Func<Rule, bool> isChosen, int trialsMax, TrialThreads threads)
     {
         // Mutants are the author's code, so the bans for students don't apply.
-        var compiler = new MutantCompiler(suite, catalog, hasRules: false);
+        var compiler = new MutantCompiler(suite, catalog, checksBans: false);
         var work = _mutants.Select(
             mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
             .Where(one => one.Rules.Count > 0).ToList();

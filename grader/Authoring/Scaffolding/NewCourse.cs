@@ -3,7 +3,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>Turns a folder into an instructor's repository that uses the packages, so that a course needs no clone of Labs.</summary>
 internal static class NewCourse
 {
-    /// <summary>The folder of the reference solutions.</summary>
     public const string Solutions = "solutions-reference";
 
     private static readonly string[] Projects = ["*.csproj", "*.sln", "*.slnx"];
@@ -30,6 +29,6 @@ internal static class NewCourse
             throw new InputException($"a course can't be created here, because it would overwrite {other.Path}; {Fix}");
         OutputFile.CreateFolder(Path.Combine(folder, Solutions));
         // The solution file marks a repository, so it comes last.
-        HandoutFolder.Write(folder, [.. files, SolutionFile.Of([])], isAlone: false);
+        HandoutFolder.Write(folder, [.. files, SlnFile.Of([])], isAlone: false);
     }
 }

@@ -12,13 +12,13 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
     private const int TrialsMax = 5;
 
     private readonly MutantBank _bank = MutantBank.Open(catalog, suite.Suite.Lab);
-    private readonly MutantCompiler _compiler = new(suite, catalog, hasRules: false);
+    private readonly MutantCompiler _compiler = new(suite, catalog, checksBans: false);
     private readonly ConcurrentDictionary<int, string> _phantoms = [];
     private int _shrunk;
 
     /// <summary>Searches, and prints each phantom, even if the search is canceled.</summary>
     /// <param name="every">Selects only every n-th mutant; 1 selects all.</param>
-    /// <returns>Whether there is no phantom.</returns>
+    /// <returns>Whether no phantom was found.</returns>
     public bool Run(int every, TrialThreads threads)
     {
         Mutant[] mutants = [.. _bank.All().Where((_, index) => index % every == 0)];

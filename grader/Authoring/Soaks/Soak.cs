@@ -6,7 +6,6 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Runs many trials of scenarios, and prints how near they came to each limit.</summary>
 /// <remarks>A correct solution must pass all trials.</remarks>
-/// <param name="TrialsOf">The number of trials of a scenario.</param>
 /// <param name="Subsets">The number of times that each trial is repeated without some of its deviations.</param>
 /// <param name="Servers">The number of servers; null for the number that each scenario asks for.</param>
 internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong Seed, int Subsets, int? Servers)

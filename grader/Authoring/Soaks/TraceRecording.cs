@@ -8,7 +8,6 @@ namespace Labs.Grader.Authoring;
 /// <summary>Records the trace hashes of a lab's trials in a file, and compares later runs with it.</summary>
 /// <remarks>If all hashes stay the same after a change of a suite or the framework, no run has changed, so nothing has to be measured
 /// again.</remarks>
-/// <param name="load">Loads the solution.</param>
 internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThreads threads)
 {
     private const ulong Seed = 1;

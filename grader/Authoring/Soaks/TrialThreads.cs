@@ -5,16 +5,13 @@ using Labs.Grader.Terminal;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Runs many trials of trusted code in this process, and shows the progress.</summary>
-/// <param name="jobs">The number of threads.</param>
 internal sealed class TrialThreads(int jobs, CommandContext context)
 {
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(30);
 
-    /// <summary>The writer for the results.</summary>
     public TextWriter Output => context.Output;
 
     /// <summary>Does some steps, and waits for all of them.</summary>
-    /// <param name="title">What the steps are.</param>
     /// <param name="step">Does the step with this number, from 0.</param>
     /// <exception cref="OperationCanceledException">The work was canceled.</exception>
     public void Run(string title, int count, Action<int> step) =>

@@ -6,7 +6,6 @@ namespace Labs.Grader.Authoring;
 internal static class HandoutPages
 {
     /// <summary>Returns the files for students. A page from which nothing was cut keeps its bytes.</summary>
-    /// <param name="files">The files in <c>labs/</c>.</param>
     /// <param name="labs">The pages of each lab, by its name.</param>
     public static IReadOnlyList<SourceFile> Cut(IReadOnlyList<SourceFile> files, IReadOnlyDictionary<string, LabPages> labs)
     {

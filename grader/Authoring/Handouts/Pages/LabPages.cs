@@ -6,10 +6,7 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Cuts from a lab's pages what a course leaves out: the dropped parts, and the hints.</summary>
-/// <remarks><see cref="Cut"/> comes first, and then <see cref="Tidy"/>, after each removal of dead links. The hints are the folded blocks,
-/// whereas <see cref="Rule.Hints"/> is the anchor of a rule's section in <see cref="Rule.HintsFile"/>, to which its failures
-/// link.</remarks>
-/// <param name="hasHints">Whether students get the hints.</param>
+/// <remarks>The hints are a page's <c>&lt;details&gt;</c> blocks. A page's name is its path in the lab, such as <c>README.md</c>.</remarks>
 internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
 {
     private readonly Suite _suite = built.Suite;
@@ -18,65 +15,62 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
     public bool AreCut => !hasHints || _suite.DroppedParts.Count > 0 || _suite.Lab.WithModel.Count > 0;
 
     /// <summary>Returns what is left of a page; null if the page was only about dropped parts.</summary>
-    /// <param name="name">The page's path in the lab.</param>
     public string? Cut(string name, string text)
     {
         var page = new MarkdownText(text);
+        var links = new FailureLinks(built, name);
         bool hadDroppedParts = page.Headings.Any(IsOfDroppedPart);
-        RemoveParts(page, name);
-        if (!hasHints) RemoveHints(page, name);
-        // A page that has only its title left was an introduction to these parts.
-        if (name != "README.md") return hadDroppedParts && page.Headings.Count() <= 1 ? null : page.ToString();
-        if (_suite.DroppedParts.Count > 0)
-        {
-            string those = _suite.DroppedParts.Count == 1 ? "that part" : "those parts";
-            AddNote(page, $"This course leaves out {Coverage.NameOf(_suite.DroppedParts)}. Ignore any text and code that is only for {those}.");
-        }
+        RemoveDroppedParts(page, links);
+        if (!hasHints) RemoveHints(page, links);
 
-        foreach (string lab in _suite.Lab.WithModel)
-            AddNote(page, $"This course gives you a model of the lab `{lab}`. Where the text mentions your own solution of that lab, the model takes its place. `./lab run` doesn't work on a model, so skip the exercises with real processes.");
+        bool hasOnlyTitle = page.Headings.Count() <= 1;
+        if (name == "README.md") AddNotesOnCourse(page);
+        else if (hadDroppedParts && hasOnlyTitle) return null;
         return page.ToString();
     }
 
-    /// <summary>Removes the sections that have lost all their text. One to which a failure can link states its rules instead.</summary>
-    /// <param name="name">The page's path in the lab.</param>
-    /// <param name="original">The page's text in the course.</param>
-    /// <param name="text">What is left of the text.</param>
-    public string Tidy(string name, string original, string text)
+    /// <summary>Removes the sections that cutting has emptied. One to which a failure can link states its rules instead.</summary>
+    public string Tidy(string name, string original, string cut)
     {
-        var page = new MarkdownText(text);
+        var page = new MarkdownText(cut);
+        var links = new FailureLinks(built, name);
         foreach (string heading in page.EmptyHeadings.Except(new MarkdownText(original).EmptyHeadings).ToList())
         {
-            var rules = RulesOf(name, heading).Select(rule => $"- {rule.Sentence}").DefaultIfEmpty("See the rules of the lab.");
-            if (CanFailureLinkTo(name, heading)) page.Add(heading, string.Join('\n', rules));
+            var rules = links.RulesOf(heading).Select(rule => $"- {rule.Sentence}").DefaultIfEmpty("See the rules of the lab.");
+            if (links.CanLeadTo(heading)) page.Add(heading, string.Join('\n', rules));
             else page.RemoveSections(other => other == heading);
         }
 
         return page.ToString();
     }
 
-    private void RemoveParts(MarkdownText page, string name)
+    private void RemoveDroppedParts(MarkdownText page, FailureLinks links)
     {
-        var droppedAnchors = _suite.Rules.Except(_suite.KeptRules).Select(rule => rule.Hints).ToHashSet();
-        page.RemoveSections(heading => IsOfDroppedPart(heading) || IsOnlyForDroppedRules(heading));
-        page.RemoveTables(line => _suite.DroppedParts.Any(part => RuleTables.NameIn(line) == part));
-        page.RemoveCode(line => IsDropped(PartOfCode().Match(line)));
-        page.RemoveSentences(sentence => IsDropped(AboutPart().Match(sentence)));
-
-        bool IsOnlyForDroppedRules(string heading) =>
-            name == Rule.HintsFile && droppedAnchors.Contains(Handout.AnchorOf(heading)!) && !CanFailureLinkTo(name, heading);
-
-        bool IsDropped(Match match) => _suite.DroppedParts.Contains(match.Groups["part"].Value);
+        page.RemoveSections(heading => IsOfDroppedPart(heading) || links.IsOnlyForDroppedRules(heading));
+        page.RemoveTables(line => IsDropped(RuleTables.NameIn(line)));
+        page.RemoveCode(line => IsDropped(CodeOfPart().Match(line).Groups["part"].Value));
+        page.RemoveSentences(sentence => IsDropped(AboutPart().Match(sentence).Groups["part"].Value));
     }
 
-    // A page's hints are its <details> blocks.
-    private void RemoveHints(MarkdownText page, string name)
+    private static void RemoveHints(MarkdownText page, FailureLinks links)
     {
         string before = page.ToString();
-        page.RemoveFolds(heading => CanFailureLinkTo(name, heading));
+        page.RemoveFolds(isKept: links.CanLeadTo);
         if (page.ToString() == before) return;
         page.RemoveSentences(AboutHints().IsMatch);
         if (page.ToString().Contains("hints", StringComparison.OrdinalIgnoreCase)) AddNote(page, "This course leaves out the hints.");
+    }
+
+    private void AddNotesOnCourse(MarkdownText readme)
+    {
+        if (_suite.DroppedParts.Count > 0)
+        {
+            string those = _suite.DroppedParts.Count == 1 ? "that part" : "those parts";
+            AddNote(readme, $"This course leaves out {Coverage.NameOf(_suite.DroppedParts)}. Ignore any text and code that is only for {those}.");
+        }
+
+        foreach (string lab in _suite.Lab.WithModel)
+            AddNote(readme, $"This course gives you a model of the lab `{lab}`. Where the text mentions your own solution of that lab, the model takes its place. `./lab run` doesn't work on a model, so skip the exercises with real processes.");
     }
 
     // A course can begin as a handout, whose pages have the note already.
@@ -85,22 +79,14 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
         if (!page.ToString().Contains(note, StringComparison.Ordinal)) page.Add(heading: null, $"> {note}");
     }
 
-    private bool IsOfDroppedPart(string heading) => DroppedParts.PartOfHeading(heading) is { } part && _suite.DroppedParts.Contains(part);
+    private bool IsOfDroppedPart(string heading) => IsDropped(DroppedParts.PartOfHeading(heading));
 
-    // The kept rules that link to this section.
-    private IEnumerable<Rule> RulesOf(string name, string heading) =>
-        _suite.KeptRules.Where(rule => name == Rule.HintsFile && rule.Hints == Handout.AnchorOf(heading));
-
-    // A failure links to the section of its rule, unless its check names another: then the suite's source has that anchor in quotes.
-    // Rules.cs is skipped, because it also has the anchors of dropped rules, and lab.json has no checks.
-    private bool CanFailureLinkTo(string name, string heading) => RulesOf(name, heading).Any() || built.Sources
-        .Where(file => Path.GetFileName(file.Path) is not ("Rules.cs" or Lab.FileName))
-        .Any(file => file.Text().Contains($"\"{Handout.AnchorOf(heading)}\"", StringComparison.Ordinal));
+    private bool IsDropped(string? part) => _suite.DroppedParts.Contains(part);
 
     // A line of code for one part: "./lab grade raft --part C", or "public long Total();  // part C". "--part C,D" is for several.
     [GeneratedRegex(
         @"--part (?<part>[A-Z])(?![\w,])|[;}] +// part (?<part>[A-Z])$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex PartOfCode();
+    private static partial Regex CodeOfPart();
 
     // A sentence that begins with one part: "In part C, ..." or "The optional part C ...", but not "Part C and D ...".
     [GeneratedRegex(

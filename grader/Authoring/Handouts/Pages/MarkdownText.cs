@@ -12,7 +12,6 @@ internal sealed partial class MarkdownText
 
     private readonly List<Line> _lines = [];
 
-    /// <summary>Reads a text.</summary>
     public MarkdownText(string text)
     {
         string? fence = null;
@@ -99,7 +98,6 @@ internal sealed partial class MarkdownText
         _lines.InsertRange(place, place == 0 ? lines.Append(new Line("")) : lines.Prepend(new Line("")));
     }
 
-    /// <summary>Returns the text.</summary>
     public override string ToString() => string.Join('\n', _lines.Select(line => line.Text)).TrimEnd('\n');
 
     private static string Without(string paragraph, Func<string, bool> isUnwanted)

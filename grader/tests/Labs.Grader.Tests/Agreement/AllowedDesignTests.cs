@@ -40,7 +40,7 @@ public sealed class AllowedDesignTests
     {
         var lab = Catalog.Open("paxos");
         var variant = MutantBank.Open(Catalog, Catalog.LabOf("paxos")).CorrectVariants().Single(one => one.Name == "late-and-seldom");
-        var subject = new MutantCompiler(lab, Catalog, hasRules: false).Load(variant);
+        var subject = new MutantCompiler(lab, Catalog, checksBans: false).Load(variant);
 
         var result = TrialRunner.Run(lab.Suite.Find("Duplicated_and_late_messages_change_nothing")!, subject, 0xbdc0b47c5a14a502);
 
@@ -58,7 +58,7 @@ public sealed class AllowedDesignTests
         var files = variant.Files.Select(file => SourceFile.OfText(file.Path, file.Text()
             .Replace("PullInterval = 100.", $"PullInterval = {shortest}.", StringComparison.Ordinal)
             .Replace(Call, Call + Call + Call, StringComparison.Ordinal)));
-        var subject = new MutantCompiler(lab, Catalog, hasRules: false).Load(variant with { Files = [.. files] });
+        var subject = new MutantCompiler(lab, Catalog, checksBans: false).Load(variant with { Files = [.. files] });
 
         var result = TrialRunner.Run(lab.Suite.Find("Servers_that_agree_send_little")!, subject, seed: 1);
 
@@ -72,7 +72,7 @@ public sealed class AllowedDesignTests
         var plan = PlanFile.Read(PrimaryMissesAView);
         var lab = Catalog.Open(plan.Lab);
         var variant = MutantBank.Open(Catalog, Catalog.LabOf(plan.Lab)).CorrectVariants().Single(one => one.Name == "early-and-often");
-        var subject = new MutantCompiler(lab, Catalog, hasRules: false).Load(variant);
+        var subject = new MutantCompiler(lab, Catalog, checksBans: false).Load(variant);
         var options = new TrialOptions { Schedule = plan.Attempt.Schedule, Servers = plan.Attempt.Servers };
 
         var result = TrialRunner.Run(lab.Suite.Find(plan.Scenario)!, subject, plan.Attempt.Seed, options);

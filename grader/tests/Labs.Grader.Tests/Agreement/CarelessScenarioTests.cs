@@ -126,7 +126,7 @@ public sealed class CarelessScenarioTests
     {
         var suite = Catalog.Open(lab);
         var variant = MutantBank.Open(Catalog, suite.Suite.Lab).CorrectVariants().Single(one => one.Name == "checks-promises");
-        AssertPasses(lab, cluster, new MutantCompiler(suite, Catalog, hasRules: false, suite.Suite.Lab.Models).Load(variant), steps);
+        AssertPasses(lab, cluster, new MutantCompiler(suite, Catalog, checksBans: false, suite.Suite.Lab.Models).Load(variant), steps);
     }
 
     private static void AssertPasses(string lab, string cluster, Subject subject, string steps)

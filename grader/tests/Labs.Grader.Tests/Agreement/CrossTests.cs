@@ -43,7 +43,7 @@ public sealed class CrossTests
         var drawn = MutantSample.Of([.. pairs.Keys], int.Parse(draw[1], CultureInfo.InvariantCulture), key: draw[0]);
         var unknown = drawn.Except(KnownSurvivors.Find(bank.Folder, [.. pairs.Keys])).ToList();
         var applied = unknown.Select(pair => WithBug(lab, pair, pairs[pair])).OfType<Mutant>().ToList();
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: false);
+        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: false);
         var compiled = compiler.Some(applied, CancellationToken.None);
         var reference = compiler.Reference(bank);
 

@@ -18,7 +18,7 @@ public sealed class EarlyReleaseTests
         var built = catalog.Open("kv-server");
         var bank = MutantBank.Open(catalog, built.Suite.Lab);
         var mutant = bank.Find(Path.GetFullPath("../checks/release-without-a-get-gives-up.mutant", bank.Folder));
-        var subject = new MutantCompiler(built, catalog, hasRules: false).Load(mutant);
+        var subject = new MutantCompiler(built, catalog, checksBans: false).Load(mutant);
 
         var failure = TrialRunner.Run(built.Suite.Find("Search_in_locks")!, subject, Seed).Run.Failure!;
 

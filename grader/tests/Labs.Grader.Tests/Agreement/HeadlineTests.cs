@@ -43,5 +43,5 @@ public sealed class HeadlineTests
     }
 
     private static Subject Load(string lab, string mutant) =>
-        new MutantCompiler(Catalog.Open(lab), Catalog, hasRules: false).Load(MutantBank.Open(Catalog, Catalog.LabOf(lab)).Find(mutant));
+        new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: false).Load(MutantBank.Open(Catalog, Catalog.LabOf(lab)).Find(mutant));
 }

@@ -32,7 +32,7 @@ public sealed class HintQuoteTests
     private static void AssertQuoted(string lab, Mutant mutant, string words)
     {
         var built = Catalog.Open(lab);
-        var subject = new MutantCompiler(built, Catalog, hasRules: false, built.Suite.Lab.Models).Load(mutant);
+        var subject = new MutantCompiler(built, Catalog, checksBans: false, built.Suite.Lab.Models).Load(mutant);
         var scenarios = built.Suite.Scenarios.Where(scenario => scenario.Part == "A").OrderBy(scenario => scenario.Name != mutant.ShownIn);
         var reasons = scenarios.Select(scenario => FailureReport.Of(scenario, TrialRunner.Run(scenario, subject, seed: 1)).Headline);
         var quotes = File.ReadLines(Path.Combine(Catalog.LabsFolder, lab, "README.md")).SelectMany(row => row.Split('`').Skip(1).Take(1));

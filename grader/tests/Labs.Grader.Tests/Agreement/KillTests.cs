@@ -28,7 +28,7 @@ public sealed class KillTests
     public void Each_listed_mutant_dies_in_the_same_way(BuiltLab lab)
     {
         var bank = MutantBank.Open(Catalog, lab.Lab);
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: false);
+        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: false);
         var kills = KillsOf(lab);
         var mutants = kills.Select(kill => kill.Mutant).Distinct().Select(name => Find(bank, name));
         // These trials need none of the woven guards, and are faster without them.

@@ -17,7 +17,7 @@ public sealed class LostWriteTests
         var catalog = new LabCatalog(BuiltLab.RootFolder);
         var built = catalog.Open("shard-kv");
         var mutant = MutantBank.Open(catalog, built.Suite.Lab).Find(name);
-        var subject = new MutantCompiler(built, catalog, hasRules: false, built.Suite.Lab.Models).Load(mutant);
+        var subject = new MutantCompiler(built, catalog, checksBans: false, built.Suite.Lab.Models).Load(mutant);
         var scenario = built.Suite.Find(mutant.ShownIn!)!;
         var trials = Enumerable.Range(1, TrialsMax).Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed));
         var failed = trials.First(trial => trial.Run.Failure?.Rule == "serializable");

@@ -46,7 +46,7 @@ public sealed class ModelTests
             File.Copy(path, copy);
         }
 
-        var files = new CourseFiles(new LabCatalog(course.Path));
+        var files = new CourseSources(new LabCatalog(course.Path));
         UseModel("shard-kv");
         Assert.That(files.WithNeeded("shard-kv"), Is.EquivalentTo(names), "kv-raft still runs on the student's Raft");
         UseModel("kv-raft");
@@ -75,7 +75,7 @@ public sealed class ModelTests
     public void The_model_of_Raft_does_what_the_contract_allows(string mutant, string name)
     {
         var suite = Catalog.Open("kv-raft");
-        var compiler = new MutantCompiler(suite, Catalog, hasRules: false, ["raft"]);
+        var compiler = new MutantCompiler(suite, Catalog, checksBans: false, ["raft"]);
         var subject = compiler.Load(MutantBank.Open(Catalog, suite.Suite.Lab).All().Single(one => one.Name == mutant));
 
         var results = Enumerable.Range(1, 20).Select(seed => TrialRunner.Run(suite.Suite.Find(name)!, subject, (ulong)seed));
@@ -91,7 +91,7 @@ public sealed class ModelTests
         var suite = Catalog.Open("kv-raft");
         var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
         var mutant = bank.Find(Path.GetFullPath("../checks/caller-overwritten-between-quick-checks.mutant", bank.Folder));
-        var subject = new MutantCompiler(suite, Catalog, hasRules: false, ["raft"]).Load(mutant);
+        var subject = new MutantCompiler(suite, Catalog, checksBans: false, ["raft"]).Load(mutant);
         var scenario = suite.Suite.Find("A_deposed_leader_answers_its_waiting_callers")!;
 
         var rules = Enumerable.Range(1, 3).Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed).Run.Failure?.Rule);

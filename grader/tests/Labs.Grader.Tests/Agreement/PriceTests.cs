@@ -93,5 +93,6 @@ public sealed class PriceTests
     private static Mutant Find(string lab, string name) =>
         MutantBank.Open(Catalog, Catalog.LabOf(lab)).All().Single(mutant => mutant.Name == name);
 
-    private static Subject Load(string lab, Mutant mutant) => new MutantCompiler(Catalog.Open(lab), Catalog, hasRules: false).Load(mutant);
+    private static Subject Load(string lab, Mutant mutant) =>
+        new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: false).Load(mutant);
 }

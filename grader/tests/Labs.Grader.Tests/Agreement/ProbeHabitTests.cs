@@ -151,7 +151,7 @@ public sealed class ProbeHabitTests
         }
 
         var edited = original with { Files = [.. texts.Select(file => SourceFile.OfText(file.Key, file.Value))] };
-        return new MutantCompiler(Catalog.Open(lab), Catalog, hasRules: false).Load(edited);
+        return new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: false).Load(edited);
     }
 
     private sealed record Edit(string Old, string New);

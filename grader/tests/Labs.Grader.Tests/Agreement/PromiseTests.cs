@@ -76,7 +76,7 @@ public sealed class PromiseTests
         ulong[] seeds = [0x36826ef77366d00b, 0xdc0390e277d73e54];
         var suite = Catalog.Open("primary-backup");
         var search = suite.Suite.Find("Search_in_views")!;
-        var subject = new MutantCompiler(suite, Catalog, hasRules: false).Load(FillIn(VariantOf(suite, Checker), search));
+        var subject = new MutantCompiler(suite, Catalog, checksBans: false).Load(FillIn(VariantOf(suite, Checker), search));
 
         var verdicts = seeds.Select(seed => TrialRunner.Run(search, subject, seed).Verdict);
 
@@ -90,7 +90,7 @@ public sealed class PromiseTests
     {
         var suite = Catalog.Open("raft");
         var files = EditFile.Parse("edits", edits).Change(MutantBank.Open(Catalog, suite.Suite.Lab).Reference, "raft");
-        var subject = new MutantCompiler(suite, Catalog, hasRules: false).Load(new Mutant("edited", "", "", [], files));
+        var subject = new MutantCompiler(suite, Catalog, checksBans: false).Load(new Mutant("edited", "", "", [], files));
         return [.. Failures("raft", suite.Suite.Find(scenario)!, subject, trials: 2)];
     }
 
@@ -98,7 +98,7 @@ public sealed class PromiseTests
     {
         var suite = Catalog.Open(lab);
         var variant = VariantOf(suite, name);
-        var compiler = new MutantCompiler(suite, Catalog, hasRules: false, suite.Suite.Lab.Models);
+        var compiler = new MutantCompiler(suite, Catalog, checksBans: false, suite.Suite.Lab.Models);
         string source = string.Concat(variant.Files.Select(file => file.Text()));
         List<string> failures = [];
         foreach (var alike in suite.Suite.Scenarios.GroupBy(scenario => FillIn(source, scenario), StringComparer.Ordinal))

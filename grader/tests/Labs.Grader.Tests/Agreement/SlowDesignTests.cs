@@ -34,7 +34,7 @@ public sealed class SlowDesignTests
     private static void AssertPasses(string lab, Mutant design, string scenario, ulong[] seeds)
     {
         var built = Catalog.Open(lab);
-        var subject = new MutantCompiler(built, Catalog, hasRules: false, built.Suite.Lab.Models).Load(design);
+        var subject = new MutantCompiler(built, Catalog, checksBans: false, built.Suite.Lab.Models).Load(design);
 
         foreach (ulong seed in seeds)
         {

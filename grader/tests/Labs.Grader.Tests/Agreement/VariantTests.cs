@@ -22,7 +22,7 @@ public sealed class VariantTests
     {
         var bank = MutantBank.Open(Catalog, lab.Lab);
         var stubs = MutantSample.Of([.. bank.VariantsOfAllKinds().Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
+        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: true);
 
         var solutions = compiler.All([.. bank.CorrectVariants(), .. stubs], "solution", CancellationToken.None);
 
@@ -42,7 +42,7 @@ public sealed class VariantTests
     public void No_scenario_gives_points_to_a_vacuous_solution(BuiltLab lab)
     {
         var vacuous = MutantBank.Open(Catalog, lab.Lab).VariantsOfAllKinds().Where(one => one.IsVacuous);
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
+        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: true);
         var solutions = compiler.All([.. vacuous], "solution", CancellationToken.None);
 
         var results = solutions.Select((one, place) => Run(lab, one, InTurn(lab.Suite.Scenarios, place, solutions.Length), trials: 1));
@@ -62,7 +62,8 @@ public sealed class VariantTests
         Assert.That(all.SelectMany(solution => solution.Warnings), Is.Empty);
         Assert.That(stubs.Select(stub => stub.Part).Distinct(), Is.EquivalentTo(lab.Lab.Parts.Select(part => part.Name)));
         Assert.That(
-            stubs.Where(stub => stub.DemandsIn(lab.Suite) is { HasScenarioToPass: false, Breaks: [] }).Select(stub => stub.File),
+            stubs.Where(stub => stub.DemandsIn(lab.Suite) is { MustPass.Count: 0, OthersOfPart.Count: 0, Breaks: [] })
+                .Select(stub => stub.File),
             Is.Empty,
             "A stub that need not pass any scenario must name a rule after 'breaks:'.");
     }
@@ -72,7 +73,7 @@ public sealed class VariantTests
     {
         var lab = BuiltLab.All.Single(lab => lab.Name == "map-reduce");
         var variant = MutantBank.Open(Catalog, lab.Lab).CorrectVariants().Single(one => one.Name == "two-tasks-at-once");
-        var solution = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true)
+        var solution = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: true)
             .All([variant], "solution", CancellationToken.None).Single();
         // The worker comes back so late that the ten seconds of its tasks end while it runs them again.
         var plan = PlanFile.Read("""
@@ -109,7 +110,7 @@ public sealed class VariantTests
     private static void AssertPasses(string lab, string name, string scenario, ulong seed)
     {
         var variant = MutantBank.Open(Catalog, Catalog.LabOf(lab)).CorrectVariants().Single(one => one.Name == name);
-        var solution = new MutantCompiler(Catalog.Open(lab), Catalog, hasRules: true)
+        var solution = new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: true)
             .All([variant], "solution", CancellationToken.None).Single();
 
         var result = new TrialExecutor(solution.Submission.Job).Answer(new TrialRequest(scenario, 0, seed)).Result!;
@@ -132,9 +133,10 @@ public sealed class VariantTests
 
     private static IEnumerable<string> Problems(MutantResult result)
     {
-        var unexpected = result.Misjudged.Select(
+        var verdict = VariantVerdict.Of(result);
+        var unexpected = verdict.Misjudged.Select(
             test => $"{test.Name}: {test.Verdict} {string.Concat(test.Failures.Select(failure => failure.Reason))}");
-        string?[] problems = [.. unexpected, result.Proof?.Defect, result.Proof?.Gap];
+        string?[] problems = [.. unexpected, (verdict.Proof as StubProof.Defect)?.Reason, (verdict.Proof as StubProof.Gap)?.Reason];
         return problems.OfType<string>().Select(problem => $"{result.Mutant.Name}: {problem}");
     }
 

@@ -65,7 +65,7 @@ public sealed class MutantsTests
         var catalog = new LabCatalog(Path.Combine(BuiltLab.RootFolder, "grader", "tests"));
         var suite = catalog.Open("echo");
         var bank = MutantBank.Open(catalog, suite.Suite.Lab).All();
-        var mutants = new MutantCompiler(suite, catalog, hasRules: false).All(bank, "mutant", CancellationToken.None);
+        var mutants = new MutantCompiler(suite, catalog, checksBans: false).All(bank, "mutant", CancellationToken.None);
         var plan = new MutantPlan(suite.Suite.Scenarios, BaseSeed: 1, Trials: 1, StopsAtDeath: false, Best: null);
         var runner = new MutantRunner(suite.Suite.Lab, plan, jobs: 1, WorkerLimits.Default);
         List<MutantResult> reported = [];

@@ -77,7 +77,7 @@ public sealed class StubTests
 
         var proof = StubProof.Of(stub, [.. results.Split(' ').Select(result => result.Split('=')).Select(pair => Test(pair[0], pair[1]))]);
 
-        Assert.That((proof.Defect, proof.Gap), Is.EqualTo((defect, gap)));
+        Assert.That(((proof as StubProof.Defect)?.Reason, (proof as StubProof.Gap)?.Reason), Is.EqualTo((defect, gap)));
     }
 
     [TestCase("blunt.mutant", "rule: r\nexpect: safety\nshares: 1%", "4: the unknown key 'shares' is ignored; did you mean 'share'?")]

@@ -15,7 +15,7 @@ public sealed class PaxosReasonTests
     {
         var lab = Catalog.Open("paxos");
         var mutant = MutantBank.Open(Catalog, lab.Suite.Lab).Find("min-is-done-itself");
-        var subject = new MutantCompiler(lab, Catalog, hasRules: false).Load(mutant);
+        var subject = new MutantCompiler(lab, Catalog, checksBans: false).Load(mutant);
 
         var result = TrialRunner.Run(lab.Suite.Find("Min_rises_when_all_services_are_done")!, subject, seed: 0x4104a3ade4027854);
 

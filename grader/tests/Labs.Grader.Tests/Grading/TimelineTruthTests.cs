@@ -241,7 +241,7 @@ public sealed class TimelineTruthTests
     {
         var suite = Catalog.Open(lab);
         var files = mutant.Files.Where(file => !file.Path.EndsWith(".Probe.cs", StringComparison.Ordinal));
-        var subject = new MutantCompiler(suite, Catalog, hasRules: false).Load(mutant with { Files = [.. files] });
+        var subject = new MutantCompiler(suite, Catalog, checksBans: false).Load(mutant with { Files = [.. files] });
         var scenario = suite.Suite.Find(name)!;
         var trials = seeds.Select(seed => TrialRunner.Run(scenario, subject, seed));
         if (trials.FirstOrDefault(trial => trial.Verdict == Verdict.Failed) is not { } failed)

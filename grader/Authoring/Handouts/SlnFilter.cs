@@ -4,7 +4,7 @@ using Labs.Grader.Submissions;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Writes a solution filter for a lab, with which an editor loads only this lab instead of the whole course.</summary>
-internal static class SolutionFilter
+internal static class SlnFilter
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 

@@ -5,7 +5,7 @@ using Labs.Grader.Submissions;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Writes a solution file, with a folder for each lab, and one for the students' API.</summary>
-internal static class SolutionFile
+internal static class SlnFile
 {
     private const string FolderKind = "{2150E333-8FDC-42A3-9474-1A3956D46DE8}";
     private const string ProjectKind = "{FAE04EC0-301F-11D3-BF4B-00C04F79EFBC}";
