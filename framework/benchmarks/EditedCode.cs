@@ -42,7 +42,7 @@ internal sealed class EditedCode
 
         void NoteTurn()
         {
-            if (SourceMarks.Kernel?.Current is { IsAlive: true, IsTester: false, Guard.IsInspected: false } live)
+            if (SourceMarks.Kernel?.ActingNode is { } live)
                 turns.Add((live.Node.Address, live.Node.World.Now));
         }
     }

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>Knows what the scenario is waiting for, and fails the run if the wait can't end.</summary>
-/// <remarks>Most waits have a time limit of their own. This class is the last resort: it reports that no event is left, or that the whole
+/// <remarks>Most waits have their own time limit. This class is the last resort: it reports that no event is left, or that the whole
 /// run has reached its limit of virtual time. Both messages name the wait, so that a student sees where the scenario is stuck.</remarks>
 internal sealed class RunProgress(Kernel kernel)
 {
@@ -12,7 +12,7 @@ internal sealed class RunProgress(Kernel kernel)
         set
         {
             field = value;
-            kernel.Waits?.Expect(value);
+            kernel.Waits?.Scenario.Expect(value);
             if (value is null)
                 Completions++;
         }

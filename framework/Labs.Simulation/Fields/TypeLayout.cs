@@ -36,8 +36,6 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
     /// <summary>Whether no field or item of such an object is ever replaced.</summary>
     public bool IsReadOnly { get; private init; }
 
-    /// <summary>Finds the layout of a type.</summary>
-    /// <param name="own">The student's assemblies.</param>
     public static TypeLayout Of(Type type, IReadOnlyList<Assembly> own)
     {
         string name = NameOf(type);
@@ -68,12 +66,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     // Whether a student may see the fields that a type declares.
     private static bool IsOpen(Type type, IReadOnlyList<Assembly> own) =>
-        own.Contains(type.Assembly) || ValueText.IsOfContract(type) || IsTuple(type) || IsSingleItemList(type);
-
-    // The compiler makes this class for a collection expression with one item, and the next ones for longer ones.
-    private static bool IsSingleItemList(Type type) => type.Name.StartsWith("<>z__ReadOnlySingle", StringComparison.Ordinal);
-
-    private static bool IsExpressionList(Type type) => type.Name is "<>z__ReadOnlyArray`1" or "<>z__ReadOnlyList`1";
+        own.Contains(type.Assembly) || ValueText.IsOfContract(type) || IsTuple(type) || CollectionExpression.HoldsOneItem(type);
 
     private static string NameOf(Type type)
     {
@@ -84,7 +77,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     private static InstanceField? WrappedField(Type type)
     {
-        if (Wrappers.Contains(DefinitionOf(type)) || IsExpressionList(type))
+        if (Wrappers.Contains(DefinitionOf(type)) || CollectionExpression.HoldsList(type))
             return InstanceField.Of(type)[0];
         // The two ends of a channel are shown like the channel.
         if (type.Assembly == typeof(Channel).Assembly)
@@ -94,7 +87,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     private static TypeLayout OfOpenType(Type type, IReadOnlyList<Assembly> own)
     {
-        if (IsSingleItemList(type))
+        if (CollectionExpression.HoldsOneItem(type))
             return new(LayoutKind.SingleItem, "list") { Fields = InstanceField.Of(type) };
 
         List<InstanceField> fields = [];

@@ -56,7 +56,6 @@ internal sealed class EventLoop(Kernel kernel)
         }
     }
 
-    /// <summary>Adds an event to the queue.</summary>
     public void Enqueue(long time, ulong priority, Work work)
     {
         // The segment tells the trace what has caused the event. An event that is queued again after a pause already has one.
@@ -70,7 +69,6 @@ internal sealed class EventLoop(Kernel kernel)
 
     /// <summary>Runs a callback for its owner, within the current turn. An exception that escapes from it is the owner's failure.</summary>
     /// <param name="owner">The owner; null for the simulator's own callbacks, such as the arrival of a message.</param>
-    /// <param name="state">The callback's argument.</param>
     /// <param name="runsNodeCode">Whether it runs the owner's code, instead of only completing a task that this code awaits.</param>
     public void Execute(Incarnation? owner, SendOrPostCallback run, object? state, bool runsNodeCode)
     {
@@ -110,7 +108,6 @@ internal sealed class EventLoop(Kernel kernel)
         return outer;
     }
 
-    /// <summary>Undoes <see cref="Enter"/>.</summary>
     public void Leave((Incarnation? Owner, SynchronizationContext? Context) outer)
     {
         Current = outer.Owner;
@@ -188,7 +185,7 @@ internal sealed class EventLoop(Kernel kernel)
     {
         Events++;
         kernel.Trace.BeginTurn(Now, work);
-        kernel.Trail?.BeginTurn();
+        kernel.Lines?.BeginTurn();
         kernel.Fields?.BeginTurn();
         kernel.LoopLimits.BeginTurn();
     }

@@ -64,8 +64,8 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         var done = new TaskCompletionSource();
         // Even a delay of zero or less takes a tick, so that a loop around it lets virtual time pass.
         long ticks = Math.Max(1, time.Ticks);
-        // If the run gets stuck, its report can then say what this task waits for. Waits is null unless the run is recorded for a report.
-        Kernel.Waits?.Code.Name(done.Task, EventVariant.ForDelay, $"a delay of {time.TotalSeconds:0.###} s");
+        // If the run gets stuck, its report can then say what this task waits for.
+        Kernel.Waits?.Targets.Describe(done.Task, EventVariant.ForDelay, $"a delay of {time.TotalSeconds:0.###} s");
         if (cancel.CanBeCanceled)
             StartCancelableDelay(done, ticks, cancel);
         else
@@ -77,7 +77,7 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
     {
         SetTimer(ticks, alarm);
         // A report also says when the delay would have ended.
-        Kernel.Waits?.Code.SetAlarm(alarm, ticks);
+        Kernel.Waits?.Targets.SetAlarm(alarm, ticks);
     }
 
     // Whichever comes first, the timer or the cancellation, removes the other.

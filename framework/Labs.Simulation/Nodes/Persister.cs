@@ -4,7 +4,7 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>The disk of a node, as one life of that node (an <see cref="Incarnation"/>) uses it.</summary>
+/// <summary>The disk of a node, as one <see cref="Incarnation"/> of that node uses it.</summary>
 /// <remarks>
 /// <para>A save takes no virtual time, is atomic, and is durable when it returns. So a student needs no await between a change and its
 /// save, and a crash falls either before the save or after it. The disk holds bytes, so later changes of the saved object don't reach
@@ -62,7 +62,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
         Shape.Of<T>().Describe(state, text);
         string value = text.ToString();
         string whole = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
-        int number = owner.Record(EventKind.Save, whole, owner.Kernel.Trail?.Take(), save => save with
+        int number = owner.Record(EventKind.Save, whole, owner.Kernel.Lines?.Sources.TakeActing(), save => save with
         {
             Value = value,
             Type = typeof(T).Name.Split('`')[0],
@@ -73,17 +73,11 @@ internal sealed class Persister(Incarnation owner) : IPersister
     }
 }
 
-/// <summary>The bytes on a node's disk after one save.</summary>
-/// <param name="Event">The number of the save's event.</param>
-/// <param name="At">The virtual time.</param>
-/// <param name="State">The size of the saved state.</param>
-/// <param name="Snapshot">The size of the snapshot on the disk.</param>
-/// <param name="HasNewSnapshot">Whether this save has changed the snapshot.</param>
+/// <summary>The sizes in bytes of the state and the snapshot on a node's disk, after one save.</summary>
 internal sealed record SaveSize(int Event, TimeSpan At, long State, long Snapshot, bool HasNewSnapshot);
 
 /// <summary>The saved data of a node, which survives crashes.</summary>
 /// <param name="State">The saved state; null if nothing was saved.</param>
-/// <param name="Snapshot">The saved snapshot.</param>
 internal sealed record Disk(SavedState? State, byte[] Snapshot)
 {
     public static Disk Empty { get; } = new(null, []);

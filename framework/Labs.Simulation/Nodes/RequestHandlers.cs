@@ -18,7 +18,6 @@ internal sealed class RequestHandlers(Incarnation owner)
 
     private Network Network => owner.Node.World.Network;
 
-    /// <summary>Registers a handler that returns its reply at once.</summary>
     public void Add<TRequest, TReply>(Func<TRequest, TReply> handler)
         where TRequest : IRequest<TReply>
         where TReply : class
@@ -29,7 +28,6 @@ internal sealed class RequestHandlers(Incarnation owner)
         Register(type, request => Reply(request, handler((TRequest)type.DecodeRequest(request.Payload)), registeredAt));
     }
 
-    /// <summary>Registers a handler that may await before it replies.</summary>
     public void AddAwaiting<TRequest, TReply>(Func<TRequest, Task<TReply>> handler)
         where TRequest : IRequest<TReply>
         where TReply : class
@@ -40,7 +38,6 @@ internal sealed class RequestHandlers(Incarnation owner)
         Register(type, request => ReplyLater(request, handler((TRequest)type.DecodeRequest(request.Payload)), registeredAt));
     }
 
-    /// <summary>Runs the handler of a request that has arrived.</summary>
     public void Receive(Envelope request)
     {
         Network.Recorder.RequestReceived(request);
@@ -95,7 +92,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         if (!happens)
             return;
         _openRequests.Remove(request);
-        Network.SendReply(owner, request, reply, Kernel.Trail?.MakerOf(reply) ?? fallback);
+        Network.SendReply(owner, request, reply, Kernel.Lines?.Sources.MakerOf(reply) ?? fallback);
         owner.EndEffect(EffectKind.Reply);
     }
 
@@ -103,12 +100,12 @@ internal sealed class RequestHandlers(Incarnation owner)
     private async void ReplyLater<TReply>(Envelope request, Task<TReply>? reply, Origin? registeredAt)
     {
         // These two only serve reports: they find out where the handler waits, and at which line it returns.
-        Kernel.Waits?.Code.Return(reply);
-        Kernel.Trail?.Exits.WatchHandler(owner, reply);
+        Kernel.Waits?.Awaits.Return(reply);
+        Kernel.Lines?.Tasks.TrackCompleter(owner, reply);
         try
         {
             object? result = reply is null ? null : await reply;
-            Reply(request, result, Kernel.Trail?.Exits.ReturnOf(reply) ?? registeredAt);
+            Reply(request, result, Kernel.Lines?.Tasks.CompleterOf(reply) ?? registeredAt);
         }
         catch (Exception error)
         {
@@ -119,7 +116,7 @@ internal sealed class RequestHandlers(Incarnation owner)
     // Lets a report show the fields of the handler's object. Returns the student's line that registers the handler, if it is known.
     private Origin? RecordRegistration(Delegate handler)
     {
-        var line = Kernel.Trail?.Take();
+        var line = Kernel.Lines?.Sources.TakeActing();
         Kernel.Fields?.AddObject(handler);
         return line;
     }

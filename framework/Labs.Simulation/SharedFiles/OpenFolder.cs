@@ -10,7 +10,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
     public async Task<IReadOnlyList<string>> ListAsync(string prefix)
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        var origin = owner.Kernel.Trail?.Take();
+        var origin = owner.Kernel.Lines?.Sources.TakeActing();
         await owner.Delay(folder.Latency);
         IReadOnlyList<string> names = [.. folder.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
         owner.Record(
@@ -22,7 +22,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
     public async Task<string?> ReadAsync(string name)
     {
         SharedFileName.Check(name);
-        var origin = owner.Kernel.Trail?.Take();
+        var origin = owner.Kernel.Lines?.Sources.TakeActing();
         await owner.Delay(folder.Latency);
         string? text = folder.Read(name);
         owner.Record(EventKind.Read, text is null ? $"{name}, which is missing" : name, origin, read => read with
@@ -38,7 +38,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
     {
         SharedFileName.Check(name);
         ArgumentNullException.ThrowIfNull(text);
-        var origin = owner.Kernel.Trail?.Take();
+        var origin = owner.Kernel.Lines?.Sources.TakeActing();
         string part = text[..(text.LastIndexOf('\n', text.Length / 2) + 1)];
         Write(name, part, EventVariant.Incomplete, origin);
         await owner.Delay(folder.Latency);
@@ -49,7 +49,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
     {
         SharedFileName.Check(name);
         SharedFileName.Check(newName);
-        var origin = owner.Kernel.Trail?.Take();
+        var origin = owner.Kernel.Lines?.Sources.TakeActing();
         await owner.Delay(folder.Latency);
         if (folder.Read(name) is null)
             throw SharedFileName.Missing(name);

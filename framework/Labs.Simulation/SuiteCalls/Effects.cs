@@ -44,13 +44,13 @@ internal class Effects<TContract> : DispatchProxy
         if (_owner.Kernel.IsTraced)
         {
             string text = $"{targetMethod!.Name}({Content.Describe(copies)})";
-            var origin = _owner.Kernel.Trail?.Take();
+            var origin = _owner.Kernel.Lines?.Sources.TakeActing();
             trace.Causes.Current = _owner.Record(EventKind.Call, text, origin, static call => call with { Value = call.Text });
         }
 
         _owner.Node.World.SuiteCode.Run(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
         trace.Causes.Current = cause;
-        _owner.Kernel.Trail?.Entries.Announce(targetMethod!.Name);
+        _owner.Kernel.Lines?.Entries.Announce(targetMethod!.Name);
         _owner.EndEffect(EffectKind.Callback);
         return null;
     }

@@ -1,10 +1,8 @@
 namespace Labs.Simulation;
 
-/// <summary>A call from the tester to a node, which returns a copy of the result.</summary>
-/// <remarks>The <i>tester</i> is the node on which the scenario runs. This folder has the calls between the suite and a student's code, in
-/// both directions. They use no network, but results and the arguments of callbacks are copied, so that neither side can later change
-/// what the other one has seen.</remarks>
-/// <param name="target">The incarnation to call.</param>
+/// <summary>A call from the scenario to a node, which returns a copy of the result.</summary>
+/// <remarks>This folder has the calls between the suite and a student's code, in both directions. They use no network, but results and the
+/// arguments of callbacks are copied, so that neither side can later change what the other one has seen.</remarks>
 /// <param name="call">The call. The node awaits its task, so a pause of the node delays the call, and a crash ends it.</param>
 internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TService, Task<TResult>> call) : IInvocation
     where TService : class
@@ -46,7 +44,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
 
     private void NoteReturn()
     {
-        target.Kernel.Trail?.Exits.RecordEnded(target.Kernel);
+        target.Kernel.Lines?.Tasks.Poll();
         target.Kernel.Waits?.Calls.End(Task, _hasWaited);
     }
 

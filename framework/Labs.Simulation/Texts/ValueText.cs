@@ -32,7 +32,6 @@ internal sealed class ValueText(bool mayRunCode)
     /// <summary>Formats a value without running any code of the submission. An object that would need it is shown as three dots.</summary>
     public static string OfData(object? value) => new ValueText(mayRunCode: false).Write(value);
 
-    /// <summary>Whether a type is in the contract of a lab.</summary>
     public static bool IsOfContract(Type type) => type.Assembly.FullName?.Contains(".Api,", StringComparison.Ordinal) == true;
 
     // A wrapper or a query of the base library could call the submission, so only real collections count.
@@ -41,16 +40,6 @@ internal sealed class ValueText(bool mayRunCode)
         if (type.IsArray || type.IsPrimitive || type.IsEnum || type == typeof(TimeSpan) || type == typeof(decimal) || IsOfContract(type))
             return true;
         return type.IsGenericType && Containers.Contains(type.GetGenericTypeDefinition());
-    }
-
-    // The compiler puts the type of a collection expression into the submission. Its only field has the elements, or the one element.
-    private static object? Unwrap(object? value)
-    {
-        var type = value?.GetType();
-        if (type?.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal) != true
-            || type.GetFields(BindingFlags.NonPublic | BindingFlags.Instance) is not [var field])
-            return value;
-        return field.FieldType == type.GenericTypeArguments[0] ? new[] { field.GetValue(value) } : field.GetValue(value);
     }
 
     private static bool IsSet(Type type) =>
@@ -64,7 +53,7 @@ internal sealed class ValueText(bool mayRunCode)
 
     private void Append(object? value, int depth)
     {
-        value = Unwrap(value);
+        value = CollectionExpression.Unwrap(value);
         switch (value)
         {
             case null:

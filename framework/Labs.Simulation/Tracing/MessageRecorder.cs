@@ -1,12 +1,8 @@
 namespace Labs.Simulation;
 
 /// <summary>The network's bookkeeping: it counts messages, and adds them to the run's trace. It decides nothing.</summary>
-/// <remarks>
-/// <para>A trace has two parts. Every run has a hash of what happened, which shows whether two runs were the same. Only a <i>traced</i> run
-/// also records a list of events, for a report. Each recorded event has a number, by which later events name it as their cause.</para>
-/// <para>So all runs of one seed, also in later releases, must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In
-/// an untraced run, the descriptions of messages are empty and the events' numbers mean nothing, so neither may affect the run.</para>
-/// </remarks>
+/// <remarks>All runs of one seed, also in later releases, must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In
+/// an untraced run, the descriptions of messages are empty and the events' numbers mean nothing, so neither may affect the run.</remarks>
 internal sealed class MessageRecorder(Kernel kernel)
 {
     /// <summary>The number of requests that nodes have sent.</summary>
@@ -41,13 +37,13 @@ internal sealed class MessageRecorder(Kernel kernel)
 
         // The origin is the student's line that sends the request. If that line has called the lab's own code, which sends the request
         // for it, the report shows that call instead: the student has never seen the lab's private messages.
-        var origin = ClassCall.OriginOfRequest(kernel.Trail!.Take());
+        var origin = ClassCall.OriginOfRequest(kernel.Lines!.Sources.TakeActing());
         envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
         envelope.SuiteMethod = origin?.SuiteCall?.Method;
         Count(sender, envelope, size, isReply: false, origin);
         // Each event of a call names the call's Send event, even the Send event itself. So its number is needed before it is recorded.
         envelope.SendEvent = kernel.Trace.NextNumber;
-        envelope.Record(envelope.Source, EventKind.Send, envelope.Text, content: envelope.Content, size: size, origin: origin);
+        kernel.Trace.Record(MessageEvents.Send(envelope, size, origin));
         // A lab may take the values that a report shows for a node, such as its term, from the node's messages.
         kernel.States.RecordFromMessage(envelope.Source, request);
     }
@@ -60,7 +56,7 @@ internal sealed class MessageRecorder(Kernel kernel)
             return;
         // The handler and all its awaits are one activity, which a report can follow.
         kernel.Trace.Activities.Begin();
-        kernel.Trace.Causes.Current = request.Record(request.Target, EventKind.Receive, request.Text, request.SendEvent);
+        kernel.Trace.Causes.Current = kernel.Trace.Record(MessageEvents.Receive(request));
     }
 
     /// <summary>Records a reply, and returns its description and the number of its event.</summary>
@@ -71,9 +67,7 @@ internal sealed class MessageRecorder(Kernel kernel)
         Count(sender, request, size, isReply: true, origin);
         trace.AddToHash(HashedAction.Reply, sender.Node.Index, key);
         string text = kernel.IsTraced ? request.DescribeReply(reply) : "";
-        int sendEvent = kernel.IsTraced
-            ? request.Record(request.Target, EventKind.Reply, text, content: contentHash, size: size, origin: origin)
-            : Trace.NoEvent;
+        int sendEvent = kernel.IsTraced ? trace.Record(MessageEvents.Reply(request, text, contentHash, size, origin)) : Trace.NoEvent;
         kernel.States.RecordFromMessage(request.Target, reply);
         return (text, sendEvent);
     }
@@ -85,14 +79,14 @@ internal sealed class MessageRecorder(Kernel kernel)
         var request = reply.Request;
         kernel.Trace.AddToHash(HashedAction.Answer, request.Source.Index, request.Key);
         if (kernel.IsTraced)
-            kernel.Trace.Causes.Current = request.Record(request.Source, EventKind.Answer, reply.Text, reply.SendEvent);
+            kernel.Trace.Causes.Current = kernel.Trace.Record(MessageEvents.Answer(reply));
     }
 
     /// <summary>Records that a call returns null. That becomes the cause of what the caller does next.</summary>
     public void CallEndedWithoutReply(Envelope request)
     {
         if (kernel.IsTraced && request.Call.Caller.IsAlive)
-            kernel.Trace.Causes.Current = request.Record(request.Source, EventKind.Timeout, value: null);
+            kernel.Trace.Causes.Current = kernel.Trace.Record(MessageEvents.Timeout(request));
     }
 
     /// <summary>Records a reply for which the caller no longer waits. No node sees it, so it doesn't enter the hash.</summary>
@@ -100,23 +94,15 @@ internal sealed class MessageRecorder(Kernel kernel)
     {
         LateReplies++;
         if (kernel.IsTraced)
-            reply.Request.Record(reply.Request.Source, EventKind.Late, reply.Text, reply.SendEvent);
+            kernel.Trace.Record(MessageEvents.Late(reply));
     }
 
     /// <summary>Records the loss of a request or its reply, and returns the number of its event.</summary>
     public int MessageLost(Envelope request, int sendEvent, string reason, EventVariant variant)
     {
         kernel.Trace.AddToHash(HashedAction.Lost, request.Source.Index, request.Key);
-        if (!kernel.IsTraced)
-            return Trace.NoEvent;
-        int lossEvent = request.Record(request.Source, EventKind.Lost, reason, sendEvent);
-        if (variant != EventVariant.None)
-            SetVariant(lossEvent, variant);
-        return lossEvent;
+        return kernel.IsTraced ? kernel.Trace.Record(MessageEvents.Lost(request, sendEvent, reason, variant)) : Trace.NoEvent;
     }
-
-    // A method of its own, so that untraced runs don't allocate the lambda's closure.
-    private void SetVariant(int lossEvent, EventVariant variant) => kernel.Trace.Amend(lossEvent, loss => loss with { Variant = variant });
 
     private void Count(Incarnation sender, Envelope call, long size, bool isReply, Origin? origin)
     {

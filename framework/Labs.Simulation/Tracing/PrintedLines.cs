@@ -3,7 +3,6 @@ using System.Text;
 namespace Labs.Simulation;
 
 /// <summary>Passes a submission's console output on, and also adds each line to the trace, like a line of its node's log.</summary>
-/// <param name="kernel">The kernel of a traced run.</param>
 /// <param name="linesMax">The number of lines after which the trace gets no more, so that they don't displace all other events.</param>
 internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
 {
@@ -39,7 +38,7 @@ internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
             return;
         if (_printer != node)
             EndLine();
-        _origin = kernel.Trail!.Take() ?? _origin;
+        _origin = kernel.Lines!.Sources.TakeActing() ?? _origin;
         foreach (char letter in buffer)
         {
             _printer = node;

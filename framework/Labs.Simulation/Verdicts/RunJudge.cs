@@ -113,7 +113,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     /// <remarks>If the failure may depend on a fault that was left out, it proves nothing, and the run is undecided.</remarks>
     public void FailScenario(FailureException failure)
     {
-        kernel.Waits?.EndBy(failure);
+        kernel.Waits?.Scenario.EndBy(failure);
         string? leftOutEarlier = failure.DependsOnEarlierFaults ? kernel.Deviations?.FirstSuppressedFault : null;
         string? leftOut = leftOutEarlier ?? SuppressedFault?.ToString();
         if (leftOut is null)

@@ -30,10 +30,10 @@ public static class SourceMarks
     internal static Kernel? Kernel { get; set; }
 
     /// <summary>Marks a line of a method that is about to send, save, write, print or set a timer.</summary>
-    public static void Acts(string file, int line, string method) => Kernel?.Trail!.Acts(new SourceLine(file, line), method);
+    public static void Acts(string file, int line, string method) => Kernel?.Lines!.Sources.AboutToAct(new SourceLine(file, line), method);
 
     /// <summary>Marks a line that is about to call a method which acts or makes a reply.</summary>
-    public static void Calls(string file, int line, string method) => Kernel?.Trail!.Calls(new SourceLine(file, line), method);
+    public static void Calls(string file, int line, string method) => Kernel?.Lines!.Sources.AddCaller(new SourceLine(file, line), method);
 
     /// <summary>Marks a line that is about to call a method of another class, or of a contract, which returns a task.</summary>
     public static void BeginsCall(object?[]? arguments, string file, int line, string method)
@@ -50,12 +50,15 @@ public static class SourceMarks
     }
 
     /// <summary>Marks a line of a method that has made a reply, or an object that may be serialized.</summary>
-    public static void Makes(object? reply, string file, int line, string method) =>
-        Kernel?.Trail!.Makes(reply, new SourceLine(file, line), method, Kernel.Now);
+    public static void Makes(object? reply, string file, int line, string method)
+    {
+        if (Kernel is { } kernel && reply is not null)
+            kernel.Lines!.AddMaker(reply, new SourceLine(file, line), method);
+    }
 
     /// <summary>Marks that the submission itself is about to call a method of a lab's contract.</summary>
     /// <param name="method">The method's name. After the name of an assembly and a colon, only a call within that is left out.</param>
-    public static void CallsContract(string method) => Kernel?.Trail!.Entries.Announce(method);
+    public static void CallsContract(string method) => Kernel?.Lines!.Entries.Announce(method);
 
     /// <summary>Marks the start of a contract's method for the record of fields, whoever has called it.</summary>
     /// <returns>Whether a step begins. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
@@ -69,69 +72,69 @@ public static class SourceMarks
     /// <returns>Whether the call is an event. Only then do its arguments and <see cref="EndsEntry"/> follow.</returns>
     public static bool BeginsEntry(string method)
     {
-        if (Kernel is not { Trail: { } trail } kernel)
+        if (Kernel is not { Lines: { } lines })
             return false;
-        trail.Results.LastMade = null;
-        return trail.Entries.Begin(kernel, method);
+        lines.Bytes.LastMade = null;
+        return lines.Entries.Begin(method);
     }
 
     /// <summary>Marks an argument of the method of <see cref="BeginsEntry"/>.</summary>
-    public static void Argument(string name, object? value) => Kernel?.Trail!.Entries.Add(name, value);
+    public static void Argument(string name, object? value) => Kernel?.Lines!.Entries.Add(name, value);
 
     /// <summary>Marks the end of the calls of <see cref="Argument"/>.</summary>
-    public static void EndsEntry() => Kernel?.Trail!.Entries.End(Kernel);
+    public static void EndsEntry() => Kernel?.Lines!.Entries.End();
 
     /// <summary>Marks a line at which a method of a lab's contract returns a value or a task. The line is 0 if it is unknown.</summary>
     public static void Exits(object? result, bool hasResult, string file, int line, string method) =>
-        Kernel?.Trail!.Exits.Return(Kernel, method, result, hasResult, Kernel.Trail.OriginOf(file, line, ""));
+        Kernel?.Lines!.Exits.Return(method, result, hasResult, OriginIfKnown(file, line, ""));
 
     /// <summary>Marks a line at which a method of a lab's contract returns bytes, whoever has called it.</summary>
     public static void ReturnsBytes(ReadOnlyMemory<byte> result, string file, int line, string method) =>
-        Kernel?.Trail!.Results.Add(Kernel, result, method, Kernel.Trail.OriginOf(file, line, ""));
+        Kernel?.Lines!.Bytes.Add(result, method, OriginIfKnown(file, line, ""));
 
     /// <summary>Marks a line that has called a method of a lab's contract, with the task that it got, if any.</summary>
     public static void Asked(Task? answer, string file, int line, string method) =>
-        Kernel?.Trail!.Asked(Kernel, answer, new SourceLine(file, line), method);
+        Kernel?.Lines!.EndContractCall(method, answer, new SourceLine(file, line));
 
     /// <summary>Marks a line of a method that is about to complete a task.</summary>
     public static void Completes(string file, int line, string method) =>
-        Kernel?.Trail!.Exits.BeginCompletion(Kernel, Kernel.Trail.OriginOf(file, line, method));
+        Kernel?.Lines!.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
 
     /// <summary>Marks that the line of <see cref="Completes"/> has completed its task.</summary>
-    public static void Completed() => Kernel?.Trail!.Exits.EndCompletion(Kernel);
+    public static void Completed() => Kernel?.Lines!.Tasks.EndCompletion();
 
     /// <summary>Marks a line that is about to read from a channel.</summary>
     public static void Reads(object? reader, string file, int line)
     {
         if (Kernel is { } kernel && reader is not null)
-            kernel.Trail!.Channels.Read(kernel, reader, new SourceLine(file, line));
+            kernel.Lines!.Channels.Read(reader, new SourceLine(file, line));
     }
 
     /// <summary>Marks a line that has tried to write to a channel.</summary>
     public static void Wrote(bool isTaken, string file, int line)
     {
         if (!isTaken)
-            Kernel?.Trail!.Channels.Refuse(Kernel, new SourceLine(file, line));
+            Kernel?.Lines!.Channels.Refuse(new SourceLine(file, line));
     }
 
     /// <summary>Marks a line that is about to await a task.</summary>
     public static void Awaits(Task? task, string file, int line)
     {
         if (Kernel is { } kernel && task is { IsCompleted: false })
-            kernel.Waits!.Code.Await(task, new SourceLine(file, line));
+            kernel.Waits!.Awaits.Await(task, new SourceLine(file, line));
     }
 
     /// <summary>Marks a line that is about to await an item from a channel.</summary>
-    public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Code.AwaitItem(new SourceLine(file, line));
+    public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Item, new SourceLine(file, line));
 
     /// <summary>Marks a line that is about to await room in a channel.</summary>
-    public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Code.AwaitRoom(new SourceLine(file, line));
+    public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Room, new SourceLine(file, line));
 
     /// <summary>Marks a line that is about to await the next tick of a <see cref="PeriodicTimer"/>.</summary>
-    public static void AwaitsTick(string file, int line) => Kernel?.Waits!.Code.AwaitTick(new SourceLine(file, line));
+    public static void AwaitsTick(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Tick, new SourceLine(file, line));
 
     /// <summary>Marks a task that <c>Task.Delay</c> has returned.</summary>
-    public static void Delays(Task task) => Kernel?.Waits!.Code.Name(task, EventVariant.ForDelay, "a delay");
+    public static void Delays(Task task) => Kernel?.Waits!.Targets.Describe(task, EventVariant.ForDelay, "a delay");
 
     /// <summary>Marks a line that continues after an await.</summary>
     /// <remarks>Unlike the other marks, it acts in untraced runs, too: it counts towards a limit on endless loops.</remarks>
@@ -140,22 +143,26 @@ public static class SourceMarks
         StepBudget.CountAwait();
         if (Kernel is not { } kernel)
             return;
-        kernel.Trail!.Exits.Resume(kernel);
+        kernel.Lines!.Tasks.Resume();
         kernel.Fields?.Resume(file, line);
-        kernel.Waits!.Code.Resume(file, line);
+        kernel.Waits!.Awaits.Resume(file, line);
     }
 
     /// <summary>Marks a line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
-    public static void Promises(Task task, string file, int line) => Kernel?.Waits!.Code.Promise(task, new SourceLine(file, line));
+    public static void Promises(Task task, string file, int line) => Kernel?.Waits!.Awaits.Promise(task, new SourceLine(file, line));
 
     /// <summary>Marks a task that <c>Task.WhenAll</c> or <c>Task.WhenAny</c> has returned.</summary>
     public static void Combines(Task task, bool isAll) =>
-        Kernel?.Waits!.Code.Name(task, isAll ? EventVariant.ForAll : EventVariant.ForAny, isAll ? "Task.WhenAll" : "Task.WhenAny");
+        Kernel?.Waits!.Targets.Describe(task, isAll ? EventVariant.ForAll : EventVariant.ForAny, isAll ? "Task.WhenAll" : "Task.WhenAny");
 
     /// <summary>Marks a line that has asked for a lock, and returns the task that it got.</summary>
     public static Task<IDisposable> Enters(AsyncLock gate, Task<IDisposable> turn, string file, int line)
     {
-        Kernel?.Waits!.Code.Enter(gate, turn, new SourceLine(file, line));
+        Kernel?.Waits!.Targets.AddLockRequest(gate, turn, new SourceLine(file, line));
         return turn;
     }
+
+    // The weaver passes line 0 if it doesn't know the line.
+    private static Origin? OriginIfKnown(string file, int line, string method) =>
+        line == 0 ? null : Kernel!.Lines!.Sources.OriginOf(new SourceLine(file, line), method);
 }

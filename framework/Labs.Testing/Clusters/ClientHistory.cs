@@ -153,7 +153,7 @@ public class ClientHistory
     public void NoteLate(ClientOperation operation)
     {
         ArgumentNullException.ThrowIfNull(operation);
-        _world.Kernel.Waits?.NoteLate(operation.Events.Began);
+        _world.Kernel.Waits?.Late.NoteOperation(operation.Events.Began);
     }
 
     internal string See(string checkId) => _linkOfCheck(checkId);

@@ -77,7 +77,7 @@ public abstract partial class Cluster
             return nodes.All(has);
         var having = nodes.ToLookup(has, node => node.Node);
         bool haveAll = !having.Contains(false);
-        waits.NoteLacking(having[false], state);
+        waits.Lagging.NoteLacking(having[false], state);
         _nodesOnTime = haveAll ? [] : [.. having[true].Select(node => node.Address)];
         return haveAll;
     }
@@ -194,7 +194,7 @@ public abstract partial class Cluster
     {
         using var ended = new CancellationTokenSource();
         using var wait = BeginWait($"{what} ({of})", deadline.UsualLimit, timedOut);
-        World.Kernel.Waits?.Await(task);
+        World.Kernel.Waits?.Scenario.SetTaskOfCurrent(task);
         var sleep = deadline.InitialLimit;
         while (await Task.WhenAny(task, World.Tester.Delay(sleep, ended.Token)) != task)
         {
@@ -268,7 +268,7 @@ public abstract partial class Cluster
     internal Wait BeginWait(string what, TimeSpan limit, Func<Exception>? timedOut)
     {
         World.WaitingFor = what;
-        var wait = new Wait(_waits, what, limit, timedOut, World.Kernel.Waits?.Current);
+        var wait = new Wait(_waits, what, limit, timedOut, World.Kernel.Waits?.Scenario.Current);
         _waits.Add(wait);
         return wait;
     }
@@ -277,7 +277,7 @@ public abstract partial class Cluster
     private Exception NoteTimeout(Wait wait, Exception error)
     {
         if (wait.Event is not null)
-            World.Kernel.Waits!.TimeOut(wait.Event, error);
+            World.Kernel.Waits!.Scenario.AddTimeout(wait.Event, error);
         return error;
     }
 

@@ -243,7 +243,7 @@ public abstract class Cluster<TServer> : Cluster
 
     private bool CouldSucceed(IReadOnlyList<TServer> needed, int? count)
     {
-        World.Kernel.Waits?.NoteLacking(needed.Select(server => server.Node), state: null);
+        World.Kernel.Waits?.Lagging.NoteNeeded(needed.Select(server => server.Node));
         return !NeedsMajority || IsMajority(needed, count ?? needed.Count);
     }
 

@@ -126,7 +126,7 @@ internal sealed class EventRecorder(World world)
         if (!server.BeginEffect(EffectKind.Callback))
             return;
         world.Kernel.Trace.AddToHash(HashedAction.Callback, server.Node.Index, MessageCodec.Hash(bytes));
-        Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.Trail?.Take());
+        Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.Lines?.Sources.TakeActing());
         server.EndEffect(EffectKind.Callback);
     }
 

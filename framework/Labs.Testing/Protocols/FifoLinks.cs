@@ -23,7 +23,7 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         var copy = MessageCodec.Decode<TMessage>(MessageCodec.Encode(message));
         _sent[receiver]++;
         var queue = _queues[receiver] ??= [];
-        var origin = SourceMarks.Kernel?.Trail?.Take();
+        var origin = SourceMarks.Kernel?.Lines?.Sources.TakeActing();
         queue.Enqueue(new Waiting(Pack(_sent[receiver], copy), origin));
         if (queue.Count == 1)
             node.Start(() => TransmitAsync(node.Connect($"server/{receiver}"), queue));
@@ -66,7 +66,7 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         while (queue.Count > 0)
         {
             var next = queue.Peek();
-            SourceMarks.Kernel?.Trail?.Restore(next.Origin);
+            SourceMarks.Kernel?.Lines?.Sources.SetActing(next.Origin);
             var ack = await peer.CallAsync(next.Packet, timeout);
             if (ack is null)
                 await node.Delay(timeout / 2);

@@ -97,7 +97,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
         if (_world.IsFaultSuppressed)
             return new InconclusiveException("the failure may depend on a fault that was left out");
         var cause = breach.Because ?? protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
-        _world.Kernel.Waits?.NoteDemand(server, cause?.Traced ?? 0);
+        _world.Kernel.Waits?.Lagging.NoteDemand(server, cause?.Traced ?? 0);
         _world.Kernel.Trace.Causes.BeginSegment(cause?.Traced ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds(Elapsed.Ticks / TimeSpan.TicksPerMillisecond));
         string wrong = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";

@@ -5,15 +5,14 @@ namespace Labs.Simulation;
 /// <summary>Remembers which line has made each result that a contract's method returns as bytes, such as the answer of a state
 /// machine.</summary>
 /// <remarks>The code that passes these bytes on decides nothing, so its own lines say little.</remarks>
-internal sealed class ByteResults
+internal sealed class ByteResults(Kernel kernel)
 {
     private readonly Dictionary<(Incarnation Node, ulong Hash), ByteResult> _results = [];
 
     /// <summary>The line that has made the last serializable object since a contract's method was entered; null if there is none.</summary>
     public Origin? LastMade { get; set; }
 
-    /// <summary>Records that a line of a method returns bytes.</summary>
-    public void Add(Kernel kernel, ReadOnlyMemory<byte> bytes, string method, Origin? returned)
+    public void Add(ReadOnlyMemory<byte> bytes, string method, Origin? returned)
     {
         if (kernel.Current is not { } node)
             return;

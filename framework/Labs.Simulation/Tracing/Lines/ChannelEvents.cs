@@ -3,14 +3,14 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>Notes the two usual ways in which a node's code loses an item of a channel. The notes are not part of the trace hash.</summary>
-internal sealed class ChannelEvents
+/// <summary>Notes the two usual ways in which a node's code loses an item of a channel.</summary>
+internal sealed class ChannelEvents(Kernel kernel)
 {
     private readonly ConditionalWeakTable<object, Reading> _readings = [];
     private readonly Dictionary<(Incarnation Node, SourceLine Line), long> _lastRefusals = [];
 
     /// <summary>Records that a line is about to read from a channel.</summary>
-    public void Read(Kernel kernel, object reader, SourceLine line)
+    public void Read(object reader, SourceLine line)
     {
         var reading = _readings.GetValue(reader, _ => new Reading());
         // Different activities may well queue at one channel, and so may a pool of workers that starts together.
@@ -19,23 +19,22 @@ internal sealed class ChannelEvents
         {
             reading.IsJudged = true;
             if (isRepeated)
-                Note(kernel, EventVariant.SecondRead, "reads from a channel while its earlier read still waits", line);
+                Note(EventVariant.SecondRead, "reads from a channel while its earlier read still waits", line);
         }
 
         reading.Activity = Activities.Current;
         reading.At = kernel.Now;
     }
 
-    /// <summary>Records that a channel has refused the item of a line.</summary>
-    public void Refuse(Kernel kernel, SourceLine line)
+    public void Refuse(SourceLine line)
     {
         if (kernel.Current is not { } node || _lastRefusals.GetValueOrDefault((node, line), -1) == kernel.Now)
             return;
         _lastRefusals[(node, line)] = kernel.Now;
-        Note(kernel, EventVariant.RefusedItem, "TryWrite returns false, because the channel is full or closed", line);
+        Note(EventVariant.RefusedItem, "TryWrite returns false, because the channel is full or closed", line);
     }
 
-    private static void Note(Kernel kernel, EventVariant variant, string text, SourceLine line)
+    private void Note(EventVariant variant, string text, SourceLine line)
     {
         if (!kernel.IsOver)
             kernel.Current?.Record(EventKind.Note, text, new Origin(line, null), note => note with { Variant = variant });

@@ -1,10 +1,10 @@
 namespace Labs.Simulation;
 
-/// <summary>Turns the suite's calls of a submission's methods into events. They are not part of the trace hash.</summary>
+/// <summary>Turns the suite's calls of a submission's methods into events.</summary>
 /// <remarks>Woven code begins each method of a contract with <see cref="Begin"/>. If that returns true, it calls <see cref="Add"/> for each
 /// argument that is plain data, and then <see cref="End"/>, which records an event such as <c>Get(key: "a")</c>. A method can't see who
 /// calls it. So a caller in a submission announces its call just before, and a call that nobody has announced is the suite's.</remarks>
-internal sealed class EntryEvents
+internal sealed class EntryEvents(Kernel kernel)
 {
     private readonly List<string> _arguments = [];
 
@@ -35,9 +35,9 @@ internal sealed class EntryEvents
 
     /// <summary>Begins a call, and returns whether it is shown. A call that only reads the node's state is not.</summary>
     /// <param name="method">The method with its assembly, such as <c>Raft:Apply</c>.</param>
-    public bool Begin(Kernel kernel, string method)
+    public bool Begin(string method)
     {
-        if (SourceTrail.RunningNode(kernel) is null)
+        if (kernel.IsOver || kernel.ActingNode is null)
             return false;
         _methodName = WithoutAssembly(method);
         _kind = KindOf(method, _methodName);
@@ -53,7 +53,7 @@ internal sealed class EntryEvents
         _arguments.Add($"{name}: {text}");
     }
 
-    public void End(Kernel kernel)
+    public void End()
     {
         string text = $"{_methodName}({string.Join(", ", _arguments)})";
         var entry = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), kernel.Current!.Node.Address, EventKind.Enter, text);

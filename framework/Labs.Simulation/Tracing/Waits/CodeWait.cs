@@ -1,15 +1,23 @@
 namespace Labs.Simulation;
 
 /// <summary>One wait of a node's code, at an await or for a timer.</summary>
-/// <param name="Task">The awaited task; null for a channel or a timer.</param>
-/// <param name="Segment">The <see cref="CauseTracker.Segment"/> in which the wait began.</param>
-internal sealed record CodeWait(Task? Task, WaitTarget For, int Segment)
+internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent begin)
 {
-    /// <summary>The event that is reserved for the wait. It has no text yet.</summary>
-    public required TraceEvent Begin { get; set; }
+    // For a lock, the caller that held it when the wait began. An ended wait names this one, not the current holder.
+    private readonly LockRequest? _holderAtBegin = target.Holder;
 
-    /// <summary>For a lock, the caller that held it when the wait began. An ended wait names this one, not the current holder.</summary>
-    public LockRequest? HolderAtBegin { get; init; }
+    public Incarnation Node => node;
+
+    public WaitTarget For => target;
+
+    /// <summary>The event that is reserved for the wait. It has no text yet.</summary>
+    public TraceEvent Begin { get; set; } = begin;
+
+    /// <summary>The awaited task; null for a channel or a timer.</summary>
+    public Task? Task { get; init; }
+
+    /// <summary>For an await, the <see cref="CauseTracker.Segment"/> in which it began.</summary>
+    public int Segment { get; init; }
 
     /// <summary>The delay or timeout that the activity had started, and not awaited, when the wait began.</summary>
     public WaitAlarm? Alarm { get; init; }
@@ -27,7 +35,7 @@ internal sealed record CodeWait(Task? Task, WaitTarget For, int Segment)
     {
         bool isOpen = Lasted is null;
         bool hasAlarmAhead = isOpen && Alarm is { Event.IsCancelled: false } && Alarm.Due > now;
-        var holder = isOpen ? For.Holder : HolderAtBegin;
+        var holder = isOpen ? For.Holder : _holderAtBegin;
         if (holder is not null)
             yield return holder.Asked;
         yield return Begin with
@@ -49,10 +57,14 @@ internal sealed record CodeWait(Task? Task, WaitTarget For, int Segment)
 /// <summary>The thing that code waits for, with a description such as <c>a delay of 3 s</c>.</summary>
 internal sealed record WaitTarget(EventVariant Variant, string What)
 {
+    public static readonly WaitTarget Unknown = new(EventVariant.None, "a task");
+    public static readonly WaitTarget Item = new(EventVariant.ForChannel, "an item from a channel");
+    public static readonly WaitTarget Room = new(EventVariant.ForRoom, "room in a full channel");
+    public static readonly WaitTarget Tick = new(EventVariant.ForDelay, "the next tick of a timer");
+
     /// <summary>For a call, the event that sent the request.</summary>
     public int Sent { get; init; }
 
-    /// <summary>For a lock, its queue.</summary>
     public LockQueue? Queue { get; init; }
 
     /// <summary>For a lock, the waiting code's place in the queue.</summary>

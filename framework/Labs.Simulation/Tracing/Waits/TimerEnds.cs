@@ -24,7 +24,6 @@ internal sealed class TimerEnds(Kernel kernel)
     public void Fire(SourceLine created, SourceLine? line, TimeSpan begin) =>
         Add(created, line, EventVariant.LastTimer, "a timer fires, and is never set again" + ClockRemark(begin));
 
-    /// <summary>Records that the running node continues after a delay.</summary>
     public void EndDelay(SourceLine line, TimeSpan begin) =>
         Add(line, line, EventVariant.LastTimer, "continues after a delay, and never waits at that line again" + ClockRemark(begin));
 
@@ -42,7 +41,7 @@ internal sealed class TimerEnds(Kernel kernel)
 
     private void Add(SourceLine key, SourceLine? line, EventVariant variant, string text)
     {
-        if (kernel.Current is not { IsAlive: true, IsTester: false } node)
+        if (kernel.RunningNode is not { } node)
             return;
         var end = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Note, text);
         _ends[(node, key)] = kernel.Trace.Reserve(end with { Variant = variant, Source = line });

@@ -13,7 +13,7 @@ namespace Labs.Testing;
 /// wrong turn, change that class, and add the bug to <c>StallTests</c>. Give a link that is only a guess the kind
 /// <see cref="FactKind.Circumstance"/>, so that no report marks it as the cause. A chain that ends in a handler's ordinary answer gets no
 /// mark either, because the request may be what is wrong.</para>
-/// <para>To follow a new way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="CodeWaits"/>.</para>
+/// <para>To follow a new way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
 /// </remarks>
 internal sealed class WaitChain
 {

@@ -1,23 +1,26 @@
 namespace Labs.Simulation;
 
 /// <summary>Shows a student's timer in the trace like a delay: the line that has set it waits, and the callback continues it.</summary>
-internal sealed class TimerTrail(Kernel kernel)
+internal sealed class TimerTracker(Kernel kernel)
 {
     // All callbacks of a timer are one activity, like the rounds of a loop.
     private readonly int _activity = Activities.Current > 0 ? Activities.Current : kernel.Trace.Activities.NewNumber();
     private SourceLine? _created;
     private SourceLine? _line;
+    private CodeWait? _wait;
     private TimeSpan _setAt;
     private bool _isRunning;
 
-    /// <summary>Returns a timer's trail; null in an untraced run, or if the base library has made the timer for an await.</summary>
-    public static TimerTrail? For(Kernel kernel, TimerCallback callback) =>
-        kernel.IsTraced && callback.Method.Module != typeof(Task).Module ? new TimerTrail(kernel) : null;
+    private CodeWaits Waits => kernel.Waits!.Code;
+
+    /// <summary>Returns a timer's tracker; null in an untraced run, or if the base library has made the timer for an await.</summary>
+    public static TimerTracker? For(Kernel kernel, TimerCallback callback) =>
+        kernel.IsTraced && callback.Method.Module != typeof(Task).Module ? new TimerTracker(kernel) : null;
 
     /// <summary>Remembers the line that is creating or changing the timer, or disposing of it.</summary>
     public void TakeLine()
     {
-        _line = kernel.Trail!.Take()?.Line;
+        _line = kernel.Lines!.Sources.TakeActing()?.Line;
         _created ??= _line;
     }
 
@@ -27,12 +30,20 @@ internal sealed class TimerTrail(Kernel kernel)
         _setAt = TimeSpan.FromTicks(kernel.Now);
         if (_created is not null)
             kernel.Waits!.Ends.Set(_created);
-        if (_line is not null)
-            kernel.Waits!.Code.SetTimer(this, time, _line, _activity);
+        if (_line is null || Waits.RecordedNode is not { } node)
+            return;
+        var target = new WaitTarget(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
+        _wait = new CodeWait(node, target, Waits.Reserve(node, _line, EventKind.Waits) with { Activity = _activity });
+        Waits.Add(_wait);
     }
 
-    /// <summary>Ends the wait for the timer, which may be set again at once.</summary>
-    public void Cancel() => kernel.Waits!.Code.StopTimer(this);
+    /// <summary>Forgets the wait for the timer, which may be set again at once.</summary>
+    public void Cancel()
+    {
+        if (_wait is not null)
+            Waits.Forget(_wait);
+        _wait = null;
+    }
 
     /// <summary>Records that the timer was canceled without a new time.</summary>
     public void Stop()
@@ -46,9 +57,11 @@ internal sealed class TimerTrail(Kernel kernel)
     {
         _isRunning = false;
         kernel.Trace.Activities.Begin(_activity);
-        kernel.Waits!.Code.FireTimer(this);
+        if (_wait is not null)
+            Waits.End(_wait);
+        _wait = null;
         if (_created is not null)
-            kernel.Waits.Ends.Fire(_created, _line, _setAt);
+            kernel.Waits!.Ends.Fire(_created, _line, _setAt);
         if (_line is not null)
             kernel.Fields?.Resume(_line.File, _line.Line);
     }

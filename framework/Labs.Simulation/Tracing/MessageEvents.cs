@@ -1,0 +1,86 @@
+namespace Labs.Simulation;
+
+/// <summary>Makes the events of a call, for the <see cref="MessageRecorder"/> of a traced run.</summary>
+internal static class MessageEvents
+{
+    // If a message arrives this long after its request was sent, a report says when that was.
+    private static readonly TimeSpan LongDelay = TimeSpan.FromMilliseconds(100);
+
+    public static TraceEvent Send(Envelope call, long size, Origin? origin) =>
+        Departure(call, call.Source, EventKind.Send, call.Text, origin) with
+        {
+            Content = call.Content,
+            Size = size,
+            Wait = new WaitDetail { Timeout = call.Call.Timeout },
+        };
+
+    public static TraceEvent Reply(Envelope call, string reply, ulong contentHash, long size, Origin? origin) =>
+        Departure(call, call.Target, EventKind.Reply, reply, origin) with { Content = contentHash, Size = size };
+
+    public static TraceEvent Receive(Envelope call) => Arrival(call, call.Target, EventKind.Receive, call.Text, call.SendEvent);
+
+    public static TraceEvent Answer(in ReplyEnvelope reply) =>
+        Arrival(reply.Request, reply.Request.Source, EventKind.Answer, reply.Text, reply.SendEvent);
+
+    public static TraceEvent Timeout(Envelope call) => EventAt(call, call.Source, EventKind.Timeout, call.Unanswered);
+
+    // A late reply and a loss are not actions of the node, so they have no incarnation.
+    public static TraceEvent Late(in ReplyEnvelope reply)
+    {
+        var call = reply.Request;
+        string text = $"{reply.Text} from {call.Target.Address} arrives, but the caller no longer waits";
+        var late = EventAt(call, call.Source, EventKind.Late, text) with { Value = reply.Text, Cause = reply.SendEvent, Incarnation = 0 };
+        return AsDelayed(call, late);
+    }
+
+    public static TraceEvent Lost(Envelope call, int sendEvent, string reason, EventVariant variant)
+    {
+        var loss = EventAt(call, call.Source, EventKind.Lost, $"{call.Text} to {call.Target.Address}: {reason}");
+        return loss with { Value = reason, Variant = variant, Cause = sendEvent, Incarnation = 0 };
+    }
+
+    private static TraceEvent Departure(Envelope call, SimulatedNode at, EventKind kind, string message, Origin? origin) =>
+        EventAt(call, at, kind, $"{message} to {PeerOf(call, at)}") with
+        {
+            Value = message,
+            Variant = VariantOf(origin, at.Kernel.Now),
+            Source = origin?.Line,
+            Caller = origin?.Caller,
+            Outer = origin?.Outer,
+        };
+
+    private static EventVariant VariantOf(Origin? origin, long now)
+    {
+        if (origin?.SuiteCall is not null)
+            return EventVariant.FromSuite;
+        return origin?.MadeAt < now ? EventVariant.MadeEarlier : EventVariant.None;
+    }
+
+    // It also notes the arrival at the link, because a message counts as delayed if one of a later call has overtaken it.
+    private static TraceEvent Arrival(Envelope call, SimulatedNode at, EventKind kind, string message, int sendEvent)
+    {
+        var newest = at.World.Network.LinkBetween(call.Source, call.Target).NewestArrived;
+        newest[kind] = Math.Max(call.SendEvent, newest.GetValueOrDefault(kind));
+        bool isDelayed = call.SendEvent < newest[kind] || at.World.Now - call.SentAt >= LongDelay;
+
+        var arrival = EventAt(call, at, kind, $"{message} from {PeerOf(call, at)}") with { Value = message, Cause = sendEvent };
+        return isDelayed ? AsDelayed(call, arrival) : arrival;
+    }
+
+    private static TraceEvent AsDelayed(Envelope call, TraceEvent arrival) => arrival with
+    {
+        Text = $"{arrival.Text} (the request was sent at {call.SentAt.TotalSeconds:0.000} s)",
+        Variant = EventVariant.Delayed,
+    };
+
+    private static TraceEvent EventAt(Envelope call, SimulatedNode at, EventKind kind, string text) =>
+        TraceEvent.Of(at.World.Now, at.Address, kind, text) with
+        {
+            Call = call.SendEvent,
+            Incarnation = at.Incarnation,
+            Peer = PeerOf(call, at),
+            Type = call.Name,
+        };
+
+    private static string PeerOf(Envelope call, SimulatedNode at) => (at == call.Source ? call.Target : call.Source).Address;
+}
