@@ -49,7 +49,7 @@ public sealed record RunResult(
     /// <summary>Whether the suite has recorded a history, but has given <see cref="World.AtAnyEnd"/> no check.</summary>
     public bool HasUncheckedHistory { get; init; }
 
-    /// <summary>The changes of the scenario's story, oldest first; empty in an untraced run.</summary>
+    /// <summary>The changes of the scenario's phase, oldest first; empty in an untraced run.</summary>
     internal IReadOnlyList<Announcement> Announcements { get; init; } = [];
 
     /// <summary>The whole values behind the nodes' last states; empty unless the run has stalled, and is traced.</summary>

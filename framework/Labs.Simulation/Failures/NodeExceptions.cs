@@ -12,7 +12,6 @@ namespace Labs.Simulation;
 /// <para>Two kinds of exception fail the run even if they are caught. They reveal state that the whole process shares, through which
 /// servers could talk without the network.</para>
 /// </remarks>
-/// <param name="owner">The life of the node, from its start to its crash.</param>
 internal sealed class NodeExceptions(Incarnation owner)
 {
     // These three follow a missing reply through its stages. First, its call is being completed with null, which queues the waiting code.

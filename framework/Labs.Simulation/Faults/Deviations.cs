@@ -35,8 +35,6 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
     public bool IsPlanned { get; set; }
 
     /// <summary>Whether the schedule allows a deviation that the seed or the scenario has chosen.</summary>
-    /// <param name="key">The deviation's key.</param>
-    /// <param name="text">Describes the deviation.</param>
     public bool Happens(string key, Func<string> text)
     {
         if (_listed is not null && !_listed.Contains(key) && !(_kinds.Count > 0 && _kinds.Contains(key.Split(' ', 2)[0])))
@@ -46,7 +44,6 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
         return true;
     }
 
-    /// <summary>Lists a deviation that has happened.</summary>
     public void Note(Deviation deviation)
     {
         _used.Add(deviation.Key, deviation);

@@ -23,7 +23,6 @@ internal sealed class Fault(Func<string> describe)
         IsSuppressed = !IsInForce;
     }
 
-    /// <summary>Notes that the fault was injected, but left out.</summary>
     public void Suppress() => Inject(happens: false);
 
     /// <summary>Ends the fault, whether it was in force or suppressed.</summary>

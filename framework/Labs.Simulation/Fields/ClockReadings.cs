@@ -10,7 +10,6 @@ internal sealed class ClockReadings(SimulatedNode node)
     private long _lastTimestamp;
     private TimeSpan? _lastReadAt;
 
-    /// <summary>Records that the node's code has got a timestamp.</summary>
     public void Add(long timestamp)
     {
         // A clock may begin near zero, where its readings look like counters.

@@ -56,7 +56,6 @@ internal static partial class FieldText
         return Quote(Ellipsis.AtEnd(text, FieldLimits.Characters));
     }
 
-    /// <summary>Returns the content of a buffer.</summary>
     public static ReadOnlySpan<byte> BytesOf(object buffer)
     {
         ReadOnlyMemory<byte> memory = buffer switch

@@ -1,11 +1,8 @@
 namespace Labs.Simulation;
 
 /// <summary>One read or write by a submission's code.</summary>
-/// <param name="Kind">What the code does.</param>
-/// <param name="Owner">The object or the collection.</param>
 /// <param name="Member">The name of the field, or the key of the item; null if the use is about a whole collection.</param>
 /// <param name="File">The file of a write; null for a read.</param>
-/// <param name="Line">The line of a write.</param>
 internal readonly record struct FieldUse(UseKind Kind, object Owner, object? Member, string? File, int Line)
 {
     /// <summary>The number that the trace gave to the next event.</summary>

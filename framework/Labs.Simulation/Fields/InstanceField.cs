@@ -47,7 +47,6 @@ internal sealed class InstanceField
         return _read(owner);
     }
 
-    /// <summary>Returns the name that a field has in the source.</summary>
     public static string NameInSource(string name)
     {
         // The compiler writes <Term>k__BackingField for a property, and <node>P for a parameter of a primary constructor.

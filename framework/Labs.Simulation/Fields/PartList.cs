@@ -2,7 +2,6 @@ namespace Labs.Simulation;
 
 /// <summary>Collects the fields and items of one value, and compares them with those of the previous reading.</summary>
 /// <remarks>Most values don't change from one event to the next. For these, the list allocates nothing.</remarks>
-/// <param name="before">The previous reading; null if there is none.</param>
 internal sealed class PartList(FieldValue? before)
 {
     private readonly FieldValue[] _old = before?.Parts ?? [];

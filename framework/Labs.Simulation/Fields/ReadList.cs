@@ -14,7 +14,6 @@ internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
     private readonly HashSet<int> _written = [];
 
     /// <summary>Adds the step's next read or write.</summary>
-    /// <param name="use">The read or write.</param>
     /// <param name="owner">The path of its object or collection.</param>
     public void Add(FieldUse use, int owner)
     {

@@ -6,10 +6,8 @@ internal sealed class ReadLog
     // Until the run ends, each of these has the number that the next event got during the run.
     private readonly Queue<(FieldReads Reads, int NextEvent)> _kept = [];
 
-    /// <summary>Adds the reads of a step.</summary>
-    /// <param name="node">The node's address.</param>
+    /// <summary>Adds the reads of a step, which must be in order.</summary>
     /// <param name="afterStep">The index of the last step before this one.</param>
-    /// <param name="reads">The reads, in order.</param>
     public void Add(string node, TimeSpan at, int afterStep, List<PathRead> reads)
     {
         foreach (var together in reads.GroupBy(read => read.NextEvent, read => read.Path))
@@ -22,7 +20,6 @@ internal sealed class ReadLog
     }
 
     /// <summary>Returns the reads, oldest first.</summary>
-    /// <param name="finalNumbers">The final number for each number that an event had during the run.</param>
     public List<FieldReads> ToList(IReadOnlyDictionary<int, int> finalNumbers)
     {
         var events = new Queue<int>(finalNumbers.Keys.Order());

@@ -7,10 +7,9 @@ internal sealed class StepUses(PathTable paths)
 {
     private readonly List<FieldUse> _uses = [];
 
-    /// <summary>The number of the step's reads and writes.</summary>
     public int Count => _uses.Count;
 
-    /// <summary>The time of the first of them.</summary>
+    /// <summary>The time of the step's first read or write.</summary>
     public TimeSpan At { get; private set; }
 
     /// <summary>Whether the step has reached its limit, so that its later reads and writes are unknown.</summary>
@@ -25,9 +24,7 @@ internal sealed class StepUses(PathTable paths)
 
     public void Clear() => _uses.Clear();
 
-    /// <summary>Lists the reads of the values that the step has found, in order.</summary>
-    /// <param name="before">The node's fields before the step.</param>
-    /// <param name="changed">The paths that the step has changed.</param>
+    /// <summary>Lists the reads of the values that the node's fields had before the step, in order.</summary>
     public List<PathRead> Reads(FieldValue? before, IEnumerable<int> changed)
     {
         var owners = Locate(before);
@@ -43,7 +40,6 @@ internal sealed class StepUses(PathTable paths)
 
     /// <inheritdoc cref="FieldStep.Lines"/>
     /// <param name="now">The node's fields after the step.</param>
-    /// <param name="changed">The paths that the step has changed.</param>
     public Dictionary<int, SourceLine> Lines(FieldValue now, IEnumerable<int> changed)
     {
         Dictionary<int, SourceLine> lines = [];

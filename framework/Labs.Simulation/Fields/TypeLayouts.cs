@@ -21,7 +21,6 @@ internal sealed class TypeLayouts(IReadOnlyList<Assembly> own)
     }
 
     /// <summary>Returns the names for each field of a tuple.</summary>
-    /// <param name="tuple">The tuple's type.</param>
     /// <param name="names">The names in the declaration that contains it.</param>
     public TupleItem[] ItemsOf(Type tuple, IList<string?> names)
     {

@@ -139,6 +139,5 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
 /// <summary>A turn that has exceeded a limit.</summary>
 /// <remarks>It may end before its next step, and then the code that is stopped is another node's.</remarks>
 /// <param name="Text">The node and the limit.</param>
-/// <param name="Frames">The node's stack at the limit.</param>
 /// <param name="FirstEvent">The number that the trace gives to the turn's first event.</param>
 internal sealed record Overrun(string Text, string Frames, int FirstEvent);

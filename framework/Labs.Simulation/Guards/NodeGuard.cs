@@ -8,7 +8,6 @@ namespace Labs.Simulation;
 /// its action usually still happens, which is harmless in a failed run. Only another thread's action must always be dropped, because the
 /// simulator isn't thread-safe.</para>
 /// </remarks>
-/// <param name="owner">The life of the node, from its start to its crash.</param>
 internal sealed class NodeGuard(Incarnation owner)
 {
     private TurnContext? _contextOfInspections;
@@ -71,7 +70,6 @@ internal sealed class NodeGuard(Incarnation owner)
     }
 
     /// <summary>Fails the run if the node acts during an inspection.</summary>
-    /// <param name="action">What the node is about to do, for the reason.</param>
     public void FailIfInspected(string action)
     {
         if (IsInspected)

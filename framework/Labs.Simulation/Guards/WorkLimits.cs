@@ -59,7 +59,6 @@ internal sealed class WorkLimits(WorldOptions options)
     }
 
     /// <summary>Describes the limit of the whole run that is exceeded; null if there is none.</summary>
-    /// <param name="events">The number of all events so far.</param>
     public string? ExceededTotal(long events)
     {
         if (events >= options.EventLimit)

@@ -30,7 +30,6 @@ internal sealed class Link
 
     public SimulatedNode Target { get; }
 
-    /// <summary>The link's unique number.</summary>
     public ulong Id { get; }
 
     public bool IsCut => _cut.IsInForce;

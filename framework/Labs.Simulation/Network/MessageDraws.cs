@@ -136,8 +136,6 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
 
 /// <summary>A request or reply on a link, as the input of its random draws.</summary>
 /// <param name="What">The word 'request' or 'reply'.</param>
-/// <param name="Key">The key that identifies the message.</param>
-/// <param name="Text">The message as text, for reports.</param>
 internal readonly record struct Transmission(string What, Link Link, ulong Key, string Text)
 {
     public override string ToString() => $"the {What} {Text} from {Link.Source.Address} to {Link.Target.Address}";

@@ -112,9 +112,7 @@ public sealed partial class Network
     }
 
     /// <summary>Cuts or restores several links as one fault. It is a step of a search, so shrinking removes the whole step.</summary>
-    /// <param name="isCut">Whether to cut them.</param>
     /// <param name="node">The node at which the trace shows the fault.</param>
-    /// <param name="text">The description in the trace.</param>
     internal void Change(IEnumerable<(SimulatedNode From, SimulatedNode To)> links, bool isCut, SimulatedNode node, string text)
     {
         foreach (var (from, to) in links)

@@ -54,10 +54,7 @@ internal sealed class Exploration
     };
 
     /// <summary>Draws a delay from a range, in ticks.</summary>
-    /// <param name="purpose">The purpose of the delay.</param>
     /// <param name="key">The message.</param>
-    /// <param name="link">The direction of a link.</param>
-    /// <param name="min">The shortest delay.</param>
     /// <param name="max">The end of the range, which is not included.</param>
     public long Delay(RandomStream purpose, ulong key, ulong link, long min, long max)
     {

@@ -18,8 +18,6 @@ internal interface IInterceptor
 
 /// <summary>A request or reply on its way through the interceptor.</summary>
 /// <param name="Request">The request, or the one that this is the reply to.</param>
-/// <param name="IsReply">Whether it is the reply.</param>
-/// <param name="Key">The key of its random draws.</param>
 /// <param name="Content">The hash of its bytes.</param>
 /// <param name="Bytes">The size of its content.</param>
 /// <param name="SendEvent">The event that sent it, in a traced run.</param>

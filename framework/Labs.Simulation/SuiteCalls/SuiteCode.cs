@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>Runs the code of a lab's test suite in the middle of a server's code, and decides what the suite's exceptions mean.</summary>
-/// <remarks>The scenario runs on a node of its own, the <i>tester</i>. But a server also calls the suite directly, for example to apply a
+/// <remarks>The scenario runs on a separate node, the <i>tester</i>. But a server also calls the suite directly, for example to apply a
 /// command, and the suite checks that call at once. A failed check is an exception. It must never pass through the student's code, which
 /// could catch it and so hide the failure.</remarks>
 internal sealed class SuiteCode(SimulatedNode tester)

@@ -9,7 +9,6 @@ internal static class ExceptionText
 {
     private const int CharactersMax = 20_000;
 
-    /// <summary>Returns the exception's message.</summary>
     public static string Message(Exception error) => Read(error, static thrown => thrown.Message);
 
     /// <summary>Returns the exception's type, message and stack trace.</summary>

@@ -14,7 +14,6 @@ internal sealed class Activities(bool isTraced)
 
     private int _count;
 
-    /// <summary>The number of the activity whose code is running.</summary>
     public static int Current => Running.Value;
 
     /// <summary>Makes the running code, and all that follows its awaits, part of an activity; by default, of a new one.</summary>

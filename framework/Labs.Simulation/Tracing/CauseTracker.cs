@@ -2,13 +2,12 @@ namespace Labs.Simulation;
 
 /// <summary>Knows which recorded event has caused the code that is running now, so that a report can follow a failure back.</summary>
 /// <remarks>
-/// <para>A <i>turn</i> is one iteration of the kernel's event loop. It inherits its cause from the turn that queued it. For example, a
-/// reply arrives, and queues the code after an await. That code later sends a message, whose cause is the reply's arrival.</para>
+/// <para>A turn inherits its cause from the turn that queued it. For example, a reply arrives, and queues the code after an await.
+/// That code later sends a message, whose cause is the reply's arrival.</para>
 /// <para>Some causes are known only after the queuing. If a timer's code starts a task and changes the node's state, that change is noticed
 /// at the end of the turn, and must then become the task's cause. So a queued entry doesn't store its cause. It stores a <i>segment</i>,
 /// which is an index into this class's list of causes. Each turn begins a new segment.</para>
-/// <para>Only a <i>traced</i> run records events, and it must take the same course as any other. So a cause may be used for nothing but the
-/// record. In an untraced run, there is a single segment, and its cause means nothing.</para>
+/// <para>An untraced run has a single segment, whose cause means nothing. So a cause must never affect the run.</para>
 /// </remarks>
 internal sealed class CauseTracker(bool isTraced)
 {

@@ -2,8 +2,7 @@ namespace Labs.Simulation;
 
 /// <summary>Records when a scenario's faults begin and end, such as cut links and pauses.</summary>
 /// <remarks>
-/// <para>Every run has a hash of what happened, which shows whether two runs were the same. Each call of <see cref="Record"/> adds the
-/// fault's node to it. Only a traced run also records an event that describes the fault.</para>
+/// <para>Each call of <see cref="Record"/> adds the fault's node to the run's hash, and an event to a traced run.</para>
 /// <para>Old seeds must keep their hashes. So a new kind of fault may call <see cref="Record"/>, but an existing one must keep its calls.
 /// Descriptions can change freely. Call it after the fault has taken effect, because it looks at the links.</para>
 /// </remarks>
@@ -13,8 +12,6 @@ internal sealed class FaultRecorder(World world)
 
     /// <summary>Records a fault or its end.</summary>
     /// <param name="node">The node at which a report shows it; null if it concerns the whole network.</param>
-    /// <param name="kind">The kind of fault.</param>
-    /// <param name="text">The details, for readers.</param>
     /// <param name="variant">Tells faults of one kind apart, such as a clock's jump forward and backward.</param>
     /// <param name="value">The fault's amount, such as '5 % fast', for reports that word the event themselves.</param>
     public void Record(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default, string? value = null)

@@ -13,7 +13,7 @@ internal static class Repetitions
     private const int MarginDivisor = 20;
     private const int RemovedMinDivisor = 4;
 
-    // Messages count as repetitions if at most one in so many is new.
+    // Messages count as repetitions if at most one in a hundred is new.
     private const int MessagesPerNewOne = 100;
 
     /// <summary>Whether the last events show a node that repeats one request far more often than any heartbeat.</summary>

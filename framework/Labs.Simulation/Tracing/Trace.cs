@@ -21,9 +21,6 @@ internal sealed class Trace
     private readonly TraceList _events;
     private long _turn;
 
-    /// <summary>Creates an empty trace.</summary>
-    /// <param name="isTraced">Whether the run is traced.</param>
-    /// <param name="limit">The largest number of events in the list.</param>
     public Trace(bool isTraced, int limit)
     {
         _isTraced = isTraced;
@@ -45,11 +42,9 @@ internal sealed class Trace
     /// <summary>Renumbers the events for the run's result, and collects what that needs.</summary>
     public FinalTrace Final { get; }
 
-    /// <summary>The number that the next recorded event will get.</summary>
     public int NextNumber => _events.NextNumber;
 
     /// <summary>Adds an action to the hash, such as a node's sending or receiving of a message.</summary>
-    /// <param name="kind">What has happened.</param>
     /// <param name="node">The node's index in the world.</param>
     /// <param name="content">A hash of the details, such as of the saved bytes.</param>
     public void AddToHash(HashedAction kind, int node, ulong content)
@@ -109,7 +104,6 @@ internal sealed class Trace
     /// <summary>Takes an endless loop back out of the hash, and keeps only its first events in the list.</summary>
     /// <remarks>A traced run may stop a loop after fewer rounds than an untraced one, but both must have the same hash.</remarks>
     /// <param name="firstEvent">The number of the loop's first event.</param>
-    /// <param name="hashBefore">The hash before the loop.</param>
     public void CutLoop(int firstEvent, ulong hashBefore)
     {
         Hash = hashBefore;

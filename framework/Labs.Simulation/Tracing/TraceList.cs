@@ -10,7 +10,7 @@ namespace Labs.Simulation;
 /// mostly rise along the list. But gaps and <see cref="InsertAsCauseOfTurn"/> put a new number between older ones, as in 1, 2, 9, 3, 4. So
 /// to find the place of a number, search from the end for the first lower one.</para>
 /// <para>A change must keep the events in the order in which they happened. It must also keep <c>_turnStart</c> at the first event of the
-/// current <i>turn</i>, which is one iteration of the event loop.</para>
+/// current turn.</para>
 /// </remarks>
 /// <param name="limit">The number of events at which <see cref="Add"/> makes room. Insertions may exceed it.</param>
 internal sealed class TraceList(int limit)

@@ -1,7 +1,6 @@
 namespace Labs.Simulation;
 
 /// <summary>The rules that say which failures of a run count, and which of two ends it keeps.</summary>
-/// <param name="AdviceRules">The ids of the lab's rules that only give advice.</param>
 /// <param name="IsLarge">Whether a step of a search has made the trial large.</param>
 internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
 {

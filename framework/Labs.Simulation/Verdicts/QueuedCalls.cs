@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>The scenario's calls that wait for a busy client. They have no events of their own, so a failure adds a note.</summary>
+/// <summary>The scenario's calls that wait for a busy client. They have no events, so a failure adds a note.</summary>
 internal sealed class QueuedCalls
 {
     private readonly HashSet<Waiting> _calls = new(ReferenceEqualityComparer.Instance);

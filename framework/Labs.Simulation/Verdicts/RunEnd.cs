@@ -16,7 +16,6 @@ internal abstract record RunEnd
     public sealed record OutOfWork(Failure Failure) : Failed(Failure);
 
     /// <summary>The run can't show whether the submission is right.</summary>
-    /// <param name="Reason">The reason, for reports.</param>
     /// <param name="IsAtLimit">Whether a limit of the host, of a large trial or of a checker has stopped it.</param>
     public sealed record Undecided(string Reason, bool IsAtLimit = false) : RunEnd;
 

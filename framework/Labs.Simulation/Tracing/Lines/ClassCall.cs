@@ -4,7 +4,6 @@ namespace Labs.Simulation;
 /// <remarks>It lets a report name the line that the student cares about. For example, a lock calls its clerk, and the clerk sends a
 /// request. The request's event has the clerk's line, and also the lock's, as <see cref="TraceEvent.Outer"/>. The running calls form a
 /// stack, which woven code pushes with <see cref="Begin"/> and pops with <see cref="End"/>.</remarks>
-/// <param name="Line">The line that has made the call.</param>
 /// <param name="Text">The call with its arguments, if it is a contract's and they are plain values; otherwise null.</param>
 /// <param name="Parent">The call inside which it was made; null if there is none.</param>
 internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Parent)

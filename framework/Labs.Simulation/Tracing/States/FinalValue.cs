@@ -1,5 +1,4 @@
 namespace Labs.Simulation;
 
 /// <summary>The last value that the suite has shown of a node under one name. Unlike those in events, it is whole.</summary>
-/// <param name="Node">The node's address.</param>
 internal sealed record FinalValue(string Node, StateValue Value);

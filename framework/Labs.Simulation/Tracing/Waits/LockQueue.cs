@@ -16,7 +16,6 @@ internal sealed class LockQueue
         }
     }
 
-    /// <summary>Adds a caller at the end of the queue.</summary>
     public void Add(LockRequest request)
     {
         _last?.Next = request;
@@ -45,7 +44,6 @@ internal sealed class LockRequest(Task entered, TraceEvent asked)
     /// <summary>The time at which the caller continued after waiting for the lock; null if it has not waited, or still waits.</summary>
     public TimeSpan? Resumed { get; set; }
 
-    /// <summary>The request of the next caller; null if there is none yet.</summary>
     public LockRequest? Next { get; set; }
 
     /// <summary>Returns for how long the caller has held the lock between two times, during which another caller was waiting.</summary>

@@ -39,7 +39,7 @@ internal sealed class ReportedWaits
         return waiting.GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, GroupOf(wait.Begin.Activity)))
             .SelectMany(alike => alike.Take(OldestPerLine).Union(alike.TakeLast(1)));
 
-        // A needed activity has a group of its own, so that no other waits at its line displace it.
+        // Each needed activity is a separate group, so that no other waits at its line displace it.
         int GroupOf(int activity) => needed.Contains(activity) ? activity : 0;
     }
 
