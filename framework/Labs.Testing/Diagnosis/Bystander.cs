@@ -30,10 +30,10 @@ internal static class Bystander
     {
         if (fact.Node != operation.Begin.Node || fact.Kind != FactKind.Result)
             return false;
-        var steps = new OperationActions(index).Of(operation).FindAll(step => step.Call is { IsWithinGroup: false });
-        if (steps.FindLast(step => step.Fate == CallFate.Answered) is not { } last)
+        var actions = new OperationActions(index).Of(operation).FindAll(action => action.Call is { IsWithinGroup: false });
+        if (actions.FindLast(action => action.Fate == CallFate.Answered) is not { } last)
             return false;
-        bool isResend = steps.Exists(step => step.Event.Type == last.Event.Type && step.Fate != CallFate.Answered);
+        bool isResend = actions.Exists(action => action.Event.Type == last.Event.Type && action.Fate != CallFate.Answered);
         return !isResend || last.Event.Outer is not null || fact.Event.Value is null;
     }
 }

@@ -6,22 +6,21 @@ namespace Labs.Testing;
 /// other nodes before they sent a message that leads there.</summary>
 internal sealed class CausalPast
 {
-    private readonly HashSet<string> _groupsWithCalls;
+    private readonly RunIndex _index;
 
     // For each place, the last time from which something has led to the failure.
     private readonly Dictionary<string, TimeSpan> _horizons = new(StringComparer.Ordinal);
 
     public CausalPast(FailureScene scene)
     {
-        var index = scene.Index;
-        _groupsWithCalls = [.. index.Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
+        _index = scene.Index;
         foreach (string node in NodesAtEnd(scene))
             Extend(node, scene.FailureEvent.At);
         foreach (var happened in EventsOfFailure(scene))
             Extend(happened.Node, happened.At);
-        foreach (var arrival in index.Events.Reverse().Where(happened => happened.Event is EventKind.Receive or EventKind.Answer))
+        foreach (var arrival in _index.Events.Reverse().Where(happened => happened.Event is EventKind.Receive or EventKind.Answer))
         {
-            if (Has(arrival.Node, arrival.At) && index.CauseOf(arrival) is { } sent)
+            if (Has(arrival.Node, arrival.At) && _index.CauseOf(arrival) is { } sent)
                 Extend(sent.Node, sent.At);
         }
     }
@@ -46,9 +45,5 @@ internal sealed class CausalPast
     }
 
     // Nodes that don't call each other are connected by the suite: by its model of a log, by files, or by a history. They count as one.
-    private string PlaceOf(string node)
-    {
-        string group = TracedEvents.GroupOf(node);
-        return _groupsWithCalls.Contains(group) ? node : group;
-    }
+    private string PlaceOf(string node) => _index.HasPeers(node) ? node : TracedEvents.GroupOf(node);
 }

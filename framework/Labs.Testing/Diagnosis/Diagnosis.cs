@@ -8,8 +8,8 @@ namespace Labs.Testing;
 /// and decides which one a report marks as the likely cause, the <i>lead</i>. <see cref="RowMerge"/> then makes one row of all facts about
 /// one turn. <c>framework/HOW-TO.md</c> has the steps to add a finder to <see cref="Finders"/>, and to reword a row.</para>
 /// <para>Every failure has one of six <see cref="FailureShape">shapes</see>: a stall, an unmet demand, a wrong result, a wrong state, a
-/// broken budget, or failed code. Most finders apply to only some shapes, and return nothing for the others. For the words <i>path</i>,
-/// <i>step</i> and <i>moment</i>, with which they speak of the student's fields, see <see cref="FieldHistory"/>.</para>
+/// broken budget, or failed code. Most finders apply to only some shapes, and return nothing for the others. For the terms <i>path</i>
+/// and <i>step</i>, which describe the student's fields, see <see cref="FieldHistory"/>.</para>
 /// <para>Correct runs are full of anomalies, such as a server that lags behind, so the most striking one often belongs to healthy code. So
 /// the search for a cause starts at the failure. For a timeout, <see cref="WaitChain"/> follows what the late operation waits for. For a
 /// failed check, <see cref="SliceFinder"/> follows the values that the failing code has read back to the code that set them.</para>
@@ -23,7 +23,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     private static readonly Func<FailureScene, IEnumerable<Evidence>>[] Finders =
     [
         RemarkFinder.Find,
-        scene => (scene.Chain?.Links ?? []).Select(new TurnText(scene).WithChanges),
+        scene => (scene.Chain?.Clues ?? []).Select(new TurnText(scene).WithChanges),
         TimerFinder.Find,
         ExceptionFinder.Find,
         TrafficFinder.Find,

@@ -55,11 +55,11 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether it is known to be among the failure's causes. Only <see cref="Ranking"/> decides that.</summary>
     public bool IsCause { get; init; }
 
-    // What the row is about. RowMerge makes one row of the facts with the same Step. Facts that have an Input or are about a
+    // What the row is about. RowMerge makes one row of the facts with the same StepIndex. Facts that have an Input or are about a
     // whole turn share a row if they have the same Node, At and Input.
 
-    /// <summary>The moment of the one step that the text tells of, such as the execution of a command; otherwise null.</summary>
-    public int? Step { get; init; }
+    /// <summary>The index of the one step that the text describes, such as the execution of a command; otherwise null.</summary>
+    public int? StepIndex { get; init; }
 
     /// <summary>The arrival, call or start that the text tells of; null if it tells of something else.</summary>
     public TraceEvent? Input { get; init; }
@@ -69,7 +69,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     public bool IsOfTurn { get; init; }
 
     /// <summary>Whether it only says that the node's code has run.</summary>
-    public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, Step: null, Lines.Count: 0 };
+    public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, StepIndex: null, Lines.Count: 0 };
 
     /// <summary>The <see cref="FieldHistory">paths</see> of the fields that it names. A merge uses them to leave out repetitions.</summary>
     public IReadOnlyList<int> Paths { get; init; } = [];

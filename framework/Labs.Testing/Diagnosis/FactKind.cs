@@ -21,7 +21,7 @@ internal enum FactKind
     /// <summary>A late or repeated message that has set back a value which the failing turn has read.</summary>
     Undoing,
 
-    /// <summary>A link of a stall's chain: something that the late work waits for.</summary>
+    /// <summary>A clue in a stall's chain: something that the late work waits for.</summary>
     Wait,
 
     /// <summary>Something that happens near a stall. The trace doesn't show that the late work waits for it.</summary>

@@ -95,7 +95,7 @@ internal sealed class FailureScene
     public TraceEvent? Throw => _check.FindThrow();
 
     /// <summary>The protocol's event that has created an unmet demand; null if there is none.</summary>
-    public TraceEvent? Demand => Index.Find(Chain?.Run.Expected?.Wait?.Event ?? 0);
+    public TraceEvent? Demand => Chain?.Run.Demand;
 
     /// <summary>The events to which the check has referred, the latest one first.</summary>
     public IReadOnlyList<Citation> Citations => _check.Citations;
@@ -144,7 +144,7 @@ internal sealed class FailureScene
     public bool IsUp(string node)
     {
         var condition = Index.ConditionAt(node, FocusEvent.Id);
-        int lastStep = StateOf(node).Moment;
+        int lastStep = StateOf(node).StepIndex;
         // After a restart, the fields are the old ones until the new incarnation has made a step.
         bool isConstructed = lastStep >= 0 && Fields.Steps[lastStep].Incarnation >= (condition?.Start?.Incarnation ?? 0);
         return condition is { IsDown: false } && isConstructed && Fields.Nodes.Contains(node);
@@ -165,8 +165,8 @@ internal sealed class FailureScene
     // is nearest to the cause, and its guesses come last.
     private List<string> NodesOfStall()
     {
-        var nearestFirst = (Chain?.Links ?? []).Reverse().OrderBy(link => link.Kind == FactKind.Circumstance);
-        var events = nearestFirst.Select(link => link.Event).Where(TracedEvents.IsAtNode).ToList();
+        var nearestFirst = (Chain?.Clues ?? []).Reverse().OrderBy(clue => clue.Kind == FactKind.Circumstance);
+        var events = nearestFirst.Select(clue => clue.Event).Where(TracedEvents.IsAtNode).ToList();
         var peers = events.Select(happened => happened.Peer).OfType<string>();
         var late = Index.Last(EventKind.Expects)?.Wait?.Nodes ?? [];
         return [.. late.Take(1).Concat(events.Select(happened => happened.Node)).Concat(peers).Concat(late).Distinct()];

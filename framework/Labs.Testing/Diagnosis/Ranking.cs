@@ -88,8 +88,8 @@ internal static class Ranking
             causalKinds.Contains(fact.Kind) && CanBeCause(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
     }
 
-    // Returns the facts of one kind that go to the front. Of a chain of waits, that is only the last link that can be a cause, which is
-    // nearest to the bug. Earlier links stay behind, but may still be causes.
+    // Returns the facts of one kind that go to the front. Of a chain of waits, that is only the last clue that can be a cause, which is
+    // nearest to the bug. Earlier clues stay behind, but may still be causes.
     private static IEnumerable<Evidence> CandidatesOf(FactKind kind, List<Evidence> facts)
     {
         var found = facts.Where(fact => fact.Kind == kind && CanBeCause(fact));
@@ -98,9 +98,9 @@ internal static class Ranking
 
     private static bool CanBeCause(Evidence fact)
     {
-        // A link of a chain without a line is about the suite's own nodes and faults.
-        bool isSuiteLink = fact is { Kind: Wait, Source: null };
-        return fact.Relevance == Relevance.Supporting && !isSuiteLink;
+        // A clue of a chain without a line is about the suite's own nodes and faults.
+        bool isAboutSuite = fact is { Kind: Wait, Source: null };
+        return fact.Relevance == Relevance.Supporting && !isAboutSuite;
     }
 }
 

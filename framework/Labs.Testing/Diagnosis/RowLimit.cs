@@ -5,7 +5,7 @@ internal static class RowLimit
 {
     // A timeline with more rows is long. With its reason, rule and commands, a report then has about 40.
     private const int TimelineRows = 30;
-    private const int ChainLinks = 20;
+    private const int ChainClues = 20;
 
     // About as many characters fit beside the time and the node in a terminal with 80 columns.
     private const int RowLength = 54;
@@ -15,8 +15,8 @@ internal static class RowLimit
     public static List<Evidence> ForTimeline(IEnumerable<Evidence> facts) =>
         Choose([.. facts], chosen => chosen.Count <= TimelineRows && RowsOf(chosen) <= TimelineRows);
 
-    /// <summary>Returns the links of a chain of waits, each of which takes one line.</summary>
-    public static List<Evidence> ForChain(IEnumerable<Evidence> links) => Choose([.. links], chosen => chosen.Count <= ChainLinks);
+    /// <summary>Returns the clues of a chain of waits, each of which takes one line.</summary>
+    public static List<Evidence> ForChain(IEnumerable<Evidence> clues) => Choose([.. clues], chosen => chosen.Count <= ChainClues);
 
     private static List<Evidence> Choose(IReadOnlyList<Evidence> facts, Predicate<List<Evidence>> fits)
     {

@@ -15,7 +15,7 @@ internal static class RowMerge
 
     private static Subject SubjectOf(Evidence fact) => fact switch
     {
-        { Step: { } moment } => new StepSubject(moment),
+        { StepIndex: { } stepIndex } => new StepSubject(stepIndex),
         { IsOfTurn: true } or { Input: not null } => new TurnSubject(fact.Node, fact.At, fact.Input?.Id),
         { Kind: FactKind.Output } => new OutputSubject(fact.Event.Id),
         { Kind: FactKind.StallingException or FactKind.CaughtException } => new ExceptionSubject(fact.Event.Id),
@@ -67,7 +67,7 @@ internal static class RowMerge
     /// <summary>What a fact is about. Facts with equal subjects become one row.</summary>
     private abstract record Subject;
 
-    private sealed record StepSubject(int Moment) : Subject;
+    private sealed record StepSubject(int StepIndex) : Subject;
 
     private sealed record TurnSubject(string Node, TimeSpan At, int? InputId) : Subject;
 

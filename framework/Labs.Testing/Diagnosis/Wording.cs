@@ -125,7 +125,7 @@ internal sealed class Wording(RunIndex index)
         string key = TraceText.Excerpt(begin.Type ?? "", 0);
         if (begin.Operation?.Kind is { } kind)
             return kind == nameof(OperationKind.Append) ? $"its append to {key}" : $"its {kind.ToLowerInvariant()} of {key}";
-        string? method = index.ActivityOf(operation.Activity, begin.Node).FirstOrDefault(step => step.Event == EventKind.Enter)?.Type;
+        string? method = index.ActivityOf(operation.Activity, begin.Node).FirstOrDefault(one => one.Event == EventKind.Enter)?.Type;
         if (begin.Event != EventKind.Invoke)
             return method ?? "a call of the scenario";
         return $"{method ?? "its operation"}{(begin.Type is [_, ..] ? $" on {key}" : "")}";

@@ -169,7 +169,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         ArgumentNullException.ThrowIfNull(traced);
         var diagnosis = Diagnosis.Of(traced.Run);
         // A stall's chain says what was waiting for what.
-        var links = diagnosis?.Scene.Chain?.Links ?? [];
+        var links = diagnosis?.Scene.Chain?.Clues ?? [];
         var link = links.LastOrDefault(link => link.Source is not null) ?? links.ElementAtOrDefault(^1);
         var why = link is null ? null : StallClue.Of(link, diagnosis!.Scene.Words);
         // If the chosen link is an exception itself, the report names no further one.

@@ -5,9 +5,8 @@ namespace Labs.Testing;
 
 /// <summary>The look-ups in a run's <see cref="FieldLog"/>, which records how the student's fields have changed.</summary>
 /// <remarks>A <i>path</i> stands for one value, such as <c>Store._table["k"].Version</c>, and is an index into <see cref="Paths"/>. A
-/// <i>step</i> is the changes that one node's code has made without a pause. A <i>moment</i> is an index into <see cref="Steps"/>, which
-/// has the steps of all nodes in order. A step's <see cref="FieldStep.Applied"/> is no moment, but an index of the replicated
-/// log.</remarks>
+/// <i>step</i> is the changes that one node's code has made without a pause. A <c>stepIndex</c> is an index into <see cref="Steps"/>,
+/// which has the steps of all nodes in order. A step's <see cref="FieldStep.Applied"/> is an index of the replicated log.</remarks>
 internal sealed class FieldHistory
 {
     /// <summary>The parent of all main objects.</summary>
@@ -16,7 +15,7 @@ internal sealed class FieldHistory
     private static readonly ConditionalWeakTable<FieldLog, FieldHistory> Known = [];
 
     private readonly ILookup<int, int> _parts;
-    private readonly ILookup<string, int> _moments;
+    private readonly ILookup<string, int> _stepIndexes;
     private readonly HashSet<int> _cutCollections;
     private readonly Dictionary<(string Node, int Path), List<int>> _changes = [];
 
@@ -25,13 +24,13 @@ internal sealed class FieldHistory
         Log = log;
         _parts = Enumerable.Range(0, Paths.Count).ToLookup(path => Paths[path].Parent);
         _cutCollections = [.. Paths.Where(path => path.IsCut && path.Name.StartsWith('[')).Select(path => path.Parent)];
-        _moments = Enumerable.Range(0, Steps.Count).ToLookup(moment => Steps[moment].Node);
-        foreach (var (moment, step) in Steps.Index())
+        _stepIndexes = Enumerable.Range(0, Steps.Count).ToLookup(stepIndex => Steps[stepIndex].Node);
+        foreach (var (stepIndex, step) in Steps.Index())
         {
             foreach (int path in step.Changes.Keys)
             {
                 _changes.TryAdd((step.Node, path), []);
-                _changes[(step.Node, path)].Add(moment);
+                _changes[(step.Node, path)].Add(stepIndex);
             }
         }
     }
@@ -47,7 +46,7 @@ internal sealed class FieldHistory
 
     /// <summary>The nodes that have fields.</summary>
     public IReadOnlyList<string> Nodes => field ??=
-        [.. _moments.Where(moments => moments.Any(moment => Steps[moment].Changes.Count > 0)).Select(moments => moments.Key)];
+        [.. _stepIndexes.Where(stepIndexes => stepIndexes.Any(stepIndex => Steps[stepIndex].Changes.Count > 0)).Select(stepIndexes => stepIndexes.Key)];
 
     /// <summary>The fields of all main objects.</summary>
     public IEnumerable<int> Fields => PartsOf(Top).SelectMany(PartsOf);
@@ -93,36 +92,36 @@ internal sealed class FieldHistory
     /// <summary>Names a path without its main object, such as <c>_table["k"].Version</c>.</summary>
     public string NameOf(int path) => Paths[path].Parent == Top ? Paths[path].Name : Join(AncestryOf(path).SkipLast(1));
 
-    /// <summary>Lists the moments of a node's steps.</summary>
-    public IEnumerable<int> MomentsOf(string node) => _moments[node];
+    /// <summary>Lists the indexes of a node's steps.</summary>
+    public IEnumerable<int> StepIndexesOf(string node) => _stepIndexes[node];
 
-    /// <summary>Lists the moments at which a path, or anything inside it, has changed on a node.</summary>
+    /// <summary>Lists the indexes of the steps in which a path, or anything inside it, has changed on a node.</summary>
     public List<int> ChangesOf(string node, int path) =>
         [.. TreeOf(path).SelectMany(inner => _changes.GetValueOrDefault((node, inner), [])).Distinct().Order()];
 
     /// <summary>Returns the line with which a step has changed one of some paths; null if none is known.</summary>
-    public SourceLine? LineThatSets(int moment, IEnumerable<int> paths) =>
-        paths.SelectMany(AncestryOf).Select(Steps[moment].Lines.GetValueOrDefault).FirstOrDefault(line => line is not null);
+    public SourceLine? LineThatSets(int stepIndex, IEnumerable<int> paths) =>
+        paths.SelectMany(AncestryOf).Select(Steps[stepIndex].Lines.GetValueOrDefault).FirstOrDefault(line => line is not null);
 
-    /// <summary>Returns the text of a path just after a moment; null if the path didn't exist.</summary>
-    public string? TextAt(string node, int path, int moment)
+    /// <summary>Returns the text of a path just after a step; null if the path didn't exist.</summary>
+    public string? TextAt(string node, int path, int stepIndex)
     {
-        if (!_changes.TryGetValue((node, path), out var moments))
+        if (!_changes.TryGetValue((node, path), out var stepIndexes))
             return null;
-        int found = moments.BinarySearch(moment);
+        int found = stepIndexes.BinarySearch(stepIndex);
         int last = found >= 0 ? found : ~found - 1;
-        return last < 0 ? null : Steps[moments[last]].Changes[path];
+        return last < 0 ? null : Steps[stepIndexes[last]].Changes[path];
     }
 
     /// <summary>Returns the fields of a step's node just after that step.</summary>
-    public NodeState After(int moment) => new(this, Steps[moment].Node, moment);
+    public NodeState After(int stepIndex) => new(this, Steps[stepIndex].Node, stepIndex);
 
     /// <summary>Returns the fields of a step's node just before that step.</summary>
-    public NodeState Before(int moment) => new(this, Steps[moment].Node, moment - 1);
+    public NodeState Before(int stepIndex) => new(this, Steps[stepIndex].Node, stepIndex - 1);
 
     /// <summary>Returns the fields of a node just after an event.</summary>
     public NodeState At(string node, TraceEvent happened) =>
-        new(this, node, MomentsOf(node).LastOrDefault(moment => Steps[moment].Event <= happened.Id, defaultValue: -1));
+        new(this, node, StepIndexesOf(node).LastOrDefault(stepIndex => Steps[stepIndex].Event <= happened.Id, defaultValue: -1));
 
     private string Join(IEnumerable<int> ancestry) =>
         string.Concat(ancestry.Reverse().Select(path => IsItem(path) ? Paths[path].Name : $".{Paths[path].Name}")).TrimStart('.');

@@ -27,12 +27,12 @@ public sealed class FieldListing(RunResult run)
             .SelectMany(_history.TreeOf)
             .ToHashSet();
         List<TraceEvent> changes = [];
-        foreach (var (moment, step) in _history.Steps.Index())
+        foreach (var (stepIndex, step) in _history.Steps.Index())
         {
-            foreach (int path in ShownPaths(moment, chosen))
+            foreach (int path in ShownPaths(stepIndex, chosen))
             {
-                string before = _history.Before(moment).Describe(path, ValueLength);
-                string after = _history.After(moment).Describe(path, ValueLength);
+                string before = _history.Before(stepIndex).Describe(path, ValueLength);
+                string after = _history.After(stepIndex).Describe(path, ValueLength);
                 string text = $"{_history.FullNameOf(path)}: {before} -> {after}  ({OriginOf(step)})";
                 changes.Add(new TraceEvent(step.At, step.Node, "field", text) { Id = step.Event });
             }
@@ -46,9 +46,9 @@ public sealed class FieldListing(RunResult run)
         string.Concat(name.Split(['.', '[', ']', '"'], StringSplitOptions.RemoveEmptyEntries).Select(part => $".{part}"));
 
     // A value that comes or goes is one line with all its parts. Otherwise the innermost changes are shown.
-    private IEnumerable<int> ShownPaths(int moment, HashSet<int> chosen)
+    private IEnumerable<int> ShownPaths(int stepIndex, HashSet<int> chosen)
     {
-        List<int> changed = [.. _history.Steps[moment].Changes.Keys.Where(chosen.Contains)];
+        List<int> changed = [.. _history.Steps[stepIndex].Changes.Keys.Where(chosen.Contains)];
         // If many items have moved, as in a compaction, one line stands for their collection.
         var moved = changed.SelectMany(_history.AncestryOf).Distinct().Where(_history.IsItem)
             .GroupBy(item => _history.Paths[item].Parent)
@@ -56,13 +56,13 @@ public sealed class FieldListing(RunResult run)
             .Select(items => items.Key)
             .ToHashSet();
         changed.RemoveAll(path => _history.AncestryOf(path).Skip(1).Any(moved.Contains));
-        var whole = changed.Where(path => ComesOrGoes(moment, path)).ToHashSet();
+        var whole = changed.Where(path => ComesOrGoes(stepIndex, path)).ToHashSet();
         var parents = changed.Select(path => _history.Paths[path].Parent).ToHashSet();
         return changed.Where(path => !whole.Contains(_history.Paths[path].Parent) && (whole.Contains(path) || !parents.Contains(path)));
     }
 
-    private bool ComesOrGoes(int moment, int path) =>
-        _history.Before(moment).IsNullOrAbsent(path) || _history.After(moment).IsNullOrAbsent(path);
+    private bool ComesOrGoes(int stepIndex, int path) =>
+        _history.Before(stepIndex).IsNullOrAbsent(path) || _history.After(stepIndex).IsNullOrAbsent(path);
 
     private string OriginOf(FieldStep step)
     {

@@ -3,8 +3,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The fields of one node just after a moment.</summary>
-internal sealed record NodeState(FieldHistory History, string Node, int Moment)
+/// <summary>The fields of one node just after a step.</summary>
+internal sealed record NodeState(FieldHistory History, string Node, int StepIndex)
 {
     private const int UsualLength = 64;
     private const int NumbersLength = 90;
@@ -16,12 +16,12 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
     public bool IsNullOrAbsent(int path) => TextOf(path) is null or ValueText.Null;
 
     /// <summary>Returns a value, or the summary of one with parts; null if the path doesn't exist.</summary>
-    public string? TextOf(int path) => History.TextAt(Node, path, Moment);
+    public string? TextOf(int path) => History.TextAt(Node, path, StepIndex);
 
     public List<int> PartsOf(int path) => [.. History.PartsOf(path).Where(Has)];
 
-    /// <summary>Returns the last moment at which a path, or anything inside it, has changed; -1 if it has never existed.</summary>
-    public int LastChangeOf(int path) => History.ChangesOf(Node, path).LastOrDefault(moment => moment <= Moment, defaultValue: -1);
+    /// <summary>Returns the index of the last step in which a path, or anything inside it, has changed; -1 if it has never existed.</summary>
+    public int LastChangeOf(int path) => History.ChangesOf(Node, path).LastOrDefault(stepIndex => stepIndex <= StepIndex, defaultValue: -1);
 
     /// <summary>Lists the paths inside a path whose values differ from those of another state. Times are not compared.</summary>
     public IEnumerable<int> Differences(int path, NodeState other)

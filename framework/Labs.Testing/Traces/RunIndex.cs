@@ -63,6 +63,9 @@ public sealed class RunIndex
 
     private List<TraceEvent> Gaps => field ??= [.. Events.Where(one => one.Variant == EventVariant.Gap)];
 
+    private HashSet<(string Caller, string Target)> CallsBetweenGroups =>
+        field ??= [.. Calls.Select(call => (TracedEvents.GroupOf(call.Caller), TracedEvents.GroupOf(call.Target)))];
+
     /// <summary>Returns the index of a run. It is built only once.</summary>
     public static RunIndex Of(RunResult run) => Known.GetValue(run, static run => new RunIndex(run.Trace));
 
@@ -125,11 +128,21 @@ public sealed class RunIndex
     }
 
     /// <summary>Returns the events of an activity, from one of them up to a later event.</summary>
-    internal List<TraceEvent> StepsBetween(TraceEvent first, TraceEvent last) =>
-        [.. ActivityOf(first.Activity, first.Node).Where(step => step.Id >= first.Id && step.Id <= last.Id)];
+    internal List<TraceEvent> EventsBetween(TraceEvent first, TraceEvent last) =>
+        [.. ActivityOf(first.Activity, first.Node).Where(happened => happened.Id >= first.Id && happened.Id <= last.Id)];
 
     /// <summary>Returns the events of an activity at a node, in order.</summary>
     internal IEnumerable<TraceEvent> ActivityOf(int activity, string node) => Activities[(node, activity)];
+
+    /// <summary>Whether the nodes of a node's group call each other. The servers of a model make no calls.</summary>
+    internal bool HasPeers(string node) => CallsBetweenGroups.Contains((TracedEvents.GroupOf(node), TracedEvents.GroupOf(node)));
+
+    /// <summary>Whether a node's group makes calls but gets none, as workers do. Its roles are just colours in the picture.</summary>
+    internal bool IsInClientGroup(string node)
+    {
+        string group = TracedEvents.GroupOf(node);
+        return CallsBetweenGroups.Any(pair => pair.Caller == group) && CallsBetweenGroups.All(pair => pair.Target != group);
+    }
 
     /// <summary>Whether the trace has dropped events between two others.</summary>
     internal bool HasGapBetween(TraceEvent first, TraceEvent last) => Gaps.Exists(gap => gap.Id > first.Id && gap.Id < last.Id);

@@ -145,7 +145,7 @@ internal sealed class RunData
             Accused: [.. scene.Suspects().Take(AccusedMax).Select(Suspect)],
             Silent: [.. focus.SilentLinks(NodeColumns.Of(scene.Index)).Take(SilentMax).Select(EventIndex)],
             Evidence: [.. Diagnosis.InOrderOfTime(diagnosis.ChooseRows()).Select(Row)],
-            IsStall: scene.Chain is { Links.Count: > 0 },
+            IsStall: scene.Chain is { Clues.Count: > 0 },
             Opening: EventIndex(OpeningEvidence(diagnosis) is { } opening ? EventOf(opening) : scene.FirstSymptom),
             FirstLanes: [.. NodeColumns.AtOpening(diagnosis).Select(_texts.IndexOfNode)],
             Fields: scene.Fields.Fields.Any() ? new FieldData(Run, _texts.IndexOf, _code).ToJson(scene) : null);
@@ -187,7 +187,7 @@ internal sealed class RunData
     {
         if (diagnosis.Scene.OffendingEvent is not null)
             return null;
-        var lastLink = diagnosis.Scene.Chain?.Links.LastOrDefault(link => link.Source is not null);
+        var lastLink = diagnosis.Scene.Chain?.Clues.LastOrDefault(link => link.Source is not null);
         return diagnosis.Lead ?? lastLink ?? diagnosis.Shown.FirstOrDefault();
     }
 

@@ -39,7 +39,7 @@ internal sealed class OperationActions(RunIndex index)
 
     /// <summary>Returns the action of a request, with the result of the suite's method that has sent it.</summary>
     public OperationAction OfSend(TraceEvent send) =>
-        FromEvents(index.StepsBetween(send, index.Events[^1]), end: null, keepsCallsToPeers: true)[0];
+        FromEvents(index.EventsBetween(send, index.Events[^1]), end: null, keepsCallsToPeers: true)[0];
 
     private static bool IsAction(TraceEvent happened) =>
         happened.Event is EventKind.Send or EventKind.Read or EventKind.Write or EventKind.Rename;
@@ -87,7 +87,7 @@ internal sealed class OperationActions(RunIndex index)
 
     private List<OperationAction> OfHandler(TraceEvent arrival)
     {
-        var all = index.StepsBetween(arrival, index.Events[^1]);
+        var all = index.EventsBetween(arrival, index.Events[^1]);
         var reply = all.Find(happened => happened.Event == EventKind.Reply);
         var events = all.FindAll(happened => reply is null || happened.At <= reply.At);
         bool entersLowerLab = events.Exists(happened => happened.Event == EventKind.Enter);

@@ -53,7 +53,7 @@ internal sealed class KeyTrail
 
     private IEnumerable<EntryChange> ChangesOf(string node, int entry, TraceEvent upTo)
     {
-        int lastStepIndex = _fields.At(node, upTo).Moment;
+        int lastStepIndex = _fields.At(node, upTo).StepIndex;
         var stepIndexes = _fields.ChangesOf(node, entry).Where(stepIndex => stepIndex <= lastStepIndex);
         HashSet<(int Incarnation, string Value)> earlierValues = [];
         foreach (int stepIndex in stepIndexes.TakeLast(ChangesPerEntryMax))

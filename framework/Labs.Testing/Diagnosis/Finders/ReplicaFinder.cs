@@ -56,13 +56,13 @@ internal sealed class ReplicaFinder(FailureScene scene)
 
     private Evidence Describe(NodeState later, NodeState earlier, List<int> paths)
     {
-        var step = _fields.Steps[later.Moment];
+        var step = _fields.Steps[later.StepIndex];
         int path = paths[0];
         string other = earlier.Node == later.Node ? "before its restart" : $"on {scene.Words.Name(earlier.Node)}";
         string difference = $"{_fields.NameOf(path)} is {later.DescribeBeside(path, earlier)}, "
             + $"but at the same index it was {earlier.DescribeBeside(path, later)} {other}{Snapshot(earlier)}";
-        var evidence = new TurnText(scene).OfStep(later.Moment, [difference, .. Others(paths)], [path]);
-        evidence = evidence with { Step = later.Moment, Input = null, Origin = EvidenceOrigin.TestedLab };
+        var evidence = new TurnText(scene).OfStep(later.StepIndex, [difference, .. Others(paths)], [path]);
+        evidence = evidence with { StepIndex = later.StepIndex, Input = null, Origin = EvidenceOrigin.TestedLab };
         if (step.Restored == step.Applied)
             return evidence with { Text = $"restores a snapshot of index {step.Restored}" };
         string text = step.Method is null ? $"reaches index {step.Applied}" : evidence.Text;
@@ -70,7 +70,7 @@ internal sealed class ReplicaFinder(FailureScene scene)
     }
 
     private string Snapshot(NodeState state) =>
-        _fields.Steps[state.Moment].Restored is > 0 and int index ? $", after a snapshot of index {index}" : "";
+        _fields.Steps[state.StepIndex].Restored is > 0 and int index ? $", after a snapshot of index {index}" : "";
 
     // Another field says more than the same field of another item.
     private IEnumerable<string> Others(List<int> paths)

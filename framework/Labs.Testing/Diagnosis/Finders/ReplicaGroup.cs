@@ -13,7 +13,7 @@ internal sealed class ReplicaGroup
         _fields = scene.Fields;
         foreach (string server in servers)
         {
-            var stepIndexes = _fields.MomentsOf(server).Where(stepIndex => !_fields.Steps[stepIndex].IsSummary);
+            var stepIndexes = _fields.StepIndexesOf(server).Where(stepIndex => !_fields.Steps[stepIndex].IsSummary);
             foreach (var life in stepIndexes.GroupBy(stepIndex => _fields.Steps[stepIndex].Incarnation))
                 _lives.Add(new MachineLife(_fields, [.. life], compared));
         }

@@ -24,7 +24,7 @@ internal sealed class ReplyText(FailureScene scene)
 
     /// <summary>Returns the last result of a contract's method in a call's handler; null if there is none.</summary>
     public static TraceEvent? LastExitIn(RunIndex index, TracedCall call) => call is { Receive: { } receive, Reply: { } reply }
-        ? index.StepsBetween(receive, reply).FindLast(step => step.Event == EventKind.Exit)
+        ? index.EventsBetween(receive, reply).FindLast(step => step.Event == EventKind.Exit)
         : null;
 
     /// <summary>Whether the server has waited for the others before it replied, if there are any.</summary>

@@ -49,7 +49,7 @@ internal sealed class ShardFinder
 
     private int Rank(string node) => _scene.Nodes.TakeWhile(other => other != node).Count();
 
-    private int AppliedBy(string node) => _fields.Steps[_scene.StateOf(node).Moment].Applied;
+    private int AppliedBy(string node) => _fields.Steps[_scene.StateOf(node).StepIndex].Applied;
 
     // The server that has answered, or else the one that has executed most.
     private string Representative(IEnumerable<string> group) => group

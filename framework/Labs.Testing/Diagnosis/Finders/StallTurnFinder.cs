@@ -15,11 +15,11 @@ internal sealed class StallTurnFinder(FailureScene scene)
         if (!scene.IsStall || scene.Chain is not { Run.Expected: not null } chain || scene.Demand is not null)
             return [];
         // If a server refuses an operation, DecisionFinder.FindForRefusal tells what it has read.
-        bool isRefused = scene.Followed is not null && chain.Links.Any(clue => clue.IsPlainAnswer);
+        bool isRefused = scene.Followed is not null && chain.Clues.Any(clue => clue.IsPlainAnswer);
         if (isRefused)
             return [];
 
-        var reply = chain.Links.LastOrDefault(clue => clue.Event.Event == EventKind.Reply)?.Event;
+        var reply = chain.Clues.LastOrDefault(clue => clue.Event.Event == EventKind.Reply)?.Event;
         if (reply is not null && scene.Index.CallOf(reply) is { IsWithinGroup: true, Receive: not null } call)
             return AroundCall(call, reply);
         return scene.Nodes.Take(1).SelectMany(node => IgnoredRequest(node, chain.Run).Concat(LastChange(node, scene.FailureEvent)));

@@ -93,29 +93,21 @@ internal static class TurningPointFinder
             return Restart(scene, change);
         bool hasLostRole = before.Role == StateRole.Leads && after.Role != StateRole.Leads;
         bool isByCrash = after.IsDown || before.IsOutdated || after.Start?.At == change.At;
-        bool hasSteppedDown = hasLostRole && !isByCrash && IsServer(scene, change.Node);
+        bool hasSteppedDown = hasLostRole && !isByCrash && !scene.Index.IsInClientGroup(change.Node);
         return hasSteppedDown ? new Evidence($"steps down as {before.RoleName}", change) : null;
-    }
-
-    // Groups that only call others, such as workers, need no disk, and their roles are just colours in the picture. A group that makes no
-    // calls counts as servers.
-    private static bool IsServer(FailureScene scene, string node)
-    {
-        string group = TracedEvents.GroupOf(node);
-        return scene.Index.Calls.Any(call => TracedEvents.GroupOf(call.Target) == group)
-            || scene.Index.Calls.All(call => TracedEvents.GroupOf(call.Caller) != group);
     }
 
     private static Evidence Restart(FailureScene scene, TraceEvent start)
     {
         var crash = scene.Index.ConditionsOf(start.Node).Select(condition => condition.Since)
             .LastOrDefault(happened => happened.Event == EventKind.Crash && happened.Id < start.Id);
-        string disk = start.Variant == EventVariant.WithEmptyDisk && IsServer(scene, start.Node) ? " with an empty disk" : "";
+        // Workers and other clients need no disk.
+        string disk = start.Variant == EventVariant.WithEmptyDisk && !scene.Index.IsInClientGroup(start.Node) ? " with an empty disk" : "";
         string outage = crash is null || crash.At == start.At ? "" : $" after its crash at {Wording.When(crash)}";
         return new Evidence($"restarts{disk}{outage}", start) { Input = start, Sequel = scene.Words.AlsoAtOthers(start) };
     }
 
     // Only a restart has an input. Its row stays even if the chain has its event.
     private static bool IsInChain(FailureScene scene, Evidence point) =>
-        point.Input is null && scene.Chain?.Links.Any(link => link.Event == point.Event) == true;
+        point.Input is null && scene.Chain?.Clues.Any(clue => clue.Event == point.Event) == true;
 }

@@ -52,7 +52,7 @@ internal sealed class ValueTrail
     public List<int> GainsAndLossesUpTo(NodeState state)
     {
         var stepIndexes = _paths.SelectMany(path => _fields.ChangesOf(state.Node, path)).Distinct().Order();
-        var upToState = stepIndexes.Where(stepIndex => stepIndex <= state.Moment);
+        var upToState = stepIndexes.Where(stepIndex => stepIndex <= state.StepIndex);
         return [.. upToState.Where(stepIndex => IsIn(_fields.Before(stepIndex)) != IsIn(_fields.After(stepIndex)))];
     }
 

@@ -33,26 +33,26 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
 
             var others = distance == 1 ? actions.Skip(1) : [];
             var senders = points.Select(point => point.Turn.Sending(scene.Index)).OfType<TraceEvent>();
-            var setters = found.Select(dependency => dependency.Moment).Except(followed).ToList();
+            var setters = found.Select(dependency => dependency.StepIndex).Except(followed).ToList();
             followed.UnionWith(setters);
             points = [.. others.Concat(senders).Select(PointAt).Concat(setters.Select(PointAt)).Take(PointsOfDistanceMax)];
         }
 
-        var steps = dependencies.GroupBy(dependency => dependency.Moment, ToStep);
+        var steps = dependencies.GroupBy(dependency => dependency.StepIndex, ToStep);
         var nearestFirst = steps.OrderBy(step => step.Suspicion).ThenBy(step => step.Distance);
-        return [.. nearestFirst.ThenBy(SetsOnlyFlags).ThenByDescending(step => step.Moment)];
+        return [.. nearestFirst.ThenBy(SetsOnlyFlags).ThenByDescending(step => step.StepIndex)];
     }
 
     private bool SetsOnlyFlags(SliceStep step) =>
-        step.Paths.All(path => new FieldChange(path, _fields.Before(step.Moment), _fields.After(step.Moment)).IsFlag);
+        step.Paths.All(path => new FieldChange(path, _fields.Before(step.StepIndex), _fields.After(step.StepIndex)).IsFlag);
 
     // A step is shown for its strongest reason, with all the paths that have this reason.
-    private static SliceStep ToStep(int moment, IEnumerable<Dependency> dependencies)
+    private static SliceStep ToStep(int stepIndex, IEnumerable<Dependency> dependencies)
     {
         var ordered = dependencies.OrderBy(dependency => dependency.Suspicion).ThenBy(dependency => dependency.Distance).ToList();
         var best = ordered[0];
         var paths = ordered.Where(dependency => dependency.Suspicion == best.Suspicion).Select(dependency => dependency.Path);
-        return new SliceStep(moment, [.. paths.Distinct()], best.Suspicion, best.Distance);
+        return new SliceStep(stepIndex, [.. paths.Distinct()], best.Suspicion, best.Distance);
     }
 
     private Point PointAt(TraceEvent action)
@@ -61,10 +61,10 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
         return new Point(turn, reads.BeforeEvent(action, turn));
     }
 
-    private Point PointAt(int moment)
+    private Point PointAt(int stepIndex)
     {
-        var turn = scene.Turns.At(moment);
-        return new Point(turn, reads.UpToStep(moment, turn));
+        var turn = scene.Turns.At(stepIndex);
+        return new Point(turn, reads.UpToStep(stepIndex, turn));
     }
 
     private IEnumerable<Dependency> DependenciesOf(Point point, int distance)
@@ -99,13 +99,13 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
     {
         if (SizeOf(read.State, read.Path) is not { } size)
             return null;
-        int fall = read.Changes.TakeLast(ChangesOfReadMax).LastOrDefault(moment => SizeOf(_fields.Before(moment), read.Path) > size, -1);
+        int fall = read.Changes.TakeLast(ChangesOfReadMax).LastOrDefault(stepIndex => SizeOf(_fields.Before(stepIndex), read.Path) > size, -1);
         if (fall < 0)
             return null;
         var suspicion = _rule.Judge(fall, read.Path);
         if (suspicion > Suspicion.Undone)
             return null;
-        bool isSetAfresh = read.Changes.Where(moment => moment > fall).Select(scene.Turns.At).Any(_rule.HasNewRole);
+        bool isSetAfresh = read.Changes.Where(stepIndex => stepIndex > fall).Select(scene.Turns.At).Any(_rule.HasNewRole);
         return isSetAfresh ? null : new Dependency(fall, read.Path, suspicion, distance);
     }
 
@@ -119,11 +119,11 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
     private sealed record Point(Turn Turn, List<FieldRead> Reads);
 
     /// <summary>A change of one path, on which a point depends.</summary>
-    private sealed record Dependency(int Moment, int Path, Suspicion Suspicion, int Distance);
+    private sealed record Dependency(int StepIndex, int Path, Suspicion Suspicion, int Distance);
 }
 
 /// <summary>A step on which a failure depends.</summary>
 /// <param name="Paths">The paths that it has changed, and that a later step has relied on.</param>
 /// <param name="Suspicion">What is unusual about these changes.</param>
 /// <param name="Distance">The number of reads and messages between the step and the failure, from 1.</param>
-internal sealed record SliceStep(int Moment, IReadOnlyList<int> Paths, Suspicion Suspicion, int Distance);
+internal sealed record SliceStep(int StepIndex, IReadOnlyList<int> Paths, Suspicion Suspicion, int Distance);

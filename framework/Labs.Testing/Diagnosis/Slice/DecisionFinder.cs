@@ -17,7 +17,7 @@ internal sealed class DecisionFinder(FailureScene scene)
     /// <summary>Explains the last answer that a handler has given to an operation that doesn't return.</summary>
     public IEnumerable<Evidence> FindForRefusal()
     {
-        if (scene.Chain is not { Operation: not null } chain || chain.Links.LastOrDefault(link => link.IsPlainAnswer) is not { } answer)
+        if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsPlainAnswer) is not { } answer)
             return [];
         return Explain(answer.Event, "for that reply", _ => true);
     }
@@ -82,5 +82,5 @@ internal sealed class DecisionFinder(FailureScene scene)
     private bool IsConfiguration(FieldRead read) =>
         read.State.TextOf(read.Path) is not ("true" or "false" or "0" or ValueText.Null)
         && _fields.ChangesOf(read.State.Node, read.Path)
-            .TrueForAll(moment => _fields.Steps[moment].IsStart || !_fields.Before(moment).Has(_fields.FieldOf(read.Path)));
+            .TrueForAll(stepIndex => _fields.Steps[stepIndex].IsStart || !_fields.Before(stepIndex).Has(_fields.FieldOf(read.Path)));
 }

@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>Finds the values that a turn has read, and the steps that had changed them.</summary>
 /// <remarks>The run records reads in batches. Each batch has the number of the last event before it, <c>AfterEvent</c>, and the
-/// <see cref="FieldHistory">moment</see> of the last step before it, <c>AfterStep</c>. A value that the turn has set itself is left out,
+/// <see cref="FieldHistory">stepIndex</see> of the last step before it, <c>AfterStep</c>. A value that the turn has set itself is left out,
 /// and so is one of a lower lab, or of a collection that was recorded only in part.</remarks>
 internal sealed class ReadIndex(FailureScene scene)
 {
@@ -14,7 +14,7 @@ internal sealed class ReadIndex(FailureScene scene)
     private const int ChangesPerIdleChangeMax = 5;
 
     private readonly FieldHistory _fields = scene.Fields;
-    private readonly Dictionary<(string Node, int Path), List<int>> _changeMoments = [];
+    private readonly Dictionary<(string Node, int Path), List<int>> _changes = [];
 
     private readonly ILookup<(string Node, TimeSpan At), FieldReads> _batches =
         scene.Fields.Log.Reads.ToLookup(batch => (batch.Node, batch.At));
@@ -28,11 +28,11 @@ internal sealed class ReadIndex(FailureScene scene)
         bool hasPlaceInTurn = action.Is(EventRoles.Output) || action.Event is EventKind.Throw or EventKind.Exit;
         if (hasPlaceInTurn)
             return ReadsOf(turn, batch => batch.AfterEvent < action.Id);
-        return turn.Moments is [.., int last] ? UpToStep(last, turn) : ReadsOf(turn, _ => true);
+        return turn.StepIndexes is [.., int last] ? UpToStep(last, turn) : ReadsOf(turn, _ => true);
     }
 
     /// <summary>Lists what a turn had read by the end of one of its steps, the nearest read first.</summary>
-    public List<FieldRead> UpToStep(int moment, Turn turn) => ReadsOf(turn, batch => batch.AfterStep < moment);
+    public List<FieldRead> UpToStep(int stepIndex, Turn turn) => ReadsOf(turn, batch => batch.AfterStep < stepIndex);
 
     /// <summary>Returns the value that a change has replaced, as if its turn had read it.</summary>
     public FieldRead Replaced(FieldChange change) => WithHistory(change.Path, change.Before, dependsOnParts: false);
@@ -52,14 +52,14 @@ internal sealed class ReadIndex(FailureScene scene)
         // Code that picks some items of a collection depends on the others only through their number.
         var pickedFrom = recorded.SelectMany(read => _fields.AncestryOf(read.Path).Skip(1)).ToHashSet();
         var reads = recorded.Select(read =>
-            WithHistory(read.Path, new NodeState(_fields, turn.Node, read.Moment), dependsOnParts: !pickedFrom.Contains(read.Path)));
+            WithHistory(read.Path, new NodeState(_fields, turn.Node, read.StepIndex), dependsOnParts: !pickedFrom.Contains(read.Path)));
         return [.. reads.Where(read => !IsSetByTurn(read)).DistinctBy(read => read.Path)];
 
-        bool IsSetByTurn(FieldRead read) => read.Changes is [.., int last] && turn.Moments.Contains(last);
+        bool IsSetByTurn(FieldRead read) => read.Changes is [.., int last] && turn.StepIndexes.Contains(last);
     }
 
     // The latest read is the nearest. But the batch just before a save or a log line only copies values, so it comes at the end.
-    private IEnumerable<(int Path, int Moment)> NearestFirst(List<FieldReads> batches)
+    private IEnumerable<(int Path, int StepIndex)> NearestFirst(List<FieldReads> batches)
     {
         var copying = batches.FindAll(batch => scene.Index.Find(batch.AfterEvent + 1)?.Event is EventKind.Save or EventKind.Log);
         return PathsOf(batches.Except(copying)).Reverse().Concat(PathsOf(copying));
@@ -72,14 +72,14 @@ internal sealed class ReadIndex(FailureScene scene)
     private FieldRead WithHistory(int path, NodeState state, bool dependsOnParts)
     {
         var key = (state.Node, path);
-        if (!_changeMoments.ContainsKey(key))
-            _changeMoments[key] = _fields.ChangesOf(state.Node, path).FindAll(moment => ChangesMoreThanTimes(moment, path));
-        var earlier = _changeMoments[key].TakeWhile(moment => moment <= state.Moment);
-        return new FieldRead(path, state, [.. earlier.Where(moment => dependsOnParts || _fields.Steps[moment].Changes.ContainsKey(path))]);
+        if (!_changes.ContainsKey(key))
+            _changes[key] = _fields.ChangesOf(state.Node, path).FindAll(stepIndex => ChangesMoreThanTimes(stepIndex, path));
+        var earlier = _changes[key].TakeWhile(stepIndex => stepIndex <= state.StepIndex);
+        return new FieldRead(path, state, [.. earlier.Where(stepIndex => dependsOnParts || _fields.Steps[stepIndex].Changes.ContainsKey(path))]);
     }
 
-    private bool ChangesMoreThanTimes(int moment, int path) =>
-        _fields.Steps[moment].Changes.Keys.Any(part => !_fields.Paths[part].IsTime && _fields.AncestryOf(part).Contains(path));
+    private bool ChangesMoreThanTimes(int stepIndex, int path) =>
+        _fields.Steps[stepIndex].Changes.Keys.Any(part => !_fields.Paths[part].IsTime && _fields.AncestryOf(part).Contains(path));
 
     // A change is idle if it happens in a call that only repeats the previous one, as that of a counter of heartbeats does. ShapeOf
     // gives _peers[0].Count and _peers[1].Count the same name, so they count as one member.
@@ -104,5 +104,5 @@ internal sealed class ReadIndex(FailureScene scene)
 
 /// <summary>A value that a turn has relied on.</summary>
 /// <param name="State">The node's fields when the step that read it began.</param>
-/// <param name="Changes">The moments of its earlier changes, oldest first.</param>
+/// <param name="Changes">The indexes of the steps that had changed it, oldest first.</param>
 internal sealed record FieldRead(int Path, NodeState State, IReadOnlyList<int> Changes);

@@ -106,7 +106,7 @@ internal sealed class SliceFinder(FailureScene scene)
     }
 
     private bool IsRequestOfScenario(TraceEvent action) =>
-        action is { Variant: EventVariant.Declared, Source: null } && scene.Turns.Of(action) is { Input: null, Moments: [] };
+        action is { Variant: EventVariant.Declared, Source: null } && scene.Turns.Of(action) is { Input: null, StepIndexes: [] };
 
     // If the check has refused an arrival that neither reads nor changes anything, the sender has decided what the message says.
     private IEnumerable<Evidence> SenderRow(TraceEvent failing)

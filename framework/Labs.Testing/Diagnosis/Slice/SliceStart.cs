@@ -47,9 +47,9 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
     // The end of the chain is nearest to the cause. Its calls repeat, so the last message of each node has read the final values.
     private static IEnumerable<TraceEvent?> LastEventsOfStall(FailureScene scene)
     {
-        var links = (scene.Chain?.Links ?? []).Where(link => link.CountedIn is null).Reverse().Select(link => link.Event);
+        var clues = (scene.Chain?.Clues ?? []).Where(clue => clue.CountedIn is null).Reverse().Select(clue => clue.Event);
         var messages = scene.Nodes.Select(node => scene.Index.Events.LastOrDefault(one => one.Node == node && one.Is(EventRoles.Output)));
-        return [.. links, .. messages];
+        return [.. clues, .. messages];
     }
 
     private static bool HasEntriesForKey(FailureScene scene) =>

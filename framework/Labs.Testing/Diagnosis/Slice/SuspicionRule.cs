@@ -10,18 +10,18 @@ internal sealed class SuspicionRule(FailureScene scene)
     private readonly FieldHistory _fields = scene.Fields;
 
     /// <summary>Judges the change that a step has made to a path.</summary>
-    public Suspicion Judge(int moment, int path)
+    public Suspicion Judge(int stepIndex, int path)
     {
-        var change = new FieldChange(path, _fields.Before(moment), _fields.After(moment));
-        if (_fields.Steps[moment].IsStart)
+        var change = new FieldChange(path, _fields.Before(stepIndex), _fields.After(stepIndex));
+        if (_fields.Steps[stepIndex].IsStart)
             return IsLost(change) ? Suspicion.LostInRestart : Suspicion.None;
 
         // A flag goes back and forth all the time.
         if (change.IsFlag)
             return Suspicion.None;
 
-        var turn = scene.Turns.At(moment);
-        bool isUndone = change.GoesBack && !IsCleanup(moment, turn) && !MayBeShifted(change);
+        var turn = scene.Turns.At(stepIndex);
+        bool isUndone = change.GoesBack && !IsCleanup(stepIndex, turn) && !MayBeShifted(change);
         if (IsOld(turn.Input))
             return isUndone ? Suspicion.UndoneByOldMessage : Suspicion.OldMessage;
         return isUndone ? Suspicion.Undone : Suspicion.None;
@@ -47,10 +47,10 @@ internal sealed class SuspicionRule(FailureScene scene)
     }
 
     // A new term or role resets fields on purpose, and so does a call of the lab's contract, such as a compaction or a command.
-    private bool IsCleanup(int moment, Turn turn)
+    private bool IsCleanup(int stepIndex, Turn turn)
     {
         bool hasNewEpoch = ConditionBefore(turn)?.Epoch != ConditionAfter(turn)?.Epoch;
-        return hasNewEpoch || HasNewRole(turn) || _fields.Steps[moment].Method is not null;
+        return hasNewEpoch || HasNewRole(turn) || _fields.Steps[stepIndex].Method is not null;
     }
 
     private NodeCondition? ConditionBefore(Turn turn) => scene.Index.ConditionsOf(turn.Node).LastOrDefault(one => one.Since.At < turn.At);

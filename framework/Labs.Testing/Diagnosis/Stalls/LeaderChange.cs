@@ -16,7 +16,7 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
     /// <summary>Lists the changes in all groups of a run, oldest first.</summary>
     public static List<LeaderChange> In(StalledRun run) =>
     [
-        .. run.Events.Where(happened => run.HasPeers(happened.Node))
+        .. run.Events.Where(happened => run.Index.HasPeers(happened.Node))
             .GroupBy(happened => TracedEvents.GroupOf(happened.Node))
             .SelectMany(group => InGroup(run, group))
             .OrderBy(change => change.Trigger.Id),

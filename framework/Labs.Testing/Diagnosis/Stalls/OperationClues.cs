@@ -85,7 +85,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
     {
         if (IsAmongDroppedCalls(wait, calls))
             return false;
-        var end = wait.At + run.LengthOf(wait);
+        var end = run.EndOf(wait);
         return wait.Variant == EventVariant.ForDelay ? !calls.Any(IsUnderWayDuringWait) : !calls.Any(IsSentNearEndOfWait);
 
         bool IsUnderWayDuringWait(TracedCall call) => call.Send.At < end && (call.End?.At ?? run.End) > wait.At;

@@ -36,7 +36,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
 
     // "TryWrite returns false: a channel is full or closed"
     // The servers of a model exchange no messages, so the obstacle is in their own code.
-    private Evidence[]? ObstacleInModel(TraceEvent expected) => lagging.Where(server => !run.HasPeers(server))
+    private Evidence[]? ObstacleInModel(TraceEvent expected) => lagging.Where(server => !run.Index.HasPeers(server))
         .Select(server => new NodeClues(run, words).Obstacle(server, expected))
         .FirstOrDefault(clues => clues is not null);
 
@@ -44,7 +44,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
     // The newest leader counts. If it lags itself, it needs the rest of its group.
     private IEnumerable<Evidence>? CallsOfLeader()
     {
-        var leaders = lagging.Where(run.HasPeers).Select(server => run.LeaderOf(server)).OfType<string>();
+        var leaders = lagging.Where(run.Index.HasPeers).Select(server => run.LeaderOf(server)).OfType<string>();
         foreach (string leader in leaders.OrderByDescending(run.LeadsSince))
         {
             var peers = (lagging.Contains(leader) ? run.GroupOf(leader) : lagging).Except([leader]);
@@ -96,7 +96,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
         var ofGroups = run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();
         var aboutLagging = ofGroups.FindAll(call => lagging.Contains(call.Caller) || ArrivesAtLagging(call));
         // Nodes that don't call each other, such as workers, don't wait for the rest of their group.
-        if (!lagging.Any(run.HasPeers) && ofGroups.Exists(call => !lagging.Contains(call.Caller)))
+        if (!lagging.Any(run.Index.HasPeers) && ofGroups.Exists(call => !lagging.Contains(call.Caller)))
             return LastRequests(aboutLagging, $" by {words.Names(lagging)}", expected);
         if (ofGroups.Exists(call => run.InSecondHalf(call.Send)))
             return LastRequests(aboutLagging, $" by {words.Names(lagging)}, or arrives there", expected);

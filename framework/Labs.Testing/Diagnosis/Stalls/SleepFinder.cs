@@ -20,7 +20,7 @@ internal static class SleepFinder
         if (oldest is null || run.InSecondHalf(oldest))
             return [];
         // The chain has the delays that a late operation waits for.
-        bool isTold = chain.Links.Any(link => link.Event == oldest) || oldest.Node == chain.Operation?.Begin.Node;
+        bool isTold = chain.Clues.Any(clue => clue.Event == oldest) || oldest.Node == chain.Operation?.Begin.Node;
         return isTold ? [] : [new Evidence(scene.Words.Waits(oldest), oldest)];
     }
 }

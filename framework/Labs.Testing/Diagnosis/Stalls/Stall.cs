@@ -16,11 +16,11 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
     public static Stall? In(RunResult run)
     {
         ArgumentNullException.ThrowIfNull(run);
-        if (WaitChain.Of(run) is not { Links.Count: > 0 } chain)
+        if (WaitChain.Of(run) is not { Clues.Count: > 0 } chain)
             return null;
         var words = new Wording(chain.Run.Index);
-        var links = RowLimit.ForChain(chain.Links.Where(link => link.Relevance != Relevance.Aside));
-        return new Stall(chain.Run.Expected, [.. links.Select(link => StallClue.Of(link, words))]);
+        var clues = RowLimit.ForChain(chain.Clues.Where(clue => clue.Relevance != Relevance.Aside));
+        return new Stall(chain.Run.Expected, [.. clues.Select(clue => StallClue.Of(clue, words))]);
     }
 
     /// <summary>Returns the chain as lines for a terminal, after a title.</summary>

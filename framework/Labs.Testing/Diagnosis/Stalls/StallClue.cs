@@ -11,11 +11,11 @@ public sealed record StallClue(string Text, TraceEvent Event)
     /// <summary>The submission's line that did what the sentence says; null if none is known. The bug may be elsewhere.</summary>
     public SourceLine? Source { get; init; } = Event.Source;
 
-    internal static StallClue Of(Evidence link, Wording words)
+    internal static StallClue Of(Evidence clue, Wording words)
     {
-        string where = link.Node.Length == 0 ? "" : $" on {words.Name(link.Node)}";
-        string details = link.Details.Count == 0 ? "" : $" ({string.Join("; ", link.Details)})";
-        return new StallClue($"At {Wording.When(link.At)}{where}: {link.Text}{details}", link.Event) { Source = link.Source };
+        string where = clue.Node.Length == 0 ? "" : $" on {words.Name(clue.Node)}";
+        string details = clue.Details.Count == 0 ? "" : $" ({string.Join("; ", clue.Details)})";
+        return new StallClue($"At {Wording.When(clue.At)}{where}: {clue.Text}{details}", clue.Event) { Source = clue.Source };
     }
 
     /// <summary>Returns the whole sentence, with its place in the code.</summary>

@@ -10,11 +10,6 @@ internal sealed class StalledRun
     /// <summary>A wait is long if it lasts for at least the time that is looked at, divided by this number.</summary>
     public const int LongWaitDivisor = 8;
 
-    private readonly HashSet<string> _groupsWithPeers;
-
-    // The groups that only make calls, such as workers. Their roles are just colours in the picture.
-    private readonly HashSet<string> _clientGroups;
-
     public StalledRun(RunIndex index)
     {
         Index = index;
@@ -22,9 +17,6 @@ internal sealed class StalledRun
         Expected = index.Last(EventKind.Expects);
         var awaited = Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited);
         Begin = (Expected ?? awaited ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
-        _groupsWithPeers = [.. Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
-        _clientGroups = [.. Calls.Select(call => TracedEvents.GroupOf(call.Caller))];
-        _clientGroups.ExceptWith(Calls.Select(call => TracedEvents.GroupOf(call.Target)));
     }
 
     public RunIndex Index { get; }
@@ -36,6 +28,9 @@ internal sealed class StalledRun
     /// <summary>The event at which the scenario began to wait; null if it is unknown.</summary>
     public TraceEvent? Expected { get; }
 
+    /// <summary>The protocol's event that has created an unmet demand; null if there is none, or if the trace has dropped it.</summary>
+    public TraceEvent? Demand => Expected?.Wait is { Event: > 0 and int demand } ? Index.Find(demand) : null;
+
     public TraceEvent Failure { get; }
 
     /// <summary>The time from which progress was due.</summary>
@@ -46,9 +41,9 @@ internal sealed class StalledRun
     /// <summary>The length from which a single wait has used a large part of the stall.</summary>
     public TimeSpan LongWaitThreshold => (End - Begin) / LongWaitDivisor;
 
-    /// <summary>Takes back the claim that the late work waits for a link of the chain. An exception keeps its kind.</summary>
-    public static Evidence AsCircumstance(Evidence link) =>
-        link.Kind == FactKind.StallingException ? link : link with { Kind = FactKind.Circumstance };
+    /// <summary>Takes back the claim that the late work waits for a clue of the chain. An exception keeps its kind.</summary>
+    public static Evidence AsCircumstance(Evidence clue) =>
+        clue.Kind == FactKind.StallingException ? clue : clue with { Kind = FactKind.Circumstance };
 
     /// <summary>Whether an event is in the second half of the stall.</summary>
     public bool InSecondHalf(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
@@ -72,6 +67,8 @@ internal sealed class StalledRun
 
     /// <summary>Returns the time that a wait has lasted so far.</summary>
     public TimeSpan LengthOf(TraceEvent wait) => wait.Wait?.Lasted ?? End - wait.At;
+
+    public TimeSpan EndOf(TraceEvent wait) => wait.At + LengthOf(wait);
 
     /// <summary>Returns all events that the code of an event's activity has made in that incarnation, in order.</summary>
     public IEnumerable<TraceEvent> ActivityOf(TraceEvent happened) =>
@@ -107,14 +104,11 @@ internal sealed class StalledRun
 
     /// <summary>Returns the nodes of a node's group, including that node.</summary>
     public IEnumerable<string> GroupOf(string node) =>
-        Index.Nodes.Where(other => TracedEvents.GroupOf(other) == TracedEvents.GroupOf(node)).Order(Wording.ByNumber);
-
-    /// <summary>Whether the nodes of a node's group call each other. The servers of a model make no calls.</summary>
-    public bool HasPeers(string node) => _groupsWithPeers.Contains(TracedEvents.GroupOf(node));
+        Index.Nodes.Where(other => TracedEvents.AreInSameGroup(other, node)).Order(Wording.ByNumber);
 
     /// <summary>Whether a running server believes at the end that it leads a group of several.</summary>
-    public bool Leads(string node) => AtEnd(node)?.Role == StateRole.Leads && IsRunning(node)
-        && !_clientGroups.Contains(TracedEvents.GroupOf(node)) && GroupOf(node).Count() > 1;
+    public bool Leads(string node) =>
+        AtEnd(node)?.Role == StateRole.Leads && IsRunning(node) && !Index.IsInClientGroup(node) && GroupOf(node).Count() > 1;
 
     /// <summary>Whether a node can't reach a majority of its group at the end.</summary>
     public bool IsInMinority(string node) => GroupOf(node).Count(other => AreConnected(node, other)) * 2 <= GroupOf(node).Count();

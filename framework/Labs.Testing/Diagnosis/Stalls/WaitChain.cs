@@ -6,11 +6,11 @@ namespace Labs.Testing;
 /// handler, and a handler for a task, a lock or more calls.</summary>
 /// <remarks>
 /// <para>Each step looks only at what the previous one waits for. So an oddity elsewhere in the run is never blamed. The order of
-/// the links has a meaning: <see cref="Ranking"/> takes the last one of the kind <see cref="FactKind.Wait"/> as nearest to the bug.</para>
+/// the clues has a meaning: <see cref="Ranking"/> takes the last one of the kind <see cref="FactKind.Wait"/> as nearest to the bug.</para>
 /// <para>The chain contains only recorded events. A method that only changes state records none, so the chain stops at its caller. It
 /// wouldn't help to list the code that a stalled server no longer reaches, because healthy code skips most of its lines, too.</para>
 /// <para>The classes named <c>...Clues</c> each take one step, such as from a call to its handler. If a chain stops too early or takes a
-/// wrong turn, change that class, and add the bug to <c>StallTests</c>. Give a link that is only a guess the kind
+/// wrong turn, change that class, and add the bug to <c>StallTests</c>. Give a clue that is only a guess the kind
 /// <see cref="FactKind.Circumstance"/>, so that no report marks it as the cause. A chain that ends in a handler's ordinary answer gets no
 /// mark either, because the request may be what is wrong.</para>
 /// <para>To follow a new way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
@@ -32,13 +32,13 @@ internal sealed class WaitChain
 
         // A call that has only just begun is one of many that are too slow together.
         bool isOpenForLong = run.End - _lateCall?.At >= run.LongWaitThreshold;
-        bool isAboutObligation = awaited is { Event: > 0 };
-        Operation = isOpenForLong && !isAboutObligation ? operation : null;
+        bool isAboutDemand = awaited is { Event: > 0 };
+        Operation = isOpenForLong && !isAboutDemand ? operation : null;
 
         string[] namesOfKey = operation?.Begin.Type is { } key ? [key, $"\"{key}\""] : [];
         State = new AwaitedState(run, finalValues, _words, awaited?.State ?? namesOfKey, awaited?.Nodes?.ElementAtOrDefault(0));
         // A clue is a wait unless it has been given another kind.
-        Links = [.. Follow().Select(link => link.Kind == FactKind.Other ? link with { Kind = FactKind.Wait } : link)];
+        Clues = [.. Follow().Select(clue => clue.Kind == FactKind.Other ? clue with { Kind = FactKind.Wait } : clue)];
     }
 
     public StalledRun Run { get; }
@@ -46,8 +46,8 @@ internal sealed class WaitChain
     /// <summary>The operation that doesn't return; null if something else is late.</summary>
     public TracedOperation? Operation { get; }
 
-    /// <summary>The links of the chain, beginning with what was late; none if that is not known.</summary>
-    public IReadOnlyList<Evidence> Links { get; }
+    /// <summary>The clues of the chain, beginning with what was late; none if that is not known.</summary>
+    public IReadOnlyList<Evidence> Clues { get; }
 
     /// <summary>The state that the failure is about.</summary>
     public AwaitedState State { get; }
@@ -62,9 +62,9 @@ internal sealed class WaitChain
     // The first situation that applies decides where the chain begins.
     private IEnumerable<Evidence> Follow()
     {
-        // A liveness property obliges one server to follow an event. A trace with gaps may have dropped that event.
-        if (Run.Expected?.Wait is { Event: > 0, Nodes: [var obliged] } awaited && Run.Index.Find(awaited.Event) is { } origin)
-            return FromObligation(origin, obliged);
+        // A liveness property obliges one server to react to an event.
+        if (Run is { Demand: { } demand, Expected.Wait.Nodes: [var obliged] })
+            return FromDemand(demand, obliged);
 
         // An operation doesn't return.
         if (Operation is not null)
@@ -133,9 +133,8 @@ internal sealed class WaitChain
     private bool Reaches(string caller, string server) =>
         Run.AreConnected(caller, server) || (Run.IsRunning(server) && Run.HasCrossedCut(caller, server));
 
-    // Begins at the event that has created an obligation. The way of its value has its own line in the report, so this tells only who has
-    // stopped or waits.
-    private IEnumerable<Evidence> FromObligation(TraceEvent origin, string obliged)
+    // Begins at the event that has created a demand. DeliveryFinder follows its value, so this tells only who has stopped or waits.
+    private IEnumerable<Evidence> FromDemand(TraceEvent origin, string obliged)
     {
         var row = new Evidence(origin.Text, origin);
         if (Run.AtEnd(origin.Node) is { IsDown: true } stopped)

@@ -24,7 +24,7 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         || After.PartsOf(Path).Count < Before.PartsOf(Path).Count;
 
     /// <summary>The line that has made the change; null if it is unknown.</summary>
-    public SourceLine? Line => Fields.LineThatSets(Math.Max(After.LastChangeOf(Path), Before.Moment + 1), [Path]);
+    public SourceLine? Line => Fields.LineThatSets(Math.Max(After.LastChangeOf(Path), Before.StepIndex + 1), [Path]);
 
     /// <summary>Returns the value of a path if it is a whole number; otherwise null.</summary>
     public static long? NumberIn(NodeState state, int path) =>
@@ -33,10 +33,10 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     /// <summary>Lists what a turn has changed in the fields of the tested lab, the most telling change first.</summary>
     public static List<FieldChange> In(Turn turn, FieldHistory fields)
     {
-        var steps = turn.Moments.SelectMany(moment => fields.Steps[moment].Changes.Keys, (moment, path) => (Moment: moment, Path: path));
+        var steps = turn.StepIndexes.SelectMany(stepIndex => fields.Steps[stepIndex].Changes.Keys, (stepIndex, path) => (StepIndex: stepIndex, Path: path));
         var changes = steps.Where(step => fields.IsOfTestedLab(step.Path) && fields.IsReadWhole(step.Path))
-            .GroupBy(step => step.Path, step => step.Moment)
-            .Select(moments => new FieldChange(moments.Key, fields.Before(moments.Min()), fields.After(moments.Max())))
+            .GroupBy(step => step.Path, step => step.StepIndex)
+            .Select(stepIndexes => new FieldChange(stepIndexes.Key, fields.Before(stepIndexes.Min()), fields.After(stepIndexes.Max())))
             .Where(change => change.Before.TextOf(change.Path) != change.After.TextOf(change.Path))
             .ToList();
 

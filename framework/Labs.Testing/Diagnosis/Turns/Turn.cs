@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>All that a node's code has done at one instant, because of one input.</summary>
 /// <param name="Input">The message, call or start that made the code run; null for a timer, and if it is unknown.</param>
 /// <param name="Event">The input, or else the event at which a picture shows the turn.</param>
-/// <param name="Moments">The moments of the turn's steps; none if it has changed no field.</param>
-internal sealed record Turn(string Node, TimeSpan At, TraceEvent? Input, TraceEvent Event, IReadOnlyList<int> Moments)
+/// <param name="StepIndexes">The indexes of the turn's steps; none if it has changed no field.</param>
+internal sealed record Turn(string Node, TimeSpan At, TraceEvent? Input, TraceEvent Event, IReadOnlyList<int> StepIndexes)
 {
     public bool IsOfMessage => Input?.Event is EventKind.Receive or EventKind.Answer;
 

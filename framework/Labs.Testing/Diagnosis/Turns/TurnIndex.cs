@@ -13,9 +13,9 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
 
     private readonly Dictionary<int, TraceEvent?> _inputOfEvent = [];
 
-    private readonly ILookup<(string Node, TimeSpan At), int> _moments = Enumerable.Range(0, fields.Steps.Count)
-        .Where(moment => !fields.Steps[moment].IsSummary)
-        .ToLookup(moment => (fields.Steps[moment].Node, fields.Steps[moment].At));
+    private readonly ILookup<(string Node, TimeSpan At), int> _stepIndexes = Enumerable.Range(0, fields.Steps.Count)
+        .Where(stepIndex => !fields.Steps[stepIndex].IsSummary)
+        .ToLookup(stepIndex => (fields.Steps[stepIndex].Node, fields.Steps[stepIndex].At));
 
     /// <summary>Returns the turn in which a node's event has happened.</summary>
     /// <remarks>Only this method looks through a queue of requests. For a step of such a turn, <see cref="At"/> may give another
@@ -27,9 +27,9 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     }
 
     /// <summary>Returns the turn of a step.</summary>
-    public Turn At(int moment)
+    public Turn At(int stepIndex)
     {
-        var step = fields.Steps[moment];
+        var step = fields.Steps[stepIndex];
         return Create(step.Node, step.At, InputOf(step), index.Find(step.Event) ?? index.Events[0]);
     }
 
@@ -38,8 +38,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     {
         if (!fields.IsWhole)
             return [];
-        var moments = fields.MomentsOf(node).Where(moment => fields.Steps[moment].Event < happened.Id);
-        return moments.Reverse().Take(LookBackMax).DistinctBy(moment => fields.Steps[moment].Event).Select(At);
+        var stepIndexes = fields.StepIndexesOf(node).Where(stepIndex => fields.Steps[stepIndex].Event < happened.Id);
+        return stepIndexes.Reverse().Take(LookBackMax).DistinctBy(stepIndex => fields.Steps[stepIndex].Event).Select(At);
     }
 
     // A handler may only put its request into a queue. The first request wakes the loop, which then handles all that have arrived. So if
@@ -54,15 +54,15 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         var last = between.LastOrDefault(next => next?.Event == EventKind.Receive && next.Node == first.Node && next.Type == first.Type);
         if (last is null)
             return null;
-        var moments = _moments[(first.Node, first.At)]
-            .Where(moment => fields.Steps[moment].Event >= first.Id && fields.Steps[moment].Event <= happened.Id);
-        return new Turn(first.Node, first.At, Input: last, Event: last, [.. moments]);
+        var stepIndexes = _stepIndexes[(first.Node, first.At)]
+            .Where(stepIndex => fields.Steps[stepIndex].Event >= first.Id && fields.Steps[stepIndex].Event <= happened.Id);
+        return new Turn(first.Node, first.At, Input: last, Event: last, [.. stepIndexes]);
     }
 
     private Turn Create(string node, TimeSpan at, TraceEvent? input, TraceEvent shown)
     {
-        var moments = _moments[(node, at)].Where(moment => InputOf(fields.Steps[moment])?.Id == input?.Id);
-        return new Turn(node, at, input, input ?? shown, [.. moments]);
+        var stepIndexes = _stepIndexes[(node, at)].Where(stepIndex => InputOf(fields.Steps[stepIndex])?.Id == input?.Id);
+        return new Turn(node, at, input, input ?? shown, [.. stepIndexes]);
     }
 
     // A step has the input of its event. Only the step that constructs the node belongs to a start.

@@ -36,23 +36,23 @@ internal sealed class TurnText(FailureScene scene)
         Input = turn.Input,
     };
 
-    /// <summary>Adds its changes and their line to a link of a chain of waits, if the link stands for a whole turn.</summary>
-    public Evidence WithChanges(Evidence link)
+    /// <summary>Adds its changes and their line to a clue of a chain of waits, if the clue stands for a whole turn.</summary>
+    public Evidence WithChanges(Evidence clue)
     {
-        if (!link.IsOfTurn)
-            return link;
-        var turn = Of(scene.Turns.Of(link.Event));
+        if (!clue.IsOfTurn)
+            return clue;
+        var turn = Of(scene.Turns.Of(clue.Event));
         if (turn.Changes.Count == 0)
-            return link with { IsOfTurn = false };
-        return link with { Changes = turn.Changes, Paths = turn.Paths, Source = turn.Source };
+            return clue with { IsOfTurn = false };
+        return clue with { Changes = turn.Changes, Paths = turn.Paths, Source = turn.Source };
     }
 
     /// <summary>Describes one step of a turn. If the step has executed a command, that says more than the turn's message.</summary>
-    public Evidence OfStep(int moment, IEnumerable<string> details, IReadOnlyList<int> paths)
+    public Evidence OfStep(int stepIndex, IEnumerable<string> details, IReadOnlyList<int> paths)
     {
-        var step = _fields.Steps[moment];
-        var turn = Of(scene.Turns.At(moment) with { Moments = [moment] }, []) with { Details = [.. details], Paths = paths };
-        turn = turn with { Source = _fields.LineThatSets(moment, paths) };
+        var step = _fields.Steps[stepIndex];
+        var turn = Of(scene.Turns.At(stepIndex) with { StepIndexes = [stepIndex] }, []) with { Details = [.. details], Paths = paths };
+        turn = turn with { Source = _fields.LineThatSets(stepIndex, paths) };
         if (!IsCommand(step))
             return turn;
 
@@ -63,7 +63,7 @@ internal sealed class TurnText(FailureScene scene)
             Event = happened,
             Details = [.. turn.Details, .. LateRequestBefore(step)],
             Input = null,
-            Step = moment,
+            StepIndex = stepIndex,
             Origin = EvidenceOrigin.TestedLab,
         };
     }
@@ -83,7 +83,7 @@ internal sealed class TurnText(FailureScene scene)
     {
         null when CallIn(turn) is { } step => Runs(step),
         // The trace may have dropped the event that began the turn.
-        null when turn.Moments.Any(moment => _fields.Steps[moment] is { IsStart: true, Incarnation: > 1 }) => "restarts",
+        null when turn.StepIndexes.Any(stepIndex => _fields.Steps[stepIndex] is { IsStart: true, Incarnation: > 1 }) => "restarts",
         null when scene.Words.HasGaps => "runs",
         null => AfterOtherInputs(turn),
         { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
@@ -98,7 +98,7 @@ internal sealed class TurnText(FailureScene scene)
 
     // The suite's model of a lower lab passes commands on without any message.
     private FieldStep? CallIn(Turn turn) =>
-        turn.Moments.Select(moment => _fields.Steps[moment]).LastOrDefault(step => step is { Method: not null, Applied: > 0 });
+        turn.StepIndexes.Select(stepIndex => _fields.Steps[stepIndex]).LastOrDefault(step => step is { Method: not null, Applied: > 0 });
 
     // Anything that has reached the node at that instant may have made its code run, for example through a queue.
     private string AfterOtherInputs(Turn turn)
@@ -161,7 +161,7 @@ internal sealed class TurnText(FailureScene scene)
     private SourceLine? LineOf(Turn turn)
     {
         var call = turn.Input is null ? null : _index.CallOf(turn.Input);
-        var lines = turn.Moments.Select(moment => _fields.Steps[moment].Source).OfType<SourceLine>();
+        var lines = turn.StepIndexes.Select(stepIndex => _fields.Steps[stepIndex].Source).OfType<SourceLine>();
         if (turn.Input?.Event != EventKind.Receive)
             return lines.FirstOrDefault() ?? call?.Send.Source;
         var reply = call?.Events.FirstOrDefault(step => step.Event == EventKind.Reply && step.Activity == turn.Input.Activity);

@@ -270,7 +270,7 @@ public sealed class StallTests
     public void A_finder_that_throws_costs_only_its_own_evidence_and_the_report_says_so()
     {
         var diagnosis = Diagnosis.Create(
-            Run("declines"), WaitChain.Of, [_ => throw new InvalidOperationException(), scene => scene.Chain!.Links]);
+            Run("declines"), WaitChain.Of, [_ => throw new InvalidOperationException(), scene => scene.Chain!.Clues]);
 
         var report = new FailureReport("A", "Numbers", "liveness", "timed out") { Diagnosis = diagnosis };
 
