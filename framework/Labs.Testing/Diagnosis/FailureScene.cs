@@ -29,6 +29,7 @@ internal sealed class FailureScene
         Words = new Wording(Index) { HasTotals = run.Traffic is not null };
         Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
         Turns = new TurnIndex(Index, Fields);
+        Noise = new NoiseRule(Index, Fields);
         _check = new FailedCheck(run);
 
         // IsStall, FailureEvent and Throw need only Run and _check, so they can be read from here on.
@@ -58,6 +59,8 @@ internal sealed class FailureScene
     public FieldHistory Fields { get; }
 
     public TurnIndex Turns { get; }
+
+    public NoiseRule Noise { get; }
 
     /// <summary>The waits of a run without progress; null for other runs.</summary>
     public WaitChain? Chain { get; }

@@ -22,7 +22,7 @@ internal sealed class FieldHistory
     private FieldHistory(FieldLog log)
     {
         Log = log;
-        _parts = Enumerable.Range(0, Paths.Count).ToLookup(path => Paths[path].Parent);
+        _parts = AllPaths.ToLookup(path => Paths[path].Parent);
         _cutCollections = [.. Paths.Where(path => path.IsCut && path.Name.StartsWith('[')).Select(path => path.Parent)];
         _stepIndexes = Enumerable.Range(0, Steps.Count).ToLookup(stepIndex => Steps[stepIndex].Node);
         foreach (var (stepIndex, step) in Steps.Index())
@@ -47,6 +47,8 @@ internal sealed class FieldHistory
     /// <summary>The nodes that have fields.</summary>
     public IReadOnlyList<string> Nodes => field ??=
         [.. _stepIndexes.Where(stepIndexes => stepIndexes.Any(stepIndex => Steps[stepIndex].Changes.Count > 0)).Select(stepIndexes => stepIndexes.Key)];
+
+    public IEnumerable<int> AllPaths => Enumerable.Range(0, Paths.Count);
 
     /// <summary>The fields of all main objects.</summary>
     public IEnumerable<int> Fields => PartsOf(Top).SelectMany(PartsOf);

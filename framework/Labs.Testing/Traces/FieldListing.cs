@@ -22,7 +22,7 @@ public sealed class FieldListing(RunResult run)
     {
         ArgumentNullException.ThrowIfNull(name);
         string wanted = Normalize(name);
-        var chosen = Enumerable.Range(0, _history.Paths.Count)
+        var chosen = _history.AllPaths
             .Where(path => Normalize(_history.FullNameOf(path)).EndsWith(wanted, StringComparison.Ordinal))
             .SelectMany(_history.TreeOf)
             .ToHashSet();

@@ -5,73 +5,87 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Compares the messages of one type, and writes them as one, such as <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>.</summary>
+/// <remarks>A member that varies becomes <c>&lt;1 or 4&gt;</c>, <c>&lt;0 to 47&gt;</c> or <c>&lt;varies&gt;</c>.</remarks>
 internal static partial class MessageSeries
 {
     private const string Varies = "<varies>";
-    private const int NamesOfForm = 3;
+    private const int AlternativeLengthMax = 8;
+    private const int NamesOfFormMax = 3;
 
-    /// <summary>Returns the short text of some messages or results, in which each field that varies is marked.</summary>
+    /// <summary>Returns the short text of some messages or results, in which each member that varies is marked.</summary>
     public static string Text(IEnumerable<TraceEvent> messages)
     {
         List<string> texts = [.. messages.Select(message => message.Value ?? "")];
         if (texts.TrueForAll(text => text == texts[0]))
             return ShortText.Of(texts[0]);
-        return Marked(texts.ConvertAll(ShortText.InReportNotation)) is { } marked ? ShortText.Of(marked) : $"{ShortText.Of(texts[^1])} and others";
+        string? merged = MergeRecords(texts.ConvertAll(ShortText.InReportNotation));
+        return merged is null ? $"{ShortText.Of(texts[^1])} and others" : ShortText.Of(merged);
     }
 
-    /// <summary>Returns a text that is equal for messages that mean the same kind of thing. One type may carry all commands of a
-    /// service, so it has the first names inside, and all Booleans and enums. A value without fields stands for itself.</summary>
+    /// <summary>Returns a key that is equal for messages that mean the same kind of thing. <c>Vote { Term = 3, Granted = true }</c> keeps
+    /// its key with another term, but not with <c>Granted = false</c>.</summary>
+    /// <remarks>One type may carry all commands of a service, so the key has the first names inside it, and all Booleans and enums. A value
+    /// without members is its own key.</remarks>
     public static string FormOf(string message)
     {
         string text = ShortText.InReportNotation(message);
-        var names = Name().Matches(text).Take(NamesOfForm).Select(name => name.Value);
+        var names = MemberName().Matches(text).Take(NamesOfFormMax).Select(name => name.Value);
         return names.Any() ? $"{string.Concat(names)} {RecordText.Flags(text)}" : text;
     }
 
-    // Returns null unless all texts are records, JSON objects or tuples, with the same kind and members.
-    private static string? Marked(List<string> texts)
+    // Merges the texts member by member. Returns null unless all are records, JSON objects or tuples, with the same kind and members.
+    private static string? MergeRecords(List<string> texts)
     {
-        List<ValueParts> values = [.. texts.Select(ValueParts.Of).OfType<ValueParts>()];
-        if (values.Count < texts.Count || values.DistinctBy(value => value.Opening).Count() > 1)
+        List<ValueParts> records = [.. texts.Select(ValueParts.Of).OfType<ValueParts>()];
+        if (records.Count < texts.Count || CommonLabels(records) is not { } labels)
             return null;
-        // The trace cuts long values, each at its own place. The members before the first cut are known of all.
-        int count = values.Min(value => value.Kept.Count);
-        bool isCut = values.Exists(value => value.IsCut);
-        var labels = LabelsOf(values[0]);
-        // The key of a dictionary is not the name of a member.
-        bool hasMembers = count > 0 && (labels.TrueForAll(label => label.EndsWith('=')) || values.Exists(value => value.IsTuple()));
-        if (!hasMembers || values.Exists(value => !LabelsOf(value).SequenceEqual(labels)))
-            return null;
-        var members = labels.Select((label, place) => label + ValueOf(values.ConvertAll(value => value.Members[place].Value)));
-        return values[0].With(isCut ? members.Append(ValueParts.Rest) : members);
-
-        List<string> LabelsOf(ValueParts value) => (isCut ? value.Members[..count] : value.Members).ConvertAll(member => member.Label);
+        var members = labels.Select((label, place) => label + MergeValues(records.ConvertAll(record => record.Members[place].Value)));
+        return records[0].With(records.Exists(record => record.IsCut) ? members.Append(ValueParts.Rest) : members);
     }
 
-    private static string ValueOf(List<string> values)
+    // Returns the labels, such as "Term=", that all records have; null if they differ, or if these are collections and not records.
+    private static List<string>? CommonLabels(List<ValueParts> records)
     {
-        if (values.TrueForAll(value => value == values[0]))
-            return values[0];
-        if (CommonBeginning(values) is { } beginning)
-            return beginning;
-        var numbers = values.ConvertAll(value => int.TryParse(value, CultureInfo.InvariantCulture, out int number) ? (int?)number : null);
-        bool isShort = values.TrueForAll(value => value.Length <= Varies.Length && !value.Contains(',', StringComparison.Ordinal));
-        if (isShort && values.Distinct().ToList() is [var one, var other])
-            return $"<{one} or {other}>";
-        bool isSorted = numbers.SequenceEqual(numbers.Order()) || numbers.SequenceEqual(numbers.OrderDescending());
-        return isSorted && !numbers.Contains(null) ? $"<{values[0]} to {values[^1]}>" : Marked(values) ?? Varies;
+        // The trace cuts long values, each at its own place. Then only the members before the first cut can be compared.
+        int keptByAll = records.Min(record => record.Kept.Count);
+        bool isCut = records.Exists(record => record.IsCut);
+        var labels = LabelsOf(records[0]);
+        bool areAlike = records.TrueForAll(record => record.Opening == records[0].Opening && LabelsOf(record).SequenceEqual(labels));
+        // The key of a dictionary ends with a colon, and an item of a list has no label.
+        bool areRecords = labels.TrueForAll(label => label.EndsWith('=')) || records.Exists(record => record.IsTuple());
+        return keptByAll > 0 && areAlike && areRecords ? labels : null;
+
+        List<string> LabelsOf(ValueParts record) => (isCut ? record.Members[..keptByAll] : record.Members).ConvertAll(part => part.Label);
     }
 
-    // Equal values look different if they were cut at different places.
-    private static string? CommonBeginning(List<string> values)
+    private static string MergeValues(List<string> values) => values.TrueForAll(value => value == values[0])
+        ? values[0]
+        : AsOneCutValue(values) ?? AsAlternatives(values) ?? AsRange(values) ?? MergeRecords(values) ?? Varies;
+
+    // Equal values look different if they were cut at different places, such as "ab..." and "abcd...". The shortest one stands for all.
+    private static string? AsOneCutValue(List<string> values)
     {
-        string shortest = values.MinBy(KnownLength)!;
-        string known = shortest[..KnownLength(shortest)];
+        string shortest = values.MinBy(value => BeforeCut(value).Length)!;
+        string known = BeforeCut(shortest);
         return known != shortest && values.TrueForAll(value => value.StartsWith(known, StringComparison.Ordinal)) ? shortest : null;
 
-        static int KnownLength(string value) => value is [.. var known, '.', '.', '.', '"' or ']' or '}'] ? known.Length : value.Length;
+        static string BeforeCut(string value) => value is [.. var known, '.', '.', '.', '"' or ']' or '}'] ? known : value;
     }
 
+    private static string? AsAlternatives(List<string> values)
+    {
+        bool areShort = values.TrueForAll(value => value.Length <= AlternativeLengthMax && !value.Contains(',', StringComparison.Ordinal));
+        return areShort && values.Distinct().ToList() is [var first, var second] ? $"<{first} or {second}>" : null;
+    }
+
+    private static string? AsRange(List<string> values)
+    {
+        var numbers = values.ConvertAll(value => int.TryParse(value, CultureInfo.InvariantCulture, out int number) ? (int?)number : null);
+        bool isSorted = numbers.SequenceEqual(numbers.Order()) || numbers.SequenceEqual(numbers.OrderDescending());
+        return isSorted && !numbers.Contains(null) ? $"<{values[0]} to {values[^1]}>" : null;
+    }
+
+    // Matches Key=, Key=null and $type="Put".
     [GeneratedRegex("""\$type="[^"]*"|\w+=(?:null)?""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Name();
+    private static partial Regex MemberName();
 }

@@ -3,24 +3,29 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The fields of one node just after a step.</summary>
+/// <summary>The fields of one node just after a step. See <see cref="FieldHistory"/> for paths and steps.</summary>
+/// <param name="StepIndex">The last step of any node that counts; -1 for the time before all steps.</param>
 internal sealed record NodeState(FieldHistory History, string Node, int StepIndex)
 {
     private const int UsualLength = 64;
-    private const int NumbersLength = 90;
     private const int LengthMin = 24;
-    private const int SavingMin = 16;
+
+    // A collection of numbers gets more room, because a number for each server is usually what the code has decided by.
+    private const int NumbersLength = 90;
+
+    // A text that is too long by at most this many characters is not worth a cut.
+    private const int Tolerance = 16;
 
     public bool Has(int path) => TextOf(path) is not null;
 
     public bool IsNullOrAbsent(int path) => TextOf(path) is null or ValueText.Null;
 
-    /// <summary>Returns a value, or the summary of one with parts; null if the path doesn't exist.</summary>
+    /// <summary>Returns a value, or only the size or type of one with parts; null if the path doesn't exist.</summary>
     public string? TextOf(int path) => History.TextAt(Node, path, StepIndex);
 
     public List<int> PartsOf(int path) => [.. History.PartsOf(path).Where(Has)];
 
-    /// <summary>Returns the index of the last step in which a path, or anything inside it, has changed; -1 if it has never existed.</summary>
+    /// <summary>Returns the index of the last step that has changed a path, or anything inside it; -1 if there is none.</summary>
     public int LastChangeOf(int path) => History.ChangesOf(Node, path).LastOrDefault(stepIndex => stepIndex <= StepIndex, defaultValue: -1);
 
     /// <summary>Lists the paths inside a path whose values differ from those of another state. Times are not compared.</summary>
@@ -43,30 +48,18 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
             return "absent";
         var parts = PartsOf(path);
         if (parts.Count == 0)
-            return Shorten(text is ['{' or '[', ..] ? ShortText.InReportNotation(text) : text, Math.Max(length, LengthMin));
-
-        if (History.IsItem(parts[^1]))
-        {
-            // A number for each server is usually what the code has decided by.
-            if (parts.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']))
-                length = Math.Max(length, NumbersLength);
-            var items = parts.Take(length).Select(item => DescribeItem(item, length));
-            string whole = $"{{{string.Join(", ", items)}}}";
-            return whole.Length <= length && !parts.Exists(part => History.Paths[part].IsCut) ? whole : text;
-        }
-
-        if (length < LengthMin)
-            return $"{text}(...)";
-        int share = parts.Count == 1 ? length : length / 3 * 2;
-        var members = parts.Select(part => $"{History.Paths[part].Name}={Describe(part, share)}");
-        return $"{FieldText.KindIn(text)}({string.Join(", ", members)})";
+            return DescribePlain(text, Math.Max(length, LengthMin));
+        return History.IsItem(parts[^1]) ? DescribeItems(parts, length) ?? text : DescribeObject(text, parts, length);
     }
 
     /// <summary>Writes a value that differs from that of another state. If both would look alike, it shows where they differ.</summary>
-    public string DescribeBeside(int path, NodeState other) =>
-        Describe(path) == other.Describe(path) && TextOf(path) is { } own && other.TextOf(path) is { } theirs && own != theirs
-            ? TraceText.Contrast(own, theirs)
+    public string DescribeBeside(int path, NodeState other)
+    {
+        bool looksAlike = Describe(path) == other.Describe(path);
+        return looksAlike && TextOf(path) is { } text && other.TextOf(path) is { } otherText && text != otherText
+            ? TraceText.Contrast(text, otherText)
             : Describe(path);
+    }
 
     /// <summary>Whether a path is a member of a set, which has no value besides its name.</summary>
     public bool IsMember(int path) => TextOf(path) == FieldText.Member;
@@ -78,11 +71,35 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         return IsMember(item) ? name[1..^1] : $"{name}={Describe(item, length)}";
     }
 
-    // The end of a text stays, because that is where appends go.
-    private static string Shorten(string text, int length) => text switch
+    // For example: {[0]=5, [1]=7}. Returns null if the items don't fit, or if one was recorded only in part.
+    private string? DescribeItems(List<int> items, int length)
     {
-        _ when text.Length <= length + SavingMin => text,
-        ['{', .., '}'] or ['[', .., ']'] => ContentText.Short(text, length / 3, length / 2),
-        _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",
-    };
+        bool areNumbers = items.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']);
+        int room = areNumbers ? Math.Max(length, NumbersLength) : length;
+        // More items than characters can't fit, so the rest need not be written.
+        string text = $"{{{string.Join(", ", items.Take(room).Select(item => DescribeItem(item, room)))}}}";
+        return text.Length <= room && !items.Exists(item => History.Paths[item].IsCut) ? text : null;
+    }
+
+    // For example: (Term=2, Command="a"). Each of several members gets two thirds of the room, so deep objects end as Entry(...).
+    private string DescribeObject(string type, List<int> members, int length)
+    {
+        if (length < LengthMin)
+            return $"{type}(...)";
+        int room = members.Count == 1 ? length : length / 3 * 2;
+        var texts = members.Select(member => $"{History.Paths[member].Name}={Describe(member, room)}");
+        return $"{FieldText.KindIn(type)}({string.Join(", ", texts)})";
+    }
+
+    // A long value loses its middle. Its end stays, because that is where appends go.
+    private static string DescribePlain(string value, int length)
+    {
+        string text = value is ['{' or '[', ..] ? ShortText.InReportNotation(value) : value;
+        return text switch
+        {
+            _ when text.Length <= length + Tolerance => text,
+            ['{', .., '}'] or ['[', .., ']'] => ContentText.Short(text, length / 3, length / 2),
+            _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",
+        };
+    }
 }

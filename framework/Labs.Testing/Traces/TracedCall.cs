@@ -63,5 +63,10 @@ public sealed class TracedCall
         return answered;
     }
 
+    /// <summary>Returns the last return of a contract's method in the handler, before its reply; null if there is none.</summary>
+    internal TraceEvent? LastExitInHandler(RunIndex index) => Receive is { } receive && Reply is { } reply
+        ? index.EventsBetween(receive, reply).FindLast(happened => happened.Event == EventKind.Exit)
+        : null;
+
     private TraceEvent? First(EventKind kind) => _events.Find(happened => happened.Event == kind);
 }

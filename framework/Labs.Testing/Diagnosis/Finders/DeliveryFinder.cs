@@ -2,110 +2,75 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds whether the value for which a protocol's server is late has reached that server, and where it is held.</summary>
+/// <summary>After an unmet demand, finds whether its value has reached the lagging server, and where that server holds it.</summary>
 /// <remarks>For example: <c>no message with 7 has reached server 1; server 0 sent it 17 times, last at 28.509 s</c>.</remarks>
-internal static class DeliveryFinder
+internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, string lagging)
 {
-    // A shorter value is found in messages by chance, for example as the number of a server.
-    private const int ValueLengthMin = 3;
-    private const int SamplesMax = 10;
+    private const int HoldersMax = 2;
     private const int HolderLength = 100;
+
+    private IEnumerable<TraceEvent> Arrivals =>
+        scene.Index.Events.Where(arrival => arrival.Node == lagging && arrival.Event is EventKind.Receive or EventKind.Answer);
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        if (scene is not { Demand: { Variant: EventVariant.Declared, Type: { } value }, Nodes: [var late, ..] })
+        // A protocol's event has its value as its type, and the first node of a stall is the one that lags.
+        if (scene is not { Demand: { Variant: EventVariant.Declared, Type: { } text }, Nodes: [var lagging, ..] })
             return [];
-        if (value.Length >= ValueLengthMin)
-            return new[] { Arrival(scene, value, value, late), Holder(scene, value, field: null, late) }.OfType<Evidence>();
-        if (FieldOfValues(scene.Index) is not { } field)
+        if (DemandedValue.Of(text, scene.Index) is not { } value)
             return [];
-        return new[] { Arrival(scene, value, $"{field} = {value}", late), Holder(scene, value, field, late) }.OfType<Evidence>();
+        var finder = new DeliveryFinder(scene, value, lagging);
+        Evidence?[] rows = [finder.FirstArrival() ?? finder.WhyNotArrived(), finder.Holders()];
+        return rows.OfType<Evidence>();
     }
 
-    // The one field in which the student's messages carry the values of the protocol's events; null if that is not clear.
-    private static string? FieldOfValues(RunIndex index)
+    private Evidence? FirstArrival() => Arrivals.FirstOrDefault(value.IsIn) is { } first
+        ? new TurnText(scene).Of(scene.Turns.Of(first)) with { Kind = FactKind.Delivery }
+        : null;
+
+    // Returns null unless the trace proves that the value is missing. If no request shows it, the messages may encode it.
+    private Evidence? WhyNotArrived()
     {
-        HashSet<string>? candidates = null;
-        var values = index.Events.Where(happened => happened.Variant == EventVariant.Declared).Select(happened => happened.Type);
-        foreach (string value in values.OfType<string>().Distinct().Take(SamplesMax))
-        {
-            var messages = index.Calls.Select(call => call.Send).Where(send => Mentions(send, value)).DistinctBy(send => send.Content);
-            var names = messages.SelectMany(send => RecordText.FieldsWith(send.Value!, value)).ToHashSet();
-            if (names.Count == 0)
-                continue;
-            candidates ??= names;
-            candidates.IntersectWith(names);
-        }
-
-        return candidates?.Count == 1 ? candidates.Single() : null;
-    }
-
-    // Whether a message has a value as a whole word or number.
-    private static bool Mentions(TraceEvent message, string value)
-    {
-        string text = message.Value ?? "";
-        int at = text.IndexOf(value, StringComparison.Ordinal);
-        while (at >= 0)
-        {
-            if (!char.IsLetterOrDigit(text.ElementAtOrDefault(at - 1)) && !char.IsLetterOrDigit(text.ElementAtOrDefault(at + value.Length)))
-                return true;
-            at = text.IndexOf(value, at + 1, StringComparison.Ordinal);
-        }
-
-        return false;
-    }
-
-    private static Evidence? Arrival(FailureScene scene, string value, string inMessages, string node)
-    {
-        string name = scene.Words.Name(node);
-        var arrivals = scene.Index.Events.Where(one => one.Node == node && one.Event is EventKind.Receive or EventKind.Answer).ToList();
-        if (arrivals.Find(arrival => Mentions(arrival, inMessages)) is { } first)
-            return new TurnText(scene).Of(scene.Turns.Of(first)) with { Kind = FactKind.Delivery };
-
-        // The value may be encoded, in another field, or in a part of the trace or of a message that was left out.
-        var sent = scene.Index.Calls.Where(call => Mentions(call.Send, inMessages)).ToList();
-        bool mayHaveArrived = arrivals.Exists(arrival => Mentions(arrival, value) || RecordText.IsShortened(arrival.Value ?? ""));
-        if (sent.Count == 0 || scene.Words.HasGaps || mayHaveArrived)
+        var sent = scene.Index.Calls.Where(call => value.IsIn(call.Send)).ToList();
+        if (sent.Count == 0 || scene.Words.HasGaps || Arrivals.Any(value.MayBeIn))
             return null;
-        if (node == scene.Demand!.Node)
-            return Unreached(scene, sent.FindAll(call => call.Caller == node));
-        if (scene.Index.Calls.Any(call => call.Target == node && RecordText.IsShortened(call.Send.Value ?? "")))
+        // If the value comes from the lagging server itself, that server waits for the others to get it.
+        return lagging == scene.Demand!.Node
+            ? LostFromLagging(sent.FindAll(call => call.Caller == lagging))
+            : LostToLagging(sent.FindAll(call => call.Target == lagging));
+    }
+
+    private Evidence? LostFromLagging(List<TracedCall> attempts)
+    {
+        var unreached = attempts.GroupBy(call => call.Target).Where(toTarget => toTarget.All(call => call.Receive is null)).ToList();
+        if (unreached.Count == 0)
             return null;
-        var attempts = sent.FindAll(call => call.Target == node);
+        var row = new CallTree(scene.Index, scene.Words).Row([unreached[0].Last()]) with { Kind = FactKind.LostRequest };
+        return row.And($"none of its requests with that value reaches {scene.Words.Names(unreached.Select(toTarget => toTarget.Key))}");
+    }
+
+    private Evidence? LostToLagging(List<TracedCall> attempts)
+    {
+        // A lost request may have had the value in a part that the trace has left out.
+        if (scene.Index.Calls.Any(call => call.Target == lagging && RecordText.IsShortened(call.Send.Value ?? "")))
+            return null;
+        string name = scene.Words.Name(lagging);
         if (attempts is not [.., var last])
-            return new Evidence($"no request with {value} was ever sent to {name}", scene.FailureEvent);
+            return new Evidence($"no request with {value.Text} was ever sent to {name}", scene.FailureEvent);
         string senders = scene.Words.Names(attempts.Select(call => call.Caller));
-        string text = $"no message with {value} has reached {name}; {senders} sent it {scene.Words.Times(attempts.Count)}";
+        string text = $"no message with {value.Text} has reached {name}; {senders} sent it {scene.Words.Times(attempts.Count)}";
         return new Evidence($"{text}, last at {Wording.When(last.Send)}", scene.FailureEvent);
     }
 
-    // The value is the late server's own, so it waits for the others to get it.
-    private static Evidence? Unreached(FailureScene scene, List<TracedCall> sent)
+    // For example: ends with _log[0] = (Number=7)
+    private Evidence? Holders()
     {
-        var links = sent.GroupBy(call => call.Target).Where(link => link.All(call => call.Receive is null)).ToList();
-        if (links.Count == 0)
+        var state = scene.StateOf(lagging);
+        List<int> holders = [.. value.HoldersIn(state)];
+        if (holders.Count == 0 || !scene.IsUp(lagging) || !scene.Fields.IsWhole)
             return null;
-        var row = new CallTree(scene.Index, scene.Words).Row([links[0].Last()]) with { Kind = FactKind.LostRequest };
-        return row.And($"none of its requests with that value reaches {scene.Words.Names(links.Select(link => link.Key))}");
-    }
-
-    private static Evidence? Holder(FailureScene scene, string value, string? field, string node)
-    {
-        var fields = scene.Fields;
-        var state = scene.StateOf(node);
-        List<int> holders = [];
-        foreach (int path in Enumerable.Range(0, fields.Paths.Count).Where(state.Has))
-        {
-            if (field is null && fields.Paths[path].Name == $"[{value}]")
-                holders.Add(path);
-            else if (state.TextOf(path) == value && (field is null || fields.Paths[path].Name == field))
-                holders.Add(fields.AncestryOf(path).FirstOrDefault(fields.IsItem, defaultValue: path));
-        }
-
-        if (holders.Count == 0 || !scene.IsUp(node) || !fields.IsWhole)
-            return null;
-        var places = holders.DistinctBy(fields.FieldOf).Take(2)
-            .Select(path => $"{fields.NameOf(path)} = {state.Describe(path, HolderLength)}");
-        return new Evidence($"ends with {string.Join(" and ", places)}", scene.FailureEvent) { Node = node, Paths = holders };
+        var places = holders.DistinctBy(scene.Fields.FieldOf).Take(HoldersMax)
+            .Select(path => $"{scene.Fields.NameOf(path)} = {state.Describe(path, HolderLength)}");
+        return new Evidence($"ends with {string.Join(" and ", places)}", scene.FailureEvent) { Node = lagging, Paths = holders };
     }
 }

@@ -7,22 +7,26 @@ namespace Labs.Testing;
 /// its index in <see cref="FieldHistory.Paths"/>, which is the same on all nodes.</remarks>
 internal sealed class KeyTrail
 {
+    public const int EntriesPerRowMax = 2;
+
     private const int ChangesPerEntryMax = 200;
     private const int LaterChangesMax = 3;
     private const int UnlimitedLength = int.MaxValue / 4;
 
     private readonly FailureScene _scene;
     private readonly FieldHistory _fields;
-    private readonly List<int> _entries;
 
-    public KeyTrail(FailureScene scene, List<int> entries, TraceEvent upTo)
+    public KeyTrail(FailureScene scene, TraceEvent upTo)
     {
         _scene = scene;
         _fields = scene.Fields;
-        _entries = entries;
-        var changes = _fields.Nodes.SelectMany(node => entries.SelectMany(entry => ChangesOf(node, entry, upTo)));
+        // In a collection that was cut, an entry comes and goes with the limit.
+        Entries = [.. _fields.AllPaths.Where(path => scene.Key?.IsEntry(path) == true && _fields.IsReadWhole(path))];
+        var changes = _fields.Nodes.SelectMany(node => Entries.SelectMany(entry => ChangesOf(node, entry, upTo)));
         Changes = [.. changes.OrderBy(change => change.StepIndex)];
     }
+
+    public List<int> Entries { get; }
 
     /// <summary>The latest changes of each entry on each node, oldest first.</summary>
     public List<EntryChange> Changes { get; }
@@ -49,6 +53,17 @@ internal sealed class KeyTrail
             return change;
         var inGroup = Changes.Where(other => other.Entry == change.Entry && TracedEvents.AreInSameGroup(other.Node, change.Node));
         return inGroup.FirstOrDefault(other => AreEqualIn(change.Entry, change.After, other.After)) ?? change;
+    }
+
+    /// <summary>Returns the row of the step that has made a change, with details such as <c>_table["k"]: "ab" -> "aba"</c>.</summary>
+    public Evidence RowOf(EntryChange change)
+    {
+        var ofStep = Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change).Take(EntriesPerRowMax);
+        var details = ofStep.Select(other => new FieldChange(other.Entry, other.Before, other.After).ToString());
+        var row = new TurnText(_scene).OfStep(change.StepIndex, details, [change.Entry]);
+        // An earlier write may have the same value, and would then be taken for the failing one.
+        bool isEarlierWrite = _scene.Operation is { IsWrite: true } failing && row.At < failing.Begin.At;
+        return isEarlierWrite ? row with { Sequel = ", before the failing operation begins" } : row;
     }
 
     private IEnumerable<EntryChange> ChangesOf(string node, int entry, TraceEvent upTo)
@@ -79,7 +94,7 @@ internal sealed class KeyTrail
     }
 
     // A key may leave one table, such as that of the locks, and keep its value in another.
-    private bool IsKeptInAnotherTable(EntryChange loss) => loss.IsRemoval && _entries.Exists(loss.After.Has);
+    private bool IsKeptInAnotherTable(EntryChange loss) => loss.IsRemoval && Entries.Exists(loss.After.Has);
 
     // A shard that has moved away and back has removed its keys in between.
     private bool HasKeyReturned(EntryChange loss, string server)

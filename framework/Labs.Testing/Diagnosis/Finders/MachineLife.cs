@@ -8,8 +8,6 @@ internal sealed class MachineLife
 {
     private readonly Dictionary<ulong, int> _lastStepIndexes = [];
 
-    /// <summary>Follows an incarnation's steps.</summary>
-    /// <param name="stepIndexes">The indexes of the incarnation's steps.</param>
     /// <param name="compared">The paths that make up a state.</param>
     public MachineLife(FieldHistory fields, IReadOnlyList<int> stepIndexes, IReadOnlySet<int> compared)
     {
@@ -22,9 +20,9 @@ internal sealed class MachineLife
             // The hash is the XOR of all values, so a step replaces only those that it changes.
             hash ^= HashOf(fields.Before(stepIndex), changed) ^ HashOf(fields.After(stepIndex), changed);
             var previous = States.LastOrDefault();
-            if (previous?.Index == step.Applied && changed.Count == 0)
+            if (previous?.LogIndex == step.Applied && changed.Count == 0)
                 continue;
-            bool isAtSameIndex = previous?.Index == step.Applied && step.Applied > 0;
+            bool isAtSameIndex = previous?.LogIndex == step.Applied && step.Applied > 0;
             IsQueued |= isAtSameIndex && previous!.IsChange;
             IsDelayed |= isAtSameIndex && previous!.At < step.At;
             bool isChange = changed.Count > 0 && !step.IsStart;
@@ -42,8 +40,8 @@ internal sealed class MachineLife
     /// <summary>Whether the machine has ever changed some time after it got its index.</summary>
     public bool IsDelayed { get; }
 
-    /// <summary>Whether the machine has a state at some time after a step.</summary>
-    public bool Reaches(ulong hash, int after = -1) => _lastStepIndexes.GetValueOrDefault(hash, -1) > after;
+    /// <summary>Whether the machine ever has a state; if a step is given, only the time after it counts.</summary>
+    public bool Reaches(ulong hash, int afterStepIndex = -1) => _lastStepIndexes.GetValueOrDefault(hash, -1) > afterStepIndex;
 
     /// <summary>Lists the last state at each index. If commands are queued, only the last index of a batch has its final state.</summary>
     public IEnumerable<MachineState> SettledStates(bool isQueued)
@@ -51,8 +49,8 @@ internal sealed class MachineLife
         foreach (var (i, state) in States.Index())
         {
             var next = States.ElementAtOrDefault(i + 1);
-            bool isSuperseded = next?.Index == state.Index || (isQueued && next?.At == state.At);
-            if (state.Index > 0 && !isSuperseded)
+            bool isSuperseded = next?.LogIndex == state.LogIndex || (isQueued && next?.At == state.At);
+            if (state.LogIndex > 0 && !isSuperseded)
                 yield return state;
         }
     }
@@ -71,8 +69,8 @@ internal sealed class MachineLife
 }
 
 /// <summary>The state of a machine from one step on.</summary>
-/// <param name="Index">The index of the log that the suite has last passed to the machine; 0 if there is none.</param>
-internal sealed record MachineState(MachineLife Life, int StepIndex, TimeSpan At, int Index, ulong Hash)
+/// <param name="LogIndex">The index of the log that the suite has last passed to the machine; 0 if there is none.</param>
+internal sealed record MachineState(MachineLife Life, int StepIndex, TimeSpan At, int LogIndex, ulong Hash)
 {
     /// <summary>Whether its fields differ from those of the state before it.</summary>
     public bool IsChange { get; init; }

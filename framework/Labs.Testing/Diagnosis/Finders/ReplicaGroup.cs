@@ -1,12 +1,15 @@
 namespace Labs.Testing;
 
-/// <summary>Compares the state machines of all incarnations of one group's servers, index by index.</summary>
+/// <summary>Compares the state machines of all incarnations of one group's servers, index by index of the log.</summary>
+/// <remarks>For example, two machines that have both got the commands up to index 7 must have equal fields. A difference is excused only if
+/// one of them may not have executed these commands yet. A <i>life</i> is the states of one incarnation.</remarks>
 internal sealed class ReplicaGroup
 {
     private readonly RunIndex _index;
     private readonly FieldHistory _fields;
     private readonly List<MachineLife> _lives = [];
 
+    /// <param name="compared">The paths that make up a state.</param>
     public ReplicaGroup(FailureScene scene, IEnumerable<string> servers, IReadOnlySet<int> compared)
     {
         _index = scene.Index;
@@ -19,37 +22,39 @@ internal sealed class ReplicaGroup
         }
     }
 
-    /// <summary>Finds the first state that differs from an earlier one at the same index; returns null if there is none.</summary>
-    public Parting? FirstParting()
+    /// <summary>Finds the first state that contradicts an earlier one at the same index; returns null if there is none.</summary>
+    public DivergentStates? FirstDivergence()
     {
+        // All servers run the same code, so one life with a queue shows that the design has one.
         bool isQueued = _lives.Exists(life => life.IsQueued);
-        Dictionary<int, List<MachineState>> earlier = [];
+        Dictionary<int, List<MachineState>> earlierByLogIndex = [];
         foreach (var state in _lives.SelectMany(life => life.SettledStates(isQueued)).OrderBy(state => state.StepIndex))
         {
-            earlier.TryAdd(state.Index, []);
-            var others = earlier[state.Index];
-            if (others.Find(other => other.Hash != state.Hash && !IsBehind(state, other) && !IsBehind(other, state)) is { } different)
-                return new Parting(different, state);
-            others.Add(state);
+            earlierByLogIndex.TryAdd(state.LogIndex, []);
+            var earlier = earlierByLogIndex[state.LogIndex];
+            if (earlier.Find(other => other.Hash != state.Hash && !IsExcused(state, other)) is { } contradicted)
+                return new DivergentStates(contradicted, state);
+            earlier.Add(state);
         }
 
         return null;
     }
 
+    private bool IsExcused(MachineState state, MachineState other) =>
+        IsInterrupted(state) || IsInterrupted(other) || IsOnlyBehind(state, other) || IsOnlyBehind(other, state);
+
     // A server may execute a command some time after it got it. Its machine then goes through the right states, only later.
-    private bool IsBehind(MachineState slow, MachineState fast)
+    private bool IsOnlyBehind(MachineState slow, MachineState fast) => _lives.Exists(life => life.IsDelayed)
+        && (slow.Life.Reaches(fast.Hash, afterStepIndex: slow.StepIndex) || StopsWhileCatchingUp(slow, fast));
+
+    // A slow machine may crash, or get a snapshot, before it has caught up. Then its state has occurred in the group before that of the
+    // fast one, and each of its remaining states occurs in another life, too.
+    private bool StopsWhileCatchingUp(MachineState slow, MachineState fast)
     {
-        if (IsInterrupted(slow))
-            return true;
-        if (!_lives.Exists(life => life.IsDelayed))
-            return false;
-        if (slow.Life.Reaches(fast.Hash, after: slow.StepIndex))
-            return true;
-        // It may crash, or get a snapshot, before it has caught up.
-        var others = _lives.FindAll(life => life != slow.Life);
-        var fromNowOn = slow.Life.States.SkipWhile(state => state.StepIndex < slow.StepIndex);
         bool isOlder = FirstStepIndexOf(slow.Hash) < FirstStepIndexOf(fast.Hash);
-        return isOlder && fromNowOn.All(state => others.Exists(life => life.Reaches(state.Hash)));
+        var otherLives = _lives.FindAll(life => life != slow.Life);
+        var remaining = slow.Life.States.SkipWhile(state => state.StepIndex < slow.StepIndex);
+        return isOlder && remaining.All(state => otherLives.Exists(life => life.Reaches(state.Hash)));
     }
 
     private int FirstStepIndexOf(ulong hash) =>
@@ -65,5 +70,4 @@ internal sealed class ReplicaGroup
     }
 }
 
-/// <summary>Two different states at the same index.</summary>
-internal sealed record Parting(MachineState Earlier, MachineState Later);
+internal sealed record DivergentStates(MachineState Earlier, MachineState Later);

@@ -3,67 +3,69 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Describes a server's reply to a client: whether the server had asked others before, and whether it had been replaced.</summary>
+/// <summary>Describes a server's reply to a client. Each call must have a reply.</summary>
+/// <remarks>For example: <c>answers Get with GetReply(Value=""), without asking another server</c>, with the detail <c>it is leader in
+/// term 2, but server 1 is leader in term 3</c>. A handler asks the other servers either by calls, or through a method of a lower lab's
+/// contract, which returns null if that has failed.</remarks>
 internal sealed class ReplyText(FailureScene scene)
 {
     private readonly RunIndex _index = scene.Index;
+    private readonly OperationActions _actions = new(scene.Index);
 
-    /// <summary>Describes the reply of a call that has one.</summary>
-    /// <param name="request">The words for its request.</param>
-    public Evidence Of(TracedCall call, string request) =>
-        Row(_index, call, $"answers {request} with {Message(call.Reply!)}{Handling(call)}") with { Details = [.. Standing(call.Reply!)] };
-
-    /// <summary>Returns a row at a call's reply. If the handler only passes on the result of another method, it has that line.</summary>
-    public static Evidence Row(RunIndex index, TracedCall call, string text)
+    /// <param name="request">The words for the call's request, such as <c>an earlier Put</c>.</param>
+    public Evidence Of(TracedCall call, string request)
     {
-        var origin = LastExitIn(index, call) is { Source: not null, Wait.What: [_, ..] } passedOn ? passedOn : call.Reply!;
+        string text = $"answers {request} with {Message(call.Reply!)}{LackOfConfirmation(call)}";
+        return RowAtReply(_index, call, text) with { Details = RoleOfServer(call.Reply!) };
+    }
+
+    /// <summary>Returns a row at a call's reply, with the line that has made the reply's value.</summary>
+    public static Evidence RowAtReply(RunIndex index, TracedCall call, string text)
+    {
+        // If a method has only passed on the result of another one, Wait.What names that method, and the exit has its line.
+        var origin = call.LastExitInHandler(index) is { Source: not null, Wait.What: [_, ..] } passedOn ? passedOn : call.Reply!;
+        // The line of a reply that was kept from an earlier time has not run now.
         return origin.Variant == EventVariant.MadeEarlier
             ? new Evidence(text, call.Reply!) { Source = null, Caller = null }
             : new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
     }
 
-    /// <summary>Returns the last result of a contract's method in a call's handler; null if there is none.</summary>
-    public static TraceEvent? LastExitIn(RunIndex index, TracedCall call) => call is { Receive: { } receive, Reply: { } reply }
-        ? index.EventsBetween(receive, reply).FindLast(step => step.Event == EventKind.Exit)
-        : null;
-
-    /// <summary>Whether the server has waited for the others before it replied, if there are any.</summary>
+    /// <summary>Whether the server has waited for the others before it replied, or has had none to wait for.</summary>
     public bool IsConfirmed(TracedCall call)
     {
-        if (call.Reply!.At == call.Receive!.At)
-            return !HasReplica(call.Reply);
-        if (LastExitIn(_index, call) is { } exit)
+        if (IsAnsweredAtOnce(call))
+            return !HasReplica(call.Reply!);
+        if (call.LastExitInHandler(_index) is { } exit)
             return exit.Value != ValueText.Null;
-        return new OperationActions(_index).OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
+        return _actions.OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
     }
 
-    // The handler's own calls have their rows. If a method of a contract has done the asking, only its null says something.
-    private string Handling(TracedCall call)
+    // Returns a clause, or an empty text. It says nothing about the handler's own calls, because they have rows.
+    private string LackOfConfirmation(TracedCall call)
     {
-        if (LastExitIn(_index, call) is { } exit)
+        if (call.LastExitInHandler(_index) is { } exit)
             return exit.Value == ValueText.Null ? $", when its {exit.Type} {scene.Words.Returns(exit)}" : "";
-        bool isAlone = !HasAsked(call) && call.Reply!.At == call.Receive!.At && HasReplica(call.Reply);
-        return isAlone ? ", without asking another server" : "";
+        bool decidesAlone = !_actions.OfHandlers(call).Any() && IsAnsweredAtOnce(call) && HasReplica(call.Reply!);
+        return decidesAlone ? ", without asking another server" : "";
     }
 
-    private bool HasAsked(TracedCall call) => new OperationActions(_index).OfHandlers(call).Any();
+    private static bool IsAnsweredAtOnce(TracedCall call) => call.Reply!.At == call.Receive!.At;
 
-    // A role is only the server's own belief, so a later term or view of another leader says most.
-    private IEnumerable<string> Standing(TraceEvent reply)
+    // Returns a detail if the server doesn't lead, or if it has been replaced: a role is only the server's own belief.
+    private string[] RoleOfServer(TraceEvent reply)
     {
-        var own = _index.ConditionAfter(reply);
-        if (own?.Epoch is not { } epoch || own.RoleName is null)
+        if (_index.ConditionAfter(reply) is not { Epoch: { } epoch, RoleName: not null } server)
             return [];
-        string standing = $"it is {own.RoleName} in {epoch.Name} {epoch.Text}";
-        var leaders = PeersAt(reply).Where(other => other.Role == StateRole.Leads && other.EpochNumber > own.EpochNumber);
-        if (leaders.MaxBy(other => other.EpochNumber) is { } newer)
-            return [$"{standing}, but {scene.Words.Name(newer.Since.Node)} is {newer.RoleName} in {epoch.Name} {newer.Epoch!.Text}"];
-        return own.Role == StateRole.Leads ? [] : [standing];
+        string role = $"it is {server.RoleName} in {epoch.Name} {epoch.Text}";
+        var newerLeaders = PeersAt(reply).Where(peer => peer.Role == StateRole.Leads && peer.EpochNumber > server.EpochNumber);
+        if (newerLeaders.MaxBy(peer => peer.EpochNumber) is { } newest)
+            return [$"{role}, but {scene.Words.Name(newest.Since.Node)} is {newest.RoleName} in {epoch.Name} {newest.Epoch!.Text}"];
+        return server.Role == StateRole.Leads ? [] : [role];
     }
 
-    // A primary without a backup has no server to wait for.
+    // Whether a peer has a role in the server's term or view, or in a later one. A primary without a backup has no server to wait for.
     private bool HasReplica(TraceEvent reply) =>
-        PeersAt(reply).Any(other => other.RoleName is not null && other.EpochNumber >= _index.ConditionAfter(reply)?.EpochNumber);
+        PeersAt(reply).Any(peer => peer.RoleName is not null && peer.EpochNumber >= _index.ConditionAfter(reply)?.EpochNumber);
 
     // Returns the conditions of the other servers of the group that are up at an event.
     private IEnumerable<NodeCondition> PeersAt(TraceEvent happened) => _index.Nodes

@@ -30,11 +30,11 @@ internal sealed class StallTurnFinder(FailureScene scene)
     private List<Evidence> AroundCall(TracedCall call, TraceEvent reply)
     {
         List<Evidence> rows = [];
-        if (call.Answer is { } answer && _text.HasChanges(scene.Turns.Of(answer)))
+        if (call.Answer is { } answer && scene.Turns.HasChanges(scene.Turns.Of(answer)))
             rows.Add(_text.Of(scene.Turns.Of(answer)) with { Text = $"handles that reply of {scene.Words.Name(call.Target)}" });
         var earlierReplies = scene.Turns.Before(call.Caller, call.Send)
             .Where(turn => turn.Input is { Event: EventKind.Answer } input && input.Peer == call.Target);
-        if (earlierReplies.FirstOrDefault(_text.HasChanges) is { } lastWithChanges)
+        if (earlierReplies.FirstOrDefault(scene.Turns.HasChanges) is { } lastWithChanges)
             rows.Add(_text.Of(lastWithChanges));
         return [.. rows, .. LastChange(call.Target, reply)];
     }
@@ -46,7 +46,7 @@ internal sealed class StallTurnFinder(FailureScene scene)
         if (answered.MaxBy(call => call.Receive?.Id) is not { Receive: { } arrival, Reply: { } reply } || !run.InSecondHalf(arrival))
             return [];
         var turn = scene.Turns.Of(arrival);
-        if (_text.HasChanges(turn))
+        if (scene.Turns.HasChanges(turn))
             return [];
         return [_text.Of(turn) with { Sequel = $", and answers {Wording.Message(reply)}", Relevance = Relevance.Background }];
     }
@@ -55,7 +55,7 @@ internal sealed class StallTurnFinder(FailureScene scene)
     private IEnumerable<Evidence> LastChange(string node, TraceEvent before)
     {
         var sinceStart = scene.Turns.Before(node, before).TakeWhile(turn => turn.Input?.Event != EventKind.Start);
-        var last = sinceStart.FirstOrDefault(turn => turn.IsOfMessage && _text.HasChanges(turn));
+        var last = sinceStart.FirstOrDefault(turn => turn.IsOfMessage && scene.Turns.HasChanges(turn));
         return last is null ? [] : [_text.Of(last) with { Relevance = Relevance.Background }];
     }
 }

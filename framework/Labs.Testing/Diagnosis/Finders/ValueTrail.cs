@@ -26,7 +26,7 @@ internal sealed class ValueTrail
         Name = _forms.Contains(value) ? shown : FieldText.Quote(shown);
 
         var changes = fields.Steps.SelectMany(step => step.Changes).Where(change => _forms.Contains(change.Value));
-        var keys = Enumerable.Range(0, fields.Paths.Count).Where(IsKey);
+        var keys = fields.AllPaths.Where(IsKey);
         _paths = [.. changes.Select(change => change.Key).Union(keys).Where(fields.IsOfTestedLab)];
         // An item that was not read may still hold the value.
         if (value.Length == 0 || !fields.IsWhole || !_paths.TrueForAll(fields.IsReadWhole))

@@ -88,7 +88,7 @@ internal sealed class SliceFinder(FailureScene scene)
         var setByShown = shown.SelectMany(step => step.Paths).ToHashSet();
         var reads = _reads.BeforeEvent(failing, turn).OrderByDescending(read => setByShown.Contains(read.Path));
         var row = Rows.WithReads(_text.Of(turn), turn, reads);
-        var changes = row.Changes.Where(change => !_reads.IsNoise(change.Path));
+        var changes = row.Changes.Where(change => !scene.Noise.IsNoise(change.Path));
         return row with
         {
             Changes = [.. changes.OrderByDescending(change => setByShown.Contains(change.Path))],
@@ -113,7 +113,7 @@ internal sealed class SliceFinder(FailureScene scene)
     {
         var turn = scene.Turns.Of(failing);
         bool isKnownToReadNothing = scene.Fields.Log.Reads.Count > 0 && _reads.BeforeEvent(failing, turn).Count == 0;
-        bool onlyShowsMessage = failing == turn.Input && isKnownToReadNothing && !_text.HasChanges(turn);
+        bool onlyShowsMessage = failing == turn.Input && isKnownToReadNothing && !scene.Turns.HasChanges(turn);
         if (!onlyShowsMessage || turn.Sending(scene.Index) is not { } sending)
             return [];
         var sender = scene.Turns.Of(sending);
@@ -143,6 +143,6 @@ internal sealed class SliceFinder(FailureScene scene)
     {
         var operation = scene.Operation!;
         bool isOfStore = operation.Begin.Operation?.Kind is not null;
-        return !_text.HasChanges(scene.Turns.Of(answer)) && !isOfStore && new OperationActions(scene.Index).Of(operation).Count <= 1;
+        return !scene.Turns.HasChanges(scene.Turns.Of(answer)) && !isOfStore && new OperationActions(scene.Index).Of(operation).Count <= 1;
     }
 }

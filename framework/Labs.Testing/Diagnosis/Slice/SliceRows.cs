@@ -45,7 +45,7 @@ internal sealed class SliceRows(FailureScene scene, ReadIndex readIndex)
     }
 
     // A deadline may be what a turn has decided by, although it moves all the time.
-    private bool MayHaveDecided(FieldRead read) => _fields.Paths[read.Path].IsTime || !readIndex.IsNoise(read.Path);
+    private bool MayHaveDecided(FieldRead read) => _fields.Paths[read.Path].IsTime || !scene.Noise.IsNoise(read.Path);
 
     // If a value looks the same as before, as a table of the same size does, its parts tell what has changed.
     private IEnumerable<FieldChange> ChangesIn(int stepIndex, int path)

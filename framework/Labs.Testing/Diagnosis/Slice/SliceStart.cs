@@ -52,8 +52,7 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         return [.. clues, .. messages];
     }
 
-    private static bool HasEntriesForKey(FailureScene scene) =>
-        scene.Key is { } key && Enumerable.Range(0, scene.Fields.Paths.Count).Any(key.IsEntry);
+    private static bool HasEntriesForKey(FailureScene scene) => scene.Key is { } key && scene.Fields.AllPaths.Any(key.IsEntry);
 
     // A client draws the number of a request only once, however often it sends it.
     private static TraceEvent? FirstRequest(FailureScene scene, TracedOperation operation) =>

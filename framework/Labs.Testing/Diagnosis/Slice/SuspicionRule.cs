@@ -12,7 +12,7 @@ internal sealed class SuspicionRule(FailureScene scene)
     /// <summary>Judges the change that a step has made to a path.</summary>
     public Suspicion Judge(int stepIndex, int path)
     {
-        var change = new FieldChange(path, _fields.Before(stepIndex), _fields.After(stepIndex));
+        var change = FieldChange.InStep(stepIndex, path, _fields);
         if (_fields.Steps[stepIndex].IsStart)
             return IsLost(change) ? Suspicion.LostInRestart : Suspicion.None;
 

@@ -1,100 +1,76 @@
-using Labs.Checking.Models;
 using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The servers' state at the end of a run, as far as it is about the key, index or instance of the failure.</summary>
+/// <summary>Compares the running servers of one group at the end of a stall, by the values that the scenario has waited for.</summary>
+/// <remarks>For example, the scenario waits until all servers have decided instance 3. The suite shows a value with that name for each
+/// server, and a line says <c>servers 0 and 1: instance 3 "promised 20"</c>.</remarks>
 internal sealed class AwaitedState
 {
-    private const int CellMax = 60;
-    private const int EntriesMax = 3;
-    private const int RowsMax = 5;
+    private const int LinesMax = 5;
 
     private readonly Wording _words;
+    private readonly Dictionary<(string Node, string Name), LastValue> _values;
+    private readonly string[] _servers;
     private readonly string[] _names;
-    private readonly string[] _nodes;
-    private readonly Dictionary<(string Node, string Name), (StateValue Value, TraceEvent Change)> _last = [];
 
-    /// <summary>Collects the values with these names.</summary>
     /// <param name="finalValues">The whole values that the run's last events shorten.</param>
     /// <param name="member">A server of the group to compare; null for the first group that shows one of the values.</param>
     public AwaitedState(StalledRun run, IEnumerable<FinalValue> finalValues, Wording words, IReadOnlyList<string> names, string? member)
     {
-        foreach (var happened in run.Events)
-        {
-            foreach (var value in (happened.State ?? []).Where(value => value.Role != StateRole.Own && names.Contains(value.Name)))
-                _last[(happened.Node, value.Name)] = (value, happened);
-        }
-
-        foreach (var (node, whole) in finalValues)
-        {
-            if (_last.TryGetValue((node, whole.Name), out var shown))
-                _last[(node, whole.Name)] = (whole, shown.Change);
-        }
-
-        member ??= _last.Keys.Select(key => key.Node).FirstOrDefault();
-        _nodes = member is null ? [] : [.. run.GroupOf(member).Where(run.IsRunning)];
-        (_words, _names) = (words, [.. names.Where(name => _nodes.Any(node => _last.ContainsKey((node, name))))]);
+        _words = words;
+        _values = LastValuesIn(run, finalValues, names);
+        member ??= _values.Keys.Select(key => key.Node).FirstOrDefault();
+        _servers = member is null ? [] : [.. run.GroupOf(member).Where(run.IsRunning)];
+        _names = [.. names.Where(name => _servers.Any(server => _values.ContainsKey((server, name))))];
     }
 
-    /// <summary>Returns those of the nodes that don't have the newest values; all of them if they have the same.</summary>
-    public string[] Behind(IReadOnlyList<string> nodes) =>
-        nodes.GroupBy(StateOf).OrderBy(equal => equal.Min(LastChange))
-            .SkipLast(1).SelectMany(equal => equal).ToArray() is [_, ..] older ? older : [.. nodes];
+    /// <summary>Returns those of some servers that lack the newest state, which appeared last; all if they have the same.</summary>
+    public string[] Behind(IReadOnlyList<string> servers)
+    {
+        var oldestFirst = servers.GroupBy(ComparisonKeyOf).OrderBy(equal => equal.Min(LastChangeOf)).ToList();
+        return oldestFirst.Count < 2 ? [.. servers] : [.. oldestFirst.SkipLast(1).SelectMany(equal => equal)];
+    }
 
     /// <summary>Returns a line for each different state, with its servers; none if all servers have the same.</summary>
     public IReadOnlyList<string> Differences()
     {
-        var states = _nodes.GroupBy(StateOf).Take(RowsMax).ToList();
+        var states = _servers.GroupBy(ComparisonKeyOf).Take(LinesMax).ToList();
         if (states.Count < 2)
             return [];
-        var columns = _names.Select(name => Column(name, states.ConvertAll(equal => ValueOf(equal.First(), name)))).ToList();
-        return [.. states.Select((equal, row) => $"{_words.Names(equal)}: {string.Join(", ", columns.Select(cells => cells[row]))}")];
+        return states.ConvertAll(equal => $"{_words.Names(equal)}: {string.Join(", ", _names.Select(name => TextOf(equal.First(), name)))}");
+
+        string TextOf(string server, string name) =>
+            $"{name} {ShownValueText.Among(ValueOf(server, name), states.ConvertAll(equal => ValueOf(equal.First(), name)))}";
     }
 
-    /// <summary>Formats a value, so that no text looks like a part of the sentence around it.</summary>
-    public static string Quoted(StateValue? value)
+    private static Dictionary<(string Node, string Name), LastValue> LastValuesIn(
+        StalledRun run, IEnumerable<FinalValue> finalValues, IReadOnlyList<string> names)
     {
-        if (value is null or { Text: "" })
-            return "none";
-        string[] entries = value.Text.Split(' ');
-        string text = value.Role == StateRole.Log && entries.Length > EntriesMax
-            ? $"... {string.Join(' ', entries[^EntriesMax..])}"
-            : value.Text;
-        // A suite that combines several values quotes them itself.
-        bool isClear = text.Contains('"', StringComparison.Ordinal) || text.All(letter => char.IsDigit(letter) || letter == '-')
-            || value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads;
-        text = text.Length > CellMax ? ContentText.Short(text, CellMax / 2, CellMax / 3) : text;
-        return isClear ? text : $"\"{text}\"";
-    }
-
-    private int LastChange(string node) => _last.Where(one => one.Key.Node == node).Max(one => (int?)one.Value.Change.Id) ?? 0;
-
-    private StateValue? ValueOf(string node, string name) => _last.GetValueOrDefault((node, name)).Value;
-
-    private string StateOf(string node) => string.Join('\n', _names.Select(name => WholeOf(ValueOf(node, name))));
-
-    private static string WholeOf(StateValue? value) => value switch
-    {
-        null => "",
-        { Elements: { } elements } => string.Concat(elements.Order(StringComparer.Ordinal).Select(one => $"{one.Length}:{one}")),
-        // Logs with the same last entries are equal, even if snapshots have replaced different parts of them.
-        { Role: StateRole.Log } => string.Join(' ', value.Text.Split(' ').TakeLast(EntriesMax)),
-        _ => value.Whole ?? value.Text,
-    };
-
-    // Writes the values of one name, so that unequal ones look unequal.
-    private static List<string> Column(string name, List<StateValue?> values)
-    {
-        var sets = new SetContrast(values.Select(value => value?.Elements ?? []));
-        return values.ConvertAll(value => $"{name} {Cell(value)}");
-
-        string Cell(StateValue? value)
+        Dictionary<(string Node, string Name), LastValue> values = [];
+        foreach (var happened in run.Events)
         {
-            if (value?.Elements is { } elements)
-                return sets.Describe(elements);
-            var twin = values.Find(other => Quoted(other) == Quoted(value) && WholeOf(other) != WholeOf(value));
-            return twin is null ? Quoted(value) : $"{Quoted(value)} (containing {TraceText.Contrast(WholeOf(value), WholeOf(twin))})";
+            // A value with the role Own is shown by the student's code, and not by the suite.
+            foreach (var value in (happened.State ?? []).Where(value => value.Role != StateRole.Own && names.Contains(value.Name)))
+                values[(happened.Node, value.Name)] = new LastValue(value, happened.Id);
         }
+
+        foreach (var (node, whole) in finalValues)
+        {
+            if (values.TryGetValue((node, whole.Name), out var shortened))
+                values[(node, whole.Name)] = shortened with { Value = whole };
+        }
+
+        return values;
     }
+
+    // Returns the number of the event; 0 if the server has none of the values.
+    private int LastChangeOf(string server) => _values.Where(pair => pair.Key.Node == server).Max(pair => (int?)pair.Value.EventId) ?? 0;
+
+    private StateValue? ValueOf(string server, string name) => _values.GetValueOrDefault((server, name))?.Value;
+
+    private string ComparisonKeyOf(string server) =>
+        string.Join('\n', _names.Select(name => ShownValueText.ComparisonKeyOf(ValueOf(server, name))));
+
+    private sealed record LastValue(StateValue Value, int EventId);
 }

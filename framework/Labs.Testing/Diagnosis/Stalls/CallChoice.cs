@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>Chooses the calls that say most about a stall. <see cref="CallClues"/> describes them.</summary>
+/// <summary>Chooses the calls that explain a stall. <see cref="CallClues"/> and <see cref="TargetClues"/> describe them.</summary>
 /// <remarks>For example, a client asks three servers again and again. One is down, a follower refuses, and the leader's handler never
 /// answers. The last calls to the leader are chosen. Each array of calls is in the order of sending, and not empty.</remarks>
 /// <param name="lagging">The servers that lack what the scenario waits for, so that they can't help each other.</param>

@@ -52,7 +52,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         bool isHeldUp = toBlocker is not null && _choice.IsHeldUp(toBlocker[^1]);
         var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == toBlocker![0].Target };
         // In the order of time, the calls that the operation has got past come first.
-        List<Evidence> sent = [.. _activities.CallClues.NeverAsked(calls), .. Diagnosis.InOrderOfTime(tree.Rows(actions))];
+        List<Evidence> sent = [.. new SkippedServers(run, words).Rows(calls), .. Diagnosis.InOrderOfTime(tree.Rows(actions))];
 
         var waits = Waits(calls, pending);
         if (waits.Count == 0 && ongoing.Count == 0)
@@ -61,23 +61,23 @@ internal sealed class OperationClues(StalledRun run, Wording words)
             return [.. sent, .. waits];
 
         // A handler that holds up its reply is the cause, so it comes last. If the replies do come, a long wait of the caller is.
-        List<Evidence> blocker = [.. _activities.CallClues.InBlocker(toBlocker)];
+        List<Evidence> ofBlocker = [.. _activities.Targets.OfBlocker(toBlocker)];
         if (isHeldUp)
-            return [.. sent, .. waits, .. blocker];
-        return [.. sent, .. Meanwhile(toBlocker[0].Target, pending, tree), .. blocker, .. waits];
+            return [.. sent, .. waits, .. ofBlocker];
+        return [.. sent, .. Meanwhile(toBlocker[0].Target, pending, tree), .. ofBlocker, .. waits];
     }
 
     // Tells the longest delay that holds the operation up, and the longest such wait of any other kind.
     private List<Evidence> Waits(TracedCall[] calls, TraceEvent pending)
     {
-        var waits = _activities.LongWaits(pending, until: null).Where(wait => HoldsUp(wait, calls)).OrderBy(run.LengthOf).ToList();
+        var waits = new ActivitySpan(run, pending).LongWaits().Where(wait => HoldsUp(wait, calls)).ToList();
         var delay = waits.FindLast(wait => wait.Variant == EventVariant.ForDelay);
         var other = waits.FindLast(wait => wait.Variant != EventVariant.ForDelay);
-        List<Evidence> delayed = delay is null ? [] : [.. _activities.WaitWithoutCalls(delay, pending)];
+        List<Evidence> delayed = delay is null ? [] : [.. _activities.Waits.WithoutCalls(delay, pending)];
         if (other is null)
             return delayed;
         // The trace doesn't show whether that task depends on the delay.
-        return [.. delayed.Select(StalledRun.AsCircumstance), .. _activities.WaitWithoutCalls(other, pending)];
+        return [.. delayed.Select(StalledRun.AsCircumstance), .. _activities.Waits.WithoutCalls(other, pending)];
     }
 
     // An operation may start timers and tasks beside its calls. It waits for one of them only if its calls stop meanwhile.

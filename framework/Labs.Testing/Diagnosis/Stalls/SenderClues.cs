@@ -9,7 +9,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
     private readonly ActivityClues _activities = new(run, words, lagging);
     private readonly CallTree _tree = new(run.Index, words);
 
-    public CallClues CallClues => _activities.CallClues;
+    public TargetClues Targets => _activities.Targets;
 
     /// <summary>Tells how a node calls some peers. A peer that it no longer calls says more than those that it does call.</summary>
     /// <param name="prefix">The words before the first verb, such as <c>as leader, </c>; often empty.</param>
@@ -21,7 +21,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         if (neglected.Length > 0)
             return Neglect(prefix, sender, neglected, calls.FindLast(call => neglected.Contains(call.Target)));
         TracedCall[] inStall = [.. calls.Where(run.OverlapsStall)];
-        return inStall.Length == 0 ? [] : LongWaitAround(prefix, inStall) ?? CallClues.OngoingCalls(prefix, inStall);
+        return inStall.Length == 0 ? [] : LongWaitAround(prefix, inStall) ?? _activities.Calls.Ongoing(prefix, inStall);
     }
 
     /// <summary>Tells all calls of a node during the stall; null if it has made none. If a server of another group simply answers them,
@@ -31,7 +31,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         TracedCall[] calls = [.. run.Calls.Where(call => call.Caller == sender && run.OverlapsStall(call))];
         if (calls.Length == 0)
             return null;
-        Evidence[] chain = [.. CallClues.OngoingCalls("", calls)];
+        Evidence[] chain = [.. _activities.Calls.Ongoing("", calls)];
         if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
             return chain;
         var ofInformant = CallsOfInformant(answer.Event.Node, sender);
@@ -49,7 +49,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
             .Where(wait => wait.Event == EventKind.Waits && wait.Node == calls[0].Caller && wait.Variant != EventVariant.ForReply)
             .Where(wait => IsLong(wait) && (wait.Variant == EventVariant.ForDelay ? ends : starts).Contains((wait.Activity, wait.At)))
             .MaxBy(run.LengthOf);
-        return longest is null ? null : _activities.Wait(prefix, longest, begin: longest, run.CallsOf(run.ActivityOf(longest)));
+        return longest is null ? null : _activities.Waits.Of(prefix, longest, begin: longest, run.CallsOf(run.ActivityOf(longest)));
     }
 
     /// <summary>Tells the exception or the long wait that has followed a call: "after that call, waits from now on for a lock".</summary>
@@ -73,7 +73,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
             return [new(never, run.AtEnd(sender)!.Since) { Source = null }];
         }
 
-        var inTarget = CallClues.InTarget([last]);
+        var inTarget = Targets.Of([last]);
         if (last.Answer is not null)
             inTarget = inTarget.Select(clue => clue with { Relevance = Relevance.Background, Kind = FactKind.Circumstance });
         return [_tree.Row([last]).And($"after that, it sends no request to {words.Names(neglected)}"), .. inTarget, .. AfterLastCall(last)];

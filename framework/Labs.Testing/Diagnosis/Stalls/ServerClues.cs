@@ -27,7 +27,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
         return isWholeGroup && run.LeaderOf(named[0]) is null ? state.Behind(named) : named;
     }
 
-    private IEnumerable<Evidence> Follow(TraceEvent expected) => new LeaderClues(run, words).Elections(lagging)
+    private IEnumerable<Evidence> Follow(TraceEvent expected) => new LeaderClues(run, words).RepeatedChanges(lagging[0])
         ?? ObstacleInModel(expected)
         ?? CallsOfLeader()
         ?? CallsOfLagging()
@@ -110,7 +110,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
             return NoRequest(byWhom, expected);
         var batch = calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
         var row = _tree.Row(batch).And($"after that, no request is sent{byWhom}");
-        var lastCalls = _senders.CallClues.InTarget([.. batch]).Prepend(row).Select(StalledRun.AsCircumstance);
+        var lastCalls = _senders.Targets.Of([.. batch]).Prepend(row).Select(StalledRun.AsCircumstance);
         return [.. lastCalls, .. batch.Select(_senders.AfterLastCall).FirstOrDefault(rows => rows.Length > 0) ?? []];
     }
 

@@ -72,7 +72,7 @@ internal sealed class WaitChain
 
         // A check has failed without a wait.
         if (Run.Expected is not { } expected)
-            return new LeaderClues(Run, _words).FromEndedLeadership();
+            return new LeaderClues(Run, _words).LastChange();
 
         // The scenario's calls return, but not with the result that it waits for, or too slowly.
         if (expected.Wait is null && (_lateCall?.Node ?? LastAsker()) is { } asker)

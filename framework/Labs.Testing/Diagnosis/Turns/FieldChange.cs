@@ -30,12 +30,15 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     public static long? NumberIn(NodeState state, int path) =>
         long.TryParse(state.TextOf(path), CultureInfo.InvariantCulture, out long number) ? number : null;
 
+    public static FieldChange InStep(int stepIndex, int path, FieldHistory fields) =>
+        new(path, fields.Before(stepIndex), fields.After(stepIndex));
+
     /// <summary>Lists what a turn has changed in the fields of the tested lab, the most telling change first.</summary>
     public static List<FieldChange> In(Turn turn, FieldHistory fields)
     {
-        var steps = turn.StepIndexes.SelectMany(stepIndex => fields.Steps[stepIndex].Changes.Keys, (stepIndex, path) => (StepIndex: stepIndex, Path: path));
+        var steps = turn.StepIndexes.SelectMany(index => fields.Steps[index].Changes.Keys, (index, path) => (Index: index, Path: path));
         var changes = steps.Where(step => fields.IsOfTestedLab(step.Path) && fields.IsReadWhole(step.Path))
-            .GroupBy(step => step.Path, step => step.StepIndex)
+            .GroupBy(step => step.Path, step => step.Index)
             .Select(stepIndexes => new FieldChange(stepIndexes.Key, fields.Before(stepIndexes.Min()), fields.After(stepIndexes.Max())))
             .Where(change => change.Before.TextOf(change.Path) != change.After.TextOf(change.Path))
             .ToList();

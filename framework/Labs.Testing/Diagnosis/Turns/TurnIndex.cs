@@ -42,6 +42,9 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return stepIndexes.Reverse().Take(LookBackMax).DistinctBy(stepIndex => fields.Steps[stepIndex].Event).Select(At);
     }
 
+    /// <summary>Whether a turn has changed more than Booleans, times and tasks.</summary>
+    public bool HasChanges(Turn turn) => FieldChange.In(turn, fields).Exists(change => !change.IsFlag);
+
     // A handler may only put its request into a queue. The first request wakes the loop, which then handles all that have arrived. So if
     // A and B arrive, and the loop then logs a line, the trace has A as that line's cause. The turn gets the last request of A's type, B,
     // as its input, and all steps since A. Returns null if the event is the handler's own, or if no second request has arrived.
