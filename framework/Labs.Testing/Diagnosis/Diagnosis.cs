@@ -7,9 +7,8 @@ namespace Labs.Testing;
 /// <para>Each <i>finder</i> looks in the run's events for one kind of fact, called <i>evidence</i>. <see cref="Ranking"/> orders the facts,
 /// and decides which one a report marks as the likely cause, the <i>lead</i>. <see cref="RowMerge"/> then makes one row of all facts about
 /// one turn. <c>framework/HOW-TO.md</c> has the steps to add a finder to <see cref="Finders"/>, and to reword a row.</para>
-/// <para>Every failure has one of six <see cref="FailureShape">shapes</see>: a stall, an unmet demand, a wrong result, a wrong state, a
-/// broken budget, or failed code. Most finders apply to only some shapes, and return nothing for the others. For the terms <i>path</i>
-/// and <i>step</i>, which describe the student's fields, see <see cref="FieldHistory"/>.</para>
+/// <para>Every failure has one of six <see cref="FailureShape">shapes</see>, such as a stall or a wrong result. Most finders apply to only
+/// some shapes, and return nothing for the others. For the terms <i>path</i> and <i>step</i>, see <see cref="FieldHistory"/>.</para>
 /// <para>Correct runs are full of anomalies, such as a server that lags behind, so the most striking one often belongs to healthy code. So
 /// the search for a cause starts at the failure. For a timeout, <see cref="WaitChain"/> follows what the late operation waits for. For a
 /// failed check, <see cref="SliceFinder"/> follows the values that the failing code has read back to the code that set them.</para>
@@ -96,7 +95,6 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         }
     }
 
-    /// <summary>Puts evidence in the order of the run.</summary>
     public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
         [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.IsOfTurn)];
 

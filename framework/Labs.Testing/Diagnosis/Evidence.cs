@@ -15,14 +15,13 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The node's address; empty for a fact about several nodes, whose text has its own subject.</summary>
     public string Node { get; init; } = Event.IsAtNode() ? Event.Node : "";
 
-    /// <summary>A clause that follows the text, such as <c>; so do servers 1 and 2</c>. It stays even if a merge replaces the
-    /// text.</summary>
+    /// <summary>A clause after the text, such as <c>; so do servers 1 and 2</c>. It stays even if a merge replaces the text.</summary>
     public string Sequel { get; init; } = "";
 
     /// <summary>More about the same fact. Each text begins a new line.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
-    /// <summary>The values that the turn has read, such as <c>reads _term = 3</c>; null if they are not told.</summary>
+    /// <summary>The values that the turn has read, such as <c>reads _term = 3</c>; null if they are not shown.</summary>
     public string? Reads { get; init; }
 
     /// <summary>The changes of fields, such as <c>_term: 2 -> 3</c>.</summary>
@@ -61,7 +60,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The index of the one step that the text describes, such as the execution of a command; otherwise null.</summary>
     public int? StepIndex { get; init; }
 
-    /// <summary>The arrival, call or start that the text tells of; null if it tells of something else.</summary>
+    /// <summary>The arrival, call or start that the text describes; null if it describes something else.</summary>
     public TraceEvent? Input { get; init; }
 
     /// <summary>Whether it is about a whole turn, even one without an input. Its <see cref="Source"/> has then made the first change that

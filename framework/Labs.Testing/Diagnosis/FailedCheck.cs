@@ -2,8 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the events and the operation that a failed check is about. <see cref="FailureScene"/> gives them to the
-/// finders.</summary>
+/// <summary>Finds the events and the operation that a failed check is about, for <see cref="FailureScene"/>.</summary>
 /// <remarks>The three events of a failure can be far apart. For example, a server changes its state (the offending event), a probe shows
 /// that this state is wrong (the first symptom), and seconds later a check of the scenario fails (the failure event).</remarks>
 internal sealed class FailedCheck
@@ -51,7 +50,6 @@ internal sealed class FailedCheck
         return directCauses.FirstOrDefault(TracedEvents.IsAtNode) ?? justBefore.LastOrDefault(TracedEvents.IsAtNode) ?? WrongOperation?.End;
     }
 
-    /// <summary>Returns the event that has thrown the failure's exception; null if there is none.</summary>
     public TraceEvent? FindThrow()
     {
         if (_run.Failure is not { Kind: FailureKind.Exception, Place: { } place })

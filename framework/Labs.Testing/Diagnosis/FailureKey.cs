@@ -25,7 +25,6 @@ internal sealed class FailureKey
     /// <summary>The key's shard; null if the lab has no shards.</summary>
     public int? Shard => _fields.Log.Shards.TryGetValue(Text, out int shard) ? shard : null;
 
-    /// <summary>Returns the key of an operation; null if it has none.</summary>
     public static FailureKey? Of(TracedOperation? operation, FieldHistory fields, RunIndex index)
     {
         if (operation?.Begin is not { Event: EventKind.Invoke, Type: { } key } begin)

@@ -9,9 +9,8 @@ namespace Labs.Testing;
 /// the end of the run, is the <see cref="FailureEvent"/>.</para>
 /// <para>A stall has no wrong event. So its focus is the failure event, and it has no <see cref="OffendingEvent"/>, <see cref="Reply"/> or
 /// <see cref="WorkerTask"/>. <see cref="FailureShape"/> tells which members matter for the other shapes.</para>
-/// <para><see cref="Followed"/> is the widest of the three members that name a piece of work. If <see cref="Operation"/> is set, it is that
-/// operation; otherwise it is the <see cref="WorkerTask"/>, if there is one. In a stall, <see cref="WaitChain.Operation"/> is always
-/// followed, but it is the <see cref="Operation"/> only if a client has invoked it.</para>
+/// <para>In a stall, <see cref="WaitChain.Operation"/> is always <see cref="Followed"/>, but it is the <see cref="Operation"/> only if a
+/// client has invoked it.</para>
 /// </remarks>
 internal sealed class FailureScene
 {
@@ -19,7 +18,6 @@ internal sealed class FailureScene
 
     private readonly FailedCheck _check;
 
-    /// <summary>Finds the scene of a traced run.</summary>
     /// <param name="chain">The run's waits; null if it didn't stall, or if they are unknown.</param>
     public FailureScene(RunResult run, WaitChain? chain)
     {
@@ -29,7 +27,6 @@ internal sealed class FailureScene
         Words = new Wording(Index) { HasTotals = run.Traffic is not null };
         Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
         Turns = new TurnIndex(Index, Fields);
-        Noise = new NoiseRule(Index, Fields);
         _check = new FailedCheck(run);
 
         // IsStall, FailureEvent and Throw need only Run and _check, so they can be read from here on.
@@ -60,7 +57,9 @@ internal sealed class FailureScene
 
     public TurnIndex Turns { get; }
 
-    public NoiseRule Noise { get; }
+    public NoiseRule Noise => field ??= new NoiseRule(Index, Fields);
+
+    public ReadIndex Reads => field ??= new ReadIndex(Index, Fields);
 
     /// <summary>The waits of a run without progress; null for other runs.</summary>
     public WaitChain? Chain { get; }
@@ -79,7 +78,6 @@ internal sealed class FailureScene
     /// <summary>Whether a check has refused a result or a state, or has waited in vain.</summary>
     public bool IsFailedCheck => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
 
-    /// <summary>The event in which the check has failed.</summary>
     public TraceEvent FailureEvent => _check.FailureEvent;
 
     /// <summary>The wrong state that a probe showed before the failure, or the wrong result of a client, or else the failure.</summary>
@@ -116,10 +114,8 @@ internal sealed class FailureScene
     /// <summary>The nodes that took part, the most important one first.</summary>
     public IReadOnlyList<string> Nodes { get; }
 
-    /// <summary>The operation's key; null if there is none.</summary>
     public FailureKey? Key => field ??= FailureKey.Of(Operation, Fields, Index);
 
-    /// <summary>The part of the run that can have influenced the failure.</summary>
     public CausalPast Past => field ??= new CausalPast(this);
 
     /// <summary>What the scenario was doing when the run went wrong; null if it hasn't said so, or if that time is unknown.</summary>

@@ -1,7 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>The ways in which a run can fail. Each one names the members of <see cref="FailureScene"/> that its finders start
-/// from.</summary>
+/// <summary>The ways in which a run can fail, each with the members of <see cref="FailureScene"/> that its finders start from.</summary>
 internal enum FailureShape
 {
     /// <summary>Something is late, such as an election. <c>Chain</c> has its waits, and <c>Followed</c> is the late work, if any.</summary>
@@ -16,8 +15,7 @@ internal enum FailureShape
     /// <summary>A check has refused something else, such as a second leader. <c>OffendingEvent</c> has led to it.</summary>
     WrongState,
 
-    /// <summary>The code has exceeded a limit, such as that for messages. <c>Followed</c> is the client's work that did so, if
-    /// any.</summary>
+    /// <summary>The code has exceeded a limit, as for messages. <c>Followed</c> is the client's work that did so, if any.</summary>
     OverBudget,
 
     /// <summary>No check has failed, but the code may have, as in an endless loop. After an exception, <c>Throw</c> is its event.</summary>

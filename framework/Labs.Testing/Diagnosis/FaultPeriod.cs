@@ -3,7 +3,6 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The time in which a node has had a lasting fault, such as a pause.</summary>
-/// <param name="Begin">The event that has begun the fault.</param>
 /// <param name="End">The event that has ended it; null if it still holds at the failure's focus event.</param>
 internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
 {
@@ -26,6 +25,5 @@ internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
         return last?.End?.At < work.At - Aftermath ? null : last;
     }
 
-    /// <summary>Whether an event lies in the period.</summary>
     public bool Contains(TraceEvent happened) => happened.Id > Begin.Id && (End is null || happened.Id < End.Id);
 }

@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// <para>A cause has a kind that can explain this shape, lies in the failure's causal past, and is not a <see cref="Bystander"/>. For
 /// example, after a wrong result, the <see cref="Loss"/> of its key comes before the line that has made the <see cref="Result"/>.</para>
 /// <para>The order and the causes are decided separately. The supporting facts of these kinds, the <i>candidates</i>, come first,
-/// even those that are no causes.</para>
+/// even those that are not causes.</para>
 /// <para>A report marks the lead with <c>&gt;</c>. To let a new kind of row get that mark, give it its own <see cref="FactKind"/>, and add
 /// that to the list of each shape of failure that it can explain. Then run the benchmark <c>marks</c>. If the row points at the bug in
 /// fewer than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
@@ -53,7 +53,7 @@ internal static class Ranking
         LastWrite or AnswerSetter => Trust.None,
         Wait when cause.Event.Variant == EventVariant.ForDelay => Trust.Line,
         // Code that waits for a reply or a task is usually right. The bug is in the code that should end the wait.
-        // An event that a protocol has declared is no such wait: it has made the demand.
+        // An event that a protocol has declared is the exception: it has made the demand.
         Wait when cause.Event.Variant != EventVariant.Declared => Trust.None,
         _ => Trust.Turn,
     };
@@ -98,7 +98,7 @@ internal static class Ranking
 
     private static bool CanBeCause(Evidence fact)
     {
-        // A clue of a chain without a line is about the suite's own nodes and faults.
+        // A clue without a line is about the suite's own nodes and faults.
         bool isAboutSuite = fact is { Kind: Wait, Source: null };
         return fact.Relevance == Relevance.Supporting && !isAboutSuite;
     }

@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>Gives each arrival, turn and step one row, although several finders may tell of it, each because of other fields.</summary>
+/// <summary>Gives each arrival, turn and step one row, although several finders may describe it, each because of other fields.</summary>
 /// <remarks>
 /// <para>For example, one finder says <c>restarts after its crash at 1.000 s</c>. Another one describes that turn with
 /// <see cref="TurnText"/>, as <c>restarts</c> and <c>_votedFor: 1 -> null</c>. The row has the second text, and that change.</para>
@@ -64,7 +64,6 @@ internal static class RowMerge
         return (details, pathsInDetails);
     }
 
-    /// <summary>What a fact is about. Facts with equal subjects become one row.</summary>
     private abstract record Subject;
 
     private sealed record StepSubject(int StepIndex) : Subject;

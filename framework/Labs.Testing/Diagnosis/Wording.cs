@@ -6,9 +6,8 @@ namespace Labs.Testing;
 /// <summary>Writes the nodes, times, counts and messages in evidence.</summary>
 internal sealed class Wording(RunIndex index)
 {
-    private readonly string? _onlyGroup = NodeNames.OnlyGroup(index);
+    private readonly string? _onlyGroup = NodeNames.OnlyGroup(index.Nodes);
 
-    /// <summary>Whether the trace has dropped some events.</summary>
     public bool HasGaps { get; } = index.Events.Any(happened => happened.Variant == EventVariant.Gap);
 
     /// <summary>Whether other rows have the exact totals, so that the counts of a trace with gaps would only confuse.</summary>
@@ -36,7 +35,6 @@ internal sealed class Wording(RunIndex index)
         return milliseconds == 0 ? "under 1 ms" : TraceText.Seconds(TimeSpan.FromMilliseconds(milliseconds));
     }
 
-    /// <summary>Formats the message or the call of an event.</summary>
     public static string Message(TraceEvent happened) => ShortText.Of(happened.Value ?? happened.Type ?? "");
 
     /// <summary>Says what a method returns and how soon, such as <c>returns null after 500 ms</c>.</summary>
@@ -59,7 +57,6 @@ internal sealed class Wording(RunIndex index)
         return paused < TimeSpan.FromMilliseconds(1) ? "" : $" ({Name(node)} is paused for {Span(paused)} of that time)";
     }
 
-    /// <summary>Describes a wait of a node's code.</summary>
     public string Waits(TraceEvent wait) => wait.Wait?.Lasted is { } time
         ? $"waits {Span(time)} for {What(wait)}{PauseIn(wait.Node, wait.At, time)}"
         : $"waits from now on for {What(wait)}";
@@ -88,7 +85,6 @@ internal sealed class Wording(RunIndex index)
     /// <summary>Gives only the records in a text that notation.</summary>
     public static string Records(string text) => text.Contains(" { ", StringComparison.Ordinal) ? RecordText.Compact(text) : text;
 
-    /// <summary>Says what a wait of a node's code is for.</summary>
     public string What(TraceEvent wait) => NodeNames.In(wait.Wait?.What ?? "a task", _onlyGroup);
 
     /// <summary>Names a node, such as <c>server 0</c>.</summary>
@@ -108,7 +104,6 @@ internal sealed class Wording(RunIndex index)
     /// <summary>Names several nodes, such as <c>servers 0 and 2</c>.</summary>
     public string Names(IEnumerable<string> nodes) => NamesInOrder(nodes.Order(ByNumber));
 
-    /// <summary>Names several nodes in the given order, such as <c>servers 2 and 0</c>.</summary>
     public string NamesInOrder(IEnumerable<string> nodes)
     {
         string[] names = [.. nodes.Distinct().Select(Name)];
@@ -131,7 +126,6 @@ internal sealed class Wording(RunIndex index)
         return $"{method ?? "its operation"}{(begin.Type is [_, ..] ? $" on {key}" : "")}";
     }
 
-    /// <summary>Formats a number of rounds.</summary>
     public string Times(int rounds) => HasGaps && HasTotals && rounds > 2 ? "again and again" : Count(rounds);
 
     private string Count(int rounds) => (HasGaps ? "at least " : "") + rounds switch

@@ -63,7 +63,7 @@ public static class Story
     public static IReadOnlyList<string> Lasting(RunResult run)
     {
         ArgumentNullException.ThrowIfNull(run);
-        string? group = NodeNames.OnlyGroup(RunIndex.Of(run));
+        string? group = NodeNames.OnlyGroup(RunIndex.Of(run).Nodes);
         return
         [
             .. run.Deviations.Where(deviation => DeviationKinds.IsLasting(deviation.Key))

@@ -46,7 +46,7 @@ internal sealed class FieldHistory
 
     /// <summary>The nodes that have fields.</summary>
     public IReadOnlyList<string> Nodes => field ??=
-        [.. _stepIndexes.Where(stepIndexes => stepIndexes.Any(stepIndex => Steps[stepIndex].Changes.Count > 0)).Select(stepIndexes => stepIndexes.Key)];
+        [.. _stepIndexes.Where(ofNode => ofNode.Any(stepIndex => Steps[stepIndex].Changes.Count > 0)).Select(ofNode => ofNode.Key)];
 
     public IEnumerable<int> AllPaths => Enumerable.Range(0, Paths.Count);
 
@@ -94,7 +94,6 @@ internal sealed class FieldHistory
     /// <summary>Names a path without its main object, such as <c>_table["k"].Version</c>.</summary>
     public string NameOf(int path) => Paths[path].Parent == Top ? Paths[path].Name : Join(AncestryOf(path).SkipLast(1));
 
-    /// <summary>Lists the indexes of a node's steps.</summary>
     public IEnumerable<int> StepIndexesOf(string node) => _stepIndexes[node];
 
     /// <summary>Lists the indexes of the steps in which a path, or anything inside it, has changed on a node.</summary>

@@ -6,13 +6,9 @@ namespace Labs.Testing;
 internal static partial class NodeNames
 {
     /// <summary>Returns the group of a run's servers; null if there are several, so that 'server 0' would be ambiguous.</summary>
-    public static string? OnlyGroup(RunIndex index) => OnlyGroup(index.Nodes);
-
-    /// <summary>Returns the same for some addresses.</summary>
     public static string? OnlyGroup(IEnumerable<string> nodes) =>
         nodes.Select(TracedEvents.GroupOf).Except(["client"]).ToList() is [var only] ? only : null;
 
-    /// <summary>Replaces the addresses in a text.</summary>
     public static string In(string text, string? onlyGroup) => Address().Replace(text, address =>
     {
         string group = address.Groups["group"].Value;

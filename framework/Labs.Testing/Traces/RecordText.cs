@@ -6,8 +6,8 @@ namespace Labs.Testing;
 /// <c>Vote { Term = 3 }</c>.</summary>
 /// <remarks>
 /// <para>A trace can't contain the student's objects, so this notation is their only form outside the run. It has two forms. The trace has
-/// the <i>spaced</i> one, <c>Vote { Term = 3, Log = [1, 2] }</c>. Reports have the <i>compact</i> one, <c>Vote(Term=3, Log=[1,
-/// 2])</c>.</para>
+/// the <i>spaced</i> one, <c>Vote { Term = 3, Log = [1, 2] }</c>. Reports have the <i>compact</i> one,
+/// <c>Vote(Term=3, Log=[1, 2])</c>.</para>
 /// <para>A long value is shortened in two ways. A list or a dictionary loses items, as in <c>[1, ... 59 more, 7]</c>. A record loses its
 /// end, but its brackets are closed again, as in <c>Append(Log=[Entry(Text="ab...")], ...)</c>.</para>
 /// </remarks>
@@ -67,8 +67,7 @@ public static partial class RecordText
         return [];
     }
 
-    /// <summary>Splits a compact list such as <c>[1, (Term=2, Text="a, b")]</c> into its items. Of an open list, the last is
-    /// lost.</summary>
+    /// <summary>Splits a compact list such as <c>[1, (Term=2, Text="a, b")]</c> into its items. An open list loses its last one.</summary>
     internal static IReadOnlyList<string> Items(string list)
     {
         List<string> items = [];
@@ -103,8 +102,7 @@ public static partial class RecordText
         return open.Count == 0 ? null : open[0];
     }
 
-    /// <summary>Returns the position after the ']' that closes the '[' at a position, in either form; the length if there is
-    /// none.</summary>
+    /// <summary>Returns the position after the ']' that closes the '[' at a position, in either form; else the length.</summary>
     internal static int EndOfList(string record, int start)
     {
         int depth = 0;

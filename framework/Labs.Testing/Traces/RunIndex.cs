@@ -112,7 +112,6 @@ public sealed class RunIndex
     internal NodeCondition? ConditionAt(string node, int number) =>
         _conditions.GetValueOrDefault(node)?.FindLast(condition => condition.Since.Id <= number);
 
-    /// <summary>Returns for how long a node was paused within a period.</summary>
     internal TimeSpan PausedTime(string node, TimeSpan begin, TimeSpan length)
     {
         var conditions = ConditionsOf(node);
@@ -144,7 +143,6 @@ public sealed class RunIndex
         return CallsBetweenGroups.Any(pair => pair.Caller == group) && CallsBetweenGroups.All(pair => pair.Target != group);
     }
 
-    /// <summary>Whether the trace has dropped events between two others.</summary>
     internal bool HasGapBetween(TraceEvent first, TraceEvent last) => Gaps.Exists(gap => gap.Id > first.Id && gap.Id < last.Id);
 
     private static bool IsPlain(TracedCall call) => call.Events.Select(happened => happened.Event).SequenceEqual(Answered);

@@ -20,7 +20,7 @@ internal static partial class ShortText
     private const int ValueRoomMin = 20;
     private const int ItemRoomMin = 28;
 
-    // A text that is at most so much too long is not worth a cut.
+    // A text that is too long by at most this many characters is not worth a cut.
     private const int Tolerance = 10;
 
     /// <summary>Shortens a record such as <c>Vote { Term = 3 }</c>, or a call with its arguments.</summary>

@@ -21,7 +21,7 @@ public static class TracedEvents
     /// <summary>Returns the group of a node, which is the first half of its address.</summary>
     public static string GroupOf(string node) => node?.Split('/')[0] ?? "";
 
-    /// <summary>Whether two nodes belong to the same group, as "raft/0" and "raft/2" do.</summary>
+    /// <summary>Whether two nodes belong to the same group, as "server/0" and "server/2" do.</summary>
     internal static bool AreInSameGroup(string node, string other) => GroupOf(node) == GroupOf(other);
 
 #pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.

@@ -19,7 +19,7 @@ internal sealed partial record ValueParts(string Opening, List<(string Label, st
     /// <summary>The members without <see cref="Rest"/>.</summary>
     public List<(string Label, string Value)> Kept => Members[^1].Value == Rest ? Members[..^1] : Members;
 
-    /// <summary>Splits a value; null if it has no brackets of its own. The length that follows cut JSON is dropped.</summary>
+    /// <summary>Splits a value; null if it is a quoted text or has no brackets. The length that follows cut JSON is dropped.</summary>
     /// <remarks>Empty brackets have one empty member.</remarks>
     public static ValueParts? Of(string value)
     {

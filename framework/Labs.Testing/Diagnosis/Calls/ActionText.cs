@@ -36,7 +36,6 @@ internal sealed class ActionText(Wording words, Folding folding)
         };
     }
 
-    /// <summary>Makes the next row write its request in full.</summary>
     public void ForgetLastRequest() => _lastRequest = null;
 
     /// <summary>Returns a row that only counts some actions, such as <c>sends Get twice in all; no reply to 2 of them</c>.</summary>
@@ -191,9 +190,9 @@ internal sealed class ActionText(Wording words, Folding folding)
 
     private static string WhyUnanswered(List<OperationAction> actions) => actions[0].Fate switch
     {
-        CallFate.Lost => "the request is lost",
-        CallFate.Cut => "the link is cut",
-        CallFate.Down => "the target is down",
+        CallFate.RequestLost => "the request is lost",
+        CallFate.RequestCut => "the link is cut",
+        CallFate.TargetDown => "the target is down",
         CallFate.Crashed => "the target crashes before it answers",
         CallFate.ReplyLost => $"{Replies(actions)} is lost",
         CallFate.ReplyCut => $"{Replies(actions)} is lost, because the link back is cut",

@@ -6,26 +6,15 @@ internal enum CallFate
     /// <summary>The action is not a call, or another row tells its reply.</summary>
     None,
 
-    /// <summary>The caller has got the reply.</summary>
     Answered,
-
-    /// <summary>The network has lost the request.</summary>
-    Lost,
-
-    /// <summary>The link to the target is cut.</summary>
-    Cut,
-
-    /// <summary>The target is down.</summary>
-    Down,
+    RequestLost,
+    RequestCut,
+    ReplyLost,
+    ReplyCut,
+    TargetDown,
 
     /// <summary>The target has got the request, and has crashed before it replied.</summary>
     Crashed,
-
-    /// <summary>The network has lost the reply.</summary>
-    ReplyLost,
-
-    /// <summary>The link back to the caller is cut.</summary>
-    ReplyCut,
 
     /// <summary>The target has replied, but the caller's timeout was over first.</summary>
     Late,

@@ -61,7 +61,6 @@ internal sealed class CallTree(RunIndex index, Wording words)
     public Evidence Row(IEnumerable<TracedCall> calls) =>
         new ActionText(words, _folding).Of(new Fold([[.. calls.Select(_actions.OfCall)]]));
 
-    /// <summary>Returns a value that is equal for calls that end alike.</summary>
     public object OutcomeKeyOf(TracedCall call) => _folding.OutcomeKeyOf(_actions.OfCall(call));
 
     private static Evidence AsBackground(Evidence row) =>

@@ -93,6 +93,5 @@ internal sealed class Folding
 /// <param name="Lines">For each place in a round, the actions of all rounds. Actions that are all alike have only one place.</param>
 internal sealed record Fold(IReadOnlyList<List<OperationAction>> Lines)
 {
-    /// <summary>All actions, in order.</summary>
     public List<OperationAction> Actions { get; } = [.. Lines.SelectMany(line => line).OrderBy(action => action.Event.Id)];
 }

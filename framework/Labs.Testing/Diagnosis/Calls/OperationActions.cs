@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>Finds the actions of operations and handlers, and what became of each.</summary>
 internal sealed class OperationActions(RunIndex index)
 {
-    /// <summary>Lists the actions of an operation, in order.</summary>
     public List<OperationAction> Of(TracedOperation operation)
     {
         var events = EventsOf(operation);
@@ -63,8 +62,8 @@ internal sealed class OperationActions(RunIndex index)
         if (call.Reply is not null)
             return reason == EventVariant.AtCut ? CallFate.ReplyCut : CallFate.ReplyLost;
         if (reason == EventVariant.AtCrash)
-            return call.Receive is null ? CallFate.Down : CallFate.Crashed;
-        return reason == EventVariant.AtCut ? CallFate.Cut : CallFate.Lost;
+            return call.Receive is null ? CallFate.TargetDown : CallFate.Crashed;
+        return reason == EventVariant.AtCut ? CallFate.RequestCut : CallFate.RequestLost;
     }
 
     // A pause lasts from the time when all earlier calls have ended until the next call.

@@ -108,7 +108,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         return last is { SuiteResult: null } ? last.Call!.AsAnswered(_index) : null;
     }
 
-    // The reply to this call has a row of its own, so the row of the call leaves it out.
+    // The reply to this call has a separate row, so the row of the call leaves it out.
     private static List<OperationAction> WithoutReplyOf(TracedCall? call, List<OperationAction> actions) =>
         actions.ConvertAll(action => action.Event == call?.Send ? action with { Fate = CallFate.None } : action);
 

@@ -53,8 +53,7 @@ internal static class ClockFinder
         return rows;
     }
 
-    /// <summary>Finds the drifts of the clocks in the failing nodes' groups. The row is about a failing node if one of them
-    /// drifts.</summary>
+    /// <summary>Finds the drifting clocks in the failing nodes' groups. The row is about a failing node if one of them drifts.</summary>
     public static IEnumerable<Evidence> Drift(FailureScene scene)
     {
         var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);

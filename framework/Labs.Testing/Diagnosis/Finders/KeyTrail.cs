@@ -3,9 +3,8 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The changes of the failure's key on all nodes, up to some event. It tells which of them have lost a value.</summary>
-/// <remarks>A key has an <i>entry</i> in each table that holds it, such as <c>_values["k"]</c> and <c>_locks["k"]</c>. An entry is given by
-/// its index in <see cref="FieldHistory.Paths"/>, which is the same on all nodes.</remarks>
-internal sealed class KeyTrail
+/// <remarks>A key has an <i>entry</i>, a path, in each table that holds it, such as <c>_values["k"]</c> and <c>_locks["k"]</c>.</remarks>
+internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
 {
     public const int EntriesPerRowMax = 2;
 
@@ -13,26 +12,18 @@ internal sealed class KeyTrail
     private const int LaterChangesMax = 3;
     private const int UnlimitedLength = int.MaxValue / 4;
 
-    private readonly FailureScene _scene;
-    private readonly FieldHistory _fields;
+    private readonly FieldHistory _fields = scene.Fields;
 
-    public KeyTrail(FailureScene scene, TraceEvent upTo)
-    {
-        _scene = scene;
-        _fields = scene.Fields;
-        // In a collection that was cut, an entry comes and goes with the limit.
-        Entries = [.. _fields.AllPaths.Where(path => scene.Key?.IsEntry(path) == true && _fields.IsReadWhole(path))];
-        var changes = _fields.Nodes.SelectMany(node => Entries.SelectMany(entry => ChangesOf(node, entry, upTo)));
-        Changes = [.. changes.OrderBy(change => change.StepIndex)];
-    }
-
-    public List<int> Entries { get; }
+    /// <summary>The key's entries, except those in a collection that was cut, where an entry comes and goes with the limit.</summary>
+    public List<int> Entries => field ??=
+        [.. _fields.AllPaths.Where(path => scene.Key?.IsEntry(path) == true && _fields.IsReadWhole(path))];
 
     /// <summary>The latest changes of each entry on each node, oldest first.</summary>
-    public List<EntryChange> Changes { get; }
+    public List<EntryChange> Changes => field ??=
+        [.. _fields.Nodes.SelectMany(node => Entries.SelectMany(entry => ChangesOf(node, entry))).OrderBy(change => change.StepIndex)];
 
     /// <summary>The server that has given the wrong answer; null if it is unknown.</summary>
-    public string? Answerer => _scene.Reply?.Node;
+    public string? Answerer => scene.Reply?.Node;
 
     /// <summary>That server, or else the node with the last change. There must be a change.</summary>
     public string AnswererOrLastWriter => Answerer ?? Changes[^1].Node;
@@ -60,13 +51,13 @@ internal sealed class KeyTrail
     {
         var ofStep = Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change).Take(EntriesPerRowMax);
         var details = ofStep.Select(other => new FieldChange(other.Entry, other.Before, other.After).ToString());
-        var row = new TurnText(_scene).OfStep(change.StepIndex, details, [change.Entry]);
+        var row = new TurnText(scene).OfStep(change.StepIndex, details, [change.Entry]);
         // An earlier write may have the same value, and would then be taken for the failing one.
-        bool isEarlierWrite = _scene.Operation is { IsWrite: true } failing && row.At < failing.Begin.At;
+        bool isEarlierWrite = scene.Operation is { IsWrite: true } failing && row.At < failing.Begin.At;
         return isEarlierWrite ? row with { Sequel = ", before the failing operation begins" } : row;
     }
 
-    private IEnumerable<EntryChange> ChangesOf(string node, int entry, TraceEvent upTo)
+    private IEnumerable<EntryChange> ChangesOf(string node, int entry)
     {
         int lastStepIndex = _fields.At(node, upTo).StepIndex;
         var stepIndexes = _fields.ChangesOf(node, entry).Where(stepIndex => stepIndex <= lastStepIndex);
@@ -100,7 +91,7 @@ internal sealed class KeyTrail
     private bool HasKeyReturned(EntryChange loss, string server)
     {
         bool isRemovedByCommand = loss.IsRemoval && loss.Step.Applied > 0;
-        return isRemovedByCommand && TracedEvents.AreInSameGroup(server, loss.Node) && _scene.StateOf(server).Has(loss.Entry);
+        return isRemovedByCommand && TracedEvents.AreInSameGroup(server, loss.Node) && scene.StateOf(server).Has(loss.Entry);
     }
 
     // Whether the server holds the lost value now, or has got it after the loss. Another group may also have got it before, by a move.
@@ -108,14 +99,13 @@ internal sealed class KeyTrail
     {
         bool isInOtherGroup = !TracedEvents.AreInSameGroup(server, loss.Node);
         var changes = Changes.Where(other => other.Node == server && (other.StepIndex > loss.StepIndex || isInOtherGroup));
-        var states = changes.Select(other => other.After).Prepend(_scene.StateOf(server));
+        var states = changes.Select(other => other.After).Prepend(scene.StateOf(server));
         return states.Any(state => AreEqualIn(loss.Entry, loss.Before, state));
     }
 
     private static bool AreEqualIn(int entry, NodeState state, NodeState other) => !state.Differences(entry, other).Any();
 }
 
-/// <summary>A change of one entry of a key on one node.</summary>
 internal sealed record EntryChange(FieldHistory Fields, string Node, int Entry, int StepIndex)
 {
     /// <summary>Whether it removes the entry, or sets it back to a value that it had earlier in the same incarnation.</summary>

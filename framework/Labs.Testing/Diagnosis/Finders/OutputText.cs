@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>Describes what a check has seen of an event: a call of the suite, or a new role, as in <c>becomes leader</c>.</summary>
 internal static class OutputText
 {
-    /// <summary>Returns the event's row; null for other events.</summary>
     public static Evidence? Of(TraceEvent happened)
     {
         if (happened.Variant == EventVariant.Declared)

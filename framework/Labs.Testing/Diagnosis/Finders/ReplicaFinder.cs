@@ -63,7 +63,8 @@ internal sealed class ReplicaFinder(FailureScene scene)
         string comparison = $"{_fields.NameOf(path)} is {later.DescribeBeside(path, earlier)}, "
             + $"but at the same index it was {earlier.DescribeBeside(path, later)} {where}{AfterSnapshot(earlier)}";
         var row = new TurnText(scene).OfStep(later.StepIndex, [comparison, .. OtherPaths(paths)], [path]);
-        return row with { Text = HowReached(later, row.Text), StepIndex = later.StepIndex, Input = null, Origin = EvidenceOrigin.TestedLab };
+        string text = HowReached(later, row.Text);
+        return row with { Text = text, StepIndex = later.StepIndex, Input = null, Origin = EvidenceOrigin.TestedLab };
     }
 
     private string HowReached(NodeState state, string textOfStep) => _fields.Steps[state.StepIndex] switch

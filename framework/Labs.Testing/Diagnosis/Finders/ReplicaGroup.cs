@@ -3,24 +3,10 @@ namespace Labs.Testing;
 /// <summary>Compares the state machines of all incarnations of one group's servers, index by index of the log.</summary>
 /// <remarks>For example, two machines that have both got the commands up to index 7 must have equal fields. A difference is excused only if
 /// one of them may not have executed these commands yet. A <i>life</i> is the states of one incarnation.</remarks>
-internal sealed class ReplicaGroup
+/// <param name="compared">The paths that make up a state.</param>
+internal sealed class ReplicaGroup(FailureScene scene, IEnumerable<string> servers, IReadOnlySet<int> compared)
 {
-    private readonly RunIndex _index;
-    private readonly FieldHistory _fields;
-    private readonly List<MachineLife> _lives = [];
-
-    /// <param name="compared">The paths that make up a state.</param>
-    public ReplicaGroup(FailureScene scene, IEnumerable<string> servers, IReadOnlySet<int> compared)
-    {
-        _index = scene.Index;
-        _fields = scene.Fields;
-        foreach (string server in servers)
-        {
-            var stepIndexes = _fields.StepIndexesOf(server).Where(stepIndex => !_fields.Steps[stepIndex].IsSummary);
-            foreach (var life in stepIndexes.GroupBy(stepIndex => _fields.Steps[stepIndex].Incarnation))
-                _lives.Add(new MachineLife(_fields, [.. life], compared));
-        }
-    }
+    private readonly List<MachineLife> _lives = [.. servers.SelectMany(server => LivesOf(server, scene.Fields, compared))];
 
     /// <summary>Finds the first state that contradicts an earlier one at the same index; returns null if there is none.</summary>
     public DivergentStates? FirstDivergence()
@@ -39,6 +25,10 @@ internal sealed class ReplicaGroup
 
         return null;
     }
+
+    private static IEnumerable<MachineLife> LivesOf(string server, FieldHistory fields, IReadOnlySet<int> compared) =>
+        fields.StepIndexesOf(server).Where(stepIndex => !fields.Steps[stepIndex].IsSummary)
+            .GroupBy(stepIndex => fields.Steps[stepIndex].Incarnation, (_, life) => new MachineLife(fields, [.. life], compared));
 
     private bool IsExcused(MachineState state, MachineState other) =>
         IsInterrupted(state) || IsInterrupted(other) || IsOnlyBehind(state, other) || IsOnlyBehind(other, state);
@@ -63,9 +53,9 @@ internal sealed class ReplicaGroup
     // Whether the server or the recording stopped at that instant, perhaps before the command was executed.
     private bool IsInterrupted(MachineState state)
     {
-        var step = _fields.Steps[state.StepIndex];
-        bool isAtEnd = step.At == (_fields.Log.FullAt ?? _index.Events[^1].At) && !state.IsChange;
-        var halts = _index.ConditionsOf(step.Node).Where(condition => condition.IsDown || condition.IsPaused);
+        var step = scene.Fields.Steps[state.StepIndex];
+        bool isAtEnd = step.At == (scene.Fields.Log.FullAt ?? scene.Index.Events[^1].At) && !state.IsChange;
+        var halts = scene.Index.ConditionsOf(step.Node).Where(condition => condition.IsDown || condition.IsPaused);
         return isAtEnd || halts.Any(halt => halt.Since.At == step.At && halt.Since.Id >= step.Event);
     }
 }

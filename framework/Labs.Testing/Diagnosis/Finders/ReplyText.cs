@@ -16,7 +16,7 @@ internal sealed class ReplyText(FailureScene scene)
     public Evidence Of(TracedCall call, string request)
     {
         string text = $"answers {request} with {Message(call.Reply!)}{LackOfConfirmation(call)}";
-        return RowAtReply(_index, call, text) with { Details = RoleOfServer(call.Reply!) };
+        return RowAtReply(_index, call, text) with { Details = [.. RoleOfServer(call.Reply!)] };
     }
 
     /// <summary>Returns a row at a call's reply, with the line that has made the reply's value.</summary>

@@ -2,8 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>If a quorum's votes have led to the failure, finds a peer that should not have voted so, and the turn in which it
-/// did.</summary>
+/// <summary>If a quorum's votes have led to the failure, finds a peer that has voted wrongly, and the turn of that vote.</summary>
 /// <remarks>
 /// <para>A <i>round</i> is a request that a node sends to several peers at once, and a <i>vote</i> is one of the equal replies after which
 /// it decides. A row is, for example, <c>gets RequestVote(Term=2, ...) from server 1; answers VoteGranted=true</c>.</para>

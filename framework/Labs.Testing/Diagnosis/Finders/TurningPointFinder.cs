@@ -13,8 +13,7 @@ internal static class TurningPointFinder
         // A budget has no failing event, so its nodes are only those that happened to run last.
         if (scene is { Run.Failure.Kind: FailureKind.Budget, OffendingEvent: null })
             return [];
-        // The row of a crash or a restart also names the other nodes that have it at the same instant. Rows of other kinds are merged in
-        // the same way, but name only their own node.
+        // Equal events of one group and instant share a row. Only that of a crash or a restart names the other nodes.
         return OfNodes(scene).DistinctBy(point => (point.At, point.Event.Event, point.Event.Variant, TracedEvents.GroupOf(point.Node)));
     }
 

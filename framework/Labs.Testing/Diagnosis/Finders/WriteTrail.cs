@@ -3,23 +3,15 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Follows the value of one write through the entries of its key, such as a lock and then the table of values.</summary>
-internal sealed class WriteTrail
+/// <param name="changes">The changes of the key's entries, in the order of the run.</param>
+/// <param name="call">The event with which the write began.</param>
+internal sealed class WriteTrail(FieldHistory fields, List<EntryChange> changes, TraceEvent call, string value)
 {
     private const int ChangesAtEachEnd = 2;
 
-    private readonly List<int> _paths;
-    private readonly List<EntryChange> _changes;
-    private readonly string _text;
-
-    /// <summary>Creates the trail of a write.</summary>
-    /// <param name="changes">The changes of the key's entries, in the order of the run.</param>
-    /// <param name="call">The event with which the write began.</param>
-    public WriteTrail(FieldHistory fields, List<EntryChange> changes, TraceEvent call, string value)
-    {
-        _paths = [.. changes.Select(change => change.Entry).Distinct().SelectMany(fields.TreeOf)];
-        _changes = changes.FindAll(change => change.Node != call.Node && change.Step.Event >= call.Id);
-        _text = FieldText.Quote(value);
-    }
+    private readonly List<int> _paths = [.. changes.Select(change => change.Entry).Distinct().SelectMany(fields.TreeOf)];
+    private readonly List<EntryChange> _changes = changes.FindAll(change => change.Node != call.Node && change.Step.Event >= call.Id);
+    private readonly string _text = FieldText.Quote(value);
 
     /// <summary>Returns the first change after which a server holds the value; null if there is none.</summary>
     public EntryChange? FindStore() => _changes.Find(HoldsAfter);
@@ -34,7 +26,6 @@ internal sealed class WriteTrail
         return later.Find(change => TracedEvents.AreInSameGroup(change.Node, arrival.Node));
     }
 
-    /// <summary>Lists the first and the last changes since the write began.</summary>
     public IEnumerable<EntryChange> FirstAndLastChanges() =>
         _changes.Take(ChangesAtEachEnd).Union(_changes.TakeLast(ChangesAtEachEnd));
 

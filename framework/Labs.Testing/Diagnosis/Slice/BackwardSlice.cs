@@ -5,14 +5,14 @@ namespace Labs.Testing;
 /// <summary>Goes back from some events to the steps that they depend on, breadth first.</summary>
 /// <remarks>For example, a leader commits after it has read <c>_match[1]</c>. The step that had set this number is at distance 1. That step
 /// has handled a follower's reply, so the steps that had set what the follower read for it are at distance 3.</remarks>
-internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
+internal sealed class BackwardSlice(FailureScene scene)
 {
     private const int DistanceMax = 3;
 
     // This limits the work in a run with a large state.
     private const int PointsOfDistanceMax = 40;
 
-    private readonly DependencyRule _rule = new(scene, reads);
+    private readonly DependencyRule _rule = new(scene);
 
     /// <summary>Lists the steps behind some events: the suspicious ones first, then the near ones, then the late ones.</summary>
     /// <param name="actions">The events, the most important one first. The others count as one read or message further away.</param>
@@ -60,13 +60,13 @@ internal sealed class BackwardSlice(FailureScene scene, ReadIndex reads)
     private Point PointAt(TraceEvent action)
     {
         var turn = scene.Turns.Of(action);
-        return new Point(turn, reads.BeforeEvent(action, turn));
+        return new Point(turn, scene.Reads.BeforeEvent(action, turn));
     }
 
     private Point PointAt(int stepIndex)
     {
         var turn = scene.Turns.At(stepIndex);
-        return new Point(turn, reads.UpToStep(stepIndex, turn));
+        return new Point(turn, scene.Reads.UpToStep(stepIndex, turn));
     }
 
     /// <summary>A place in a turn, and what the turn had read by then.</summary>

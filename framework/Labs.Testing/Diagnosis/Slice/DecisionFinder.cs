@@ -10,9 +10,7 @@ internal sealed class DecisionFinder(FailureScene scene)
     private const int SettersMax = 2;
 
     private readonly FieldHistory _fields = scene.Fields;
-    private readonly ReadIndex _reads = new(scene);
-
-    private SliceRows Rows => field ??= new SliceRows(scene, _reads);
+    private readonly SliceRows _rows = new(scene);
 
     /// <summary>Explains the last answer that a handler has given to an operation that doesn't return.</summary>
     public IEnumerable<Evidence> FindForRefusal()
@@ -22,8 +20,7 @@ internal sealed class DecisionFinder(FailureScene scene)
         return Explain(answer.Event, "for that reply", _ => true);
     }
 
-    /// <summary>Explains the result of work that has called another group. It skips a worker's task, and a failure by an
-    /// exception.</summary>
+    /// <summary>Explains the result of work that has called another group, unless it is a worker's task or has thrown.</summary>
     public IEnumerable<Evidence> FindForCaller()
     {
         if (scene.Followed is not { } work || scene.WorkerTask is not null || scene.Throw is not null)
@@ -65,16 +62,16 @@ internal sealed class DecisionFinder(FailureScene scene)
     private IEnumerable<Evidence> Explain(TraceEvent action, string purpose, Predicate<FieldRead> isWanted)
     {
         var turn = scene.Turns.Of(action);
-        var reads = _reads.BeforeEvent(action, turn).FindAll(read => !IsConfiguration(read) && isWanted(read));
-        var row = Rows.WithReads(new Evidence("", action), turn, reads);
+        var reads = scene.Reads.BeforeEvent(action, turn).FindAll(read => !IsConfiguration(read) && isWanted(read));
+        var row = _rows.WithReads(new Evidence("", action), turn, reads);
         if (row.Reads is null)
             return [];
         var decision = row with { Text = $"{purpose}, {row.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab };
-        var setters = new BackwardSlice(scene, _reads).Behind([action])
+        var setters = new BackwardSlice(scene).Behind([action])
             .Where(step => step.Distance == 1 && step.Paths.SelectMany(_fields.AncestryOf).Intersect(row.Paths).Any())
             .OrderBy(step => (step.Suspicion, reads.FindIndex(read => step.Paths.Contains(read.Path))))
             .Take(SettersMax)
-            .Select((step, rank) => Rows.Of(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
+            .Select((step, rank) => _rows.Of(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
         return setters.Prepend(decision);
     }
 

@@ -3,7 +3,7 @@ namespace Labs.Testing;
 /// <summary>Decides on which earlier changes a turn directly depends.</summary>
 /// <remarks>For example, a turn reads a counter that a late message has set back from 9 to 2, and that has since grown to 3. The turn
 /// depends on the last change, and also on that setback, whose effect has lasted.</remarks>
-internal sealed class DependencyRule(FailureScene scene, ReadIndex readIndex)
+internal sealed class DependencyRule(FailureScene scene)
 {
     // These limit the work in a run with a large state.
     private const int ReadsMax = 60;
@@ -24,7 +24,7 @@ internal sealed class DependencyRule(FailureScene scene, ReadIndex readIndex)
         if (_suspicions.HasNewRole(turn))
             return [];
         var changes = FieldChange.In(turn, _fields).Where(change => !scene.Noise.IsNoise(change.Path)).Take(ReadsMax);
-        var lastChanges = changes.Select(readIndex.Replaced).Select(LastChangeOf).OfType<Dependency>();
+        var lastChanges = changes.Select(scene.Reads.Replaced).Select(LastChangeOf).OfType<Dependency>();
         return lastChanges.Where(dependency => dependency.Suspicion == Suspicion.LostInRestart);
     }
 

@@ -9,13 +9,10 @@ namespace Labs.Testing;
 /// recorded only in part. The read that most likely has decided comes first.</para>
 /// <para>The run records reads in batches, <see cref="FieldReads"/>. Each batch names the last event and the last step before it.</para>
 /// </remarks>
-internal sealed class ReadIndex(FailureScene scene)
+internal sealed class ReadIndex(RunIndex index, FieldHistory fields)
 {
-    private readonly FieldHistory _fields = scene.Fields;
     private readonly Dictionary<(string Node, int Path), List<int>> _knownChanges = [];
-
-    private readonly ILookup<(string Node, TimeSpan At), FieldReads> _batches =
-        scene.Fields.Log.Reads.ToLookup(batch => (batch.Node, batch.At));
+    private readonly ILookup<(string Node, TimeSpan At), FieldReads> _batches = fields.Log.Reads.ToLookup(batch => (batch.Node, batch.At));
 
     /// <summary>Lists what a turn had read when it came to an event.</summary>
     public List<FieldRead> BeforeEvent(TraceEvent action, Turn turn)
@@ -37,12 +34,12 @@ internal sealed class ReadIndex(FailureScene scene)
     {
         var batches = _batches[(turn.Node, turn.At)].Where(batch => batch.AfterEvent >= (turn.Input?.Id ?? 0) && isEarlyEnough(batch));
         var recorded = MostDecisiveFirst([.. batches])
-            .Where(read => _fields.IsOfTestedLab(read.Path) && _fields.IsReadWhole(read.Path))
+            .Where(read => fields.IsOfTestedLab(read.Path) && fields.IsReadWhole(read.Path))
             .Distinct()
             .ToList();
 
         // Code that reads _log and _log[3] depends on the other items only through their number.
-        var containers = recorded.SelectMany(read => _fields.AncestryOf(read.Path).Skip(1)).ToHashSet();
+        var containers = recorded.SelectMany(read => fields.AncestryOf(read.Path).Skip(1)).ToHashSet();
         var reads = recorded.Select(read =>
             containers.Contains(read.Path) ? ReadWithoutParts(read.Path, read.State) : ReadWithParts(read.Path, read.State));
         return [.. reads.Where(read => !IsSetByTurn(read)).DistinctBy(read => read.Path)];
@@ -53,29 +50,29 @@ internal sealed class ReadIndex(FailureScene scene)
     // The latest read has usually decided. But the batch just before a save or a log line only copies values, so it comes at the end.
     private IEnumerable<(int Path, NodeState State)> MostDecisiveFirst(List<FieldReads> batches)
     {
-        var copying = batches.FindAll(batch => scene.Index.Find(batch.AfterEvent + 1)?.Event is EventKind.Save or EventKind.Log);
+        var copying = batches.FindAll(batch => index.Find(batch.AfterEvent + 1)?.Event is EventKind.Save or EventKind.Log);
         return batches.Except(copying).SelectMany(ReadsIn).Reverse().Concat(copying.SelectMany(ReadsIn));
 
         IEnumerable<(int, NodeState)> ReadsIn(FieldReads batch) =>
-            batch.Paths.Select(path => (path, new NodeState(_fields, batch.Node, batch.AfterStep)));
+            batch.Paths.Select(path => (path, new NodeState(fields, batch.Node, batch.AfterStep)));
     }
 
     // A change inside the value, such as that of one item, counts as a change of the value.
     private FieldRead ReadWithParts(int path, NodeState state) => new(path, state, [.. ChangesUpTo(state, path)]);
 
     private FieldRead ReadWithoutParts(int path, NodeState state) =>
-        new(path, state, [.. ChangesUpTo(state, path).Where(stepIndex => _fields.Steps[stepIndex].Changes.ContainsKey(path))]);
+        new(path, state, [.. ChangesUpTo(state, path).Where(stepIndex => fields.Steps[stepIndex].Changes.ContainsKey(path))]);
 
     private IEnumerable<int> ChangesUpTo(NodeState state, int path)
     {
         var key = (state.Node, path);
         if (!_knownChanges.ContainsKey(key))
-            _knownChanges[key] = _fields.ChangesOf(state.Node, path).FindAll(stepIndex => ChangesMoreThanTimes(stepIndex, path));
+            _knownChanges[key] = fields.ChangesOf(state.Node, path).FindAll(stepIndex => ChangesMoreThanTimes(stepIndex, path));
         return _knownChanges[key].TakeWhile(stepIndex => stepIndex <= state.StepIndex);
     }
 
     private bool ChangesMoreThanTimes(int stepIndex, int path) =>
-        _fields.Steps[stepIndex].Changes.Keys.Any(part => !_fields.Paths[part].IsTime && _fields.AncestryOf(part).Contains(path));
+        fields.Steps[stepIndex].Changes.Keys.Any(part => !fields.Paths[part].IsTime && fields.AncestryOf(part).Contains(path));
 }
 
 /// <summary>A value that a turn has relied on.</summary>

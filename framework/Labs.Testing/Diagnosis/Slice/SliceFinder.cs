@@ -20,16 +20,14 @@ internal sealed class SliceFinder(FailureScene scene)
     private const int DistanceMax = 2;
 
     private readonly TurnText _text = new(scene);
-    private readonly ReadIndex _reads = new(scene);
-
-    private SliceRows Rows => field ??= new SliceRows(scene, _reads);
+    private readonly SliceRows _rows = new(scene);
 
     public IEnumerable<Evidence> Find()
     {
         var start = SliceStart.Of(scene);
         if (start.Actions.Count == 0)
             return [];
-        var steps = new BackwardSlice(scene, _reads).Behind(start.Actions);
+        var steps = new BackwardSlice(scene).Behind(start.Actions);
         return start.Goal switch
         {
             SliceGoal.Action => ForWrongAction(start.Actions, ChooseShown(steps)),
@@ -78,7 +76,7 @@ internal sealed class SliceFinder(FailureScene scene)
             return [];
         // Each restart loses something, such as a role, that the messages of a stall then depend on.
         bool isUsual = scene.IsStall && loss.Suspicion == Suspicion.LostInRestart;
-        return [Rows.Of(loss) with { Relevance = isUsual ? Relevance.Background : Relevance.Supporting }];
+        return [_rows.Of(loss) with { Relevance = isUsual ? Relevance.Background : Relevance.Supporting }];
     }
 
     // Describes the failing turn. The values that the shown steps set come first, so that the reader can connect the rows.
@@ -86,8 +84,8 @@ internal sealed class SliceFinder(FailureScene scene)
     {
         var turn = scene.Turns.Of(failing);
         var setByShown = shown.SelectMany(step => step.Paths).ToHashSet();
-        var reads = _reads.BeforeEvent(failing, turn).OrderByDescending(read => setByShown.Contains(read.Path));
-        var row = Rows.WithReads(_text.Of(turn), turn, reads);
+        var reads = scene.Reads.BeforeEvent(failing, turn).OrderByDescending(read => setByShown.Contains(read.Path));
+        var row = _rows.WithReads(_text.Of(turn), turn, reads);
         var changes = row.Changes.Where(change => !scene.Noise.IsNoise(change.Path));
         return row with
         {
@@ -112,12 +110,12 @@ internal sealed class SliceFinder(FailureScene scene)
     private IEnumerable<Evidence> SenderRow(TraceEvent failing)
     {
         var turn = scene.Turns.Of(failing);
-        bool isKnownToReadNothing = scene.Fields.Log.Reads.Count > 0 && _reads.BeforeEvent(failing, turn).Count == 0;
+        bool isKnownToReadNothing = scene.Fields.Log.Reads.Count > 0 && scene.Reads.BeforeEvent(failing, turn).Count == 0;
         bool onlyShowsMessage = failing == turn.Input && isKnownToReadNothing && !scene.Turns.HasChanges(turn);
         if (!onlyShowsMessage || turn.Sending(scene.Index) is not { } sending)
             return [];
         var sender = scene.Turns.Of(sending);
-        var row = Rows.WithReads(_text.Of(sender), sender, _reads.BeforeEvent(sending, sender));
+        var row = _rows.WithReads(_text.Of(sender), sender, scene.Reads.BeforeEvent(sending, sender));
         return [row with { Kind = FactKind.LastSetter }];
     }
 
@@ -129,7 +127,7 @@ internal sealed class SliceFinder(FailureScene scene)
         var best = shown.Find(step => step.Suspicion != Suspicion.None) ?? directSetter;
         foreach (var step in shown)
         {
-            var row = step == best ? Rows.WithReads(step) : Rows.Of(step);
+            var row = step == best ? _rows.WithReads(step) : _rows.Of(step);
             if (step == directSetter && setterKind is { } kind)
                 yield return row with { Kind = kind };
             else

@@ -3,7 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Makes the row for a step of a slice, and adds to a row the values that its turn has read.</summary>
-internal sealed class SliceRows(FailureScene scene, ReadIndex readIndex)
+internal sealed class SliceRows(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
@@ -25,18 +25,17 @@ internal sealed class SliceRows(FailureScene scene, ReadIndex readIndex)
         };
     }
 
-    /// <summary>Describes a step in the same way, and adds what its turn had read by then.</summary>
     public Evidence WithReads(SliceStep step)
     {
         var turn = scene.Turns.At(step.StepIndex);
-        return WithReads(Of(step), turn, readIndex.UpToStep(step.StepIndex, turn));
+        return WithReads(Of(step), turn, scene.Reads.UpToStep(step.StepIndex, turn));
     }
 
     /// <summary>Adds a turn's reads to its row, times last. Returns the same row if none is worth showing.</summary>
     /// <remarks>A value that the turn has changed may have been read before or after that, so only its change is shown.</remarks>
     public Evidence WithReads(Evidence row, Turn turn, IEnumerable<FieldRead> reads)
     {
-        var changed = turn.StepIndexes.SelectMany(stepIndex => _fields.Steps[stepIndex].Changes.Keys).SelectMany(_fields.AncestryOf).ToHashSet();
+        var changed = turn.StepIndexes.SelectMany(index => _fields.Steps[index].Changes.Keys).SelectMany(_fields.AncestryOf).ToHashSet();
         var shown = reads.Where(read => !changed.Contains(read.Path) && MayHaveDecided(read)).ToList();
         if (shown.Count == 0)
             return row;

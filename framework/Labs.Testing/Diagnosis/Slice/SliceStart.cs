@@ -4,7 +4,6 @@ namespace Labs.Testing;
 
 /// <summary>The events from which a failure is followed back.</summary>
 /// <param name="Actions">The events, the most important one first; none if the failure has no event at a node.</param>
-/// <param name="Goal">What the report needs from the slice.</param>
 internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal Goal)
 {
     public static SliceStart Of(FailureScene scene)

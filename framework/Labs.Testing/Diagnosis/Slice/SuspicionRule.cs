@@ -3,13 +3,11 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Decides what is unusual about one change of a value.</summary>
-/// <remarks>That orders the rows. A value that an old message has undone can also become the lead, as
-/// <see cref="FactKind.Undoing"/>.</remarks>
+/// <remarks>That orders the rows. A value that an old message has undone can become the lead: <see cref="FactKind.Undoing"/>.</remarks>
 internal sealed class SuspicionRule(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
 
-    /// <summary>Judges the change that a step has made to a path.</summary>
     public Suspicion Judge(int stepIndex, int path)
     {
         var change = FieldChange.InStep(stepIndex, path, _fields);

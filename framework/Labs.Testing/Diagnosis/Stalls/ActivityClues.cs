@@ -2,11 +2,9 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Follows the code of one activity to what holds it up: a long wait, calls that it keeps making, or the end of its work.</summary>
-/// <remarks>One object serves one chain, together with its three helpers. They call each other: a wait leads to calls, a call to its target,
-/// and the target to the activity of its handler. A <c>prefix</c> has the words before a row's first verb, such as <c>as leader, </c>, and
-/// is often empty.</remarks>
-/// <param name="lagging">The servers that lack what the scenario waits for; none if the chain begins elsewhere.</param>
+/// <summary>Follows the code of one activity to what holds it up: a long wait, repeated calls, or the end of its work.</summary>
+/// <remarks>One object and its three helpers serve one chain. They call each other: a wait leads to calls, a call to its target, and the
+/// target to its handler's activity. A <c>prefix</c> has any words before a row's first verb, such as <c>as leader, </c>.</remarks>
 internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagging)
 {
     // The activities on the chain. If it meets one again, they wait for each other, and the chain ends.
@@ -34,7 +32,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
         return isCalling ? Calls.Ongoing(prefix, calls) : Idle(prefix, begin, span.Events, calls);
     }
 
-    /// <summary>Tells why an activity, whose calls have their rows already, does nothing any more.</summary>
+    /// <summary>Describes why an activity, whose calls have their rows already, does nothing any more.</summary>
     public IEnumerable<Evidence> IdleWithoutCalls(TraceEvent begin) => Idle("", begin, [.. run.ActivityOf(begin)], calls: []);
 
     // The activity neither waits long nor calls any more. It has thrown, or it polls, or it has ended without a result:

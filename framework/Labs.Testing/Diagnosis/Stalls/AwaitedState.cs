@@ -38,7 +38,9 @@ internal sealed class AwaitedState
         var states = _servers.GroupBy(ComparisonKeyOf).Take(LinesMax).ToList();
         if (states.Count < 2)
             return [];
-        return states.ConvertAll(equal => $"{_words.Names(equal)}: {string.Join(", ", _names.Select(name => TextOf(equal.First(), name)))}");
+        return states.ConvertAll(equal => $"{_words.Names(equal)}: {ValuesOf(equal.First())}");
+
+        string ValuesOf(string server) => string.Join(", ", _names.Select(name => TextOf(server, name)));
 
         string TextOf(string server, string name) =>
             $"{name} {ShownValueText.Among(ValueOf(server, name), states.ConvertAll(equal => ValueOf(equal.First(), name)))}";

@@ -7,7 +7,6 @@ namespace Labs.Testing;
 /// <see cref="TargetClues"/> add what the target has done with them.</summary>
 /// <remarks>Each array has at least one call, all of one node, in the order of sending. A <c>prefix</c> has the words before a row's first
 /// verb, such as <c>as leader, </c>, and is often empty.</remarks>
-/// <param name="lagging">The servers that lack what the scenario waits for; none if the chain begins elsewhere.</param>
 internal sealed class CallClues(StalledRun run, Wording words, TargetClues targets, string[] lagging)
 {
     private readonly CallTree _tree = new(run.Index, words);
@@ -26,8 +25,7 @@ internal sealed class CallClues(StalledRun run, Wording words, TargetClues targe
         static bool LeadsIntoHandler(Evidence[] rows) => rows.Length > 1 || rows is [{ Event.Event: EventKind.Waits }];
     }
 
-    /// <summary>Describes calls that have ended. Nothing waits for them, but they have led the code to where it is, which is worth two
-    /// rows.</summary>
+    /// <summary>Gives two rows to calls that have ended. Nothing waits for them, but they have led the code to where it is.</summary>
     public IEnumerable<Evidence> Past(string prefix, TracedCall[] calls) => Ongoing(prefix, calls).Take(2)
         .Select((clue, i) => clue with { Relevance = i > 0 ? Relevance.Background : Relevance.Supporting });
 
@@ -40,7 +38,7 @@ internal sealed class CallClues(StalledRun run, Wording words, TargetClues targe
     private Evidence SeriesRow(string prefix, TracedCall[] ofType)
     {
         var whole = run.LastSeries(ofType);
-        // The series ends before any call that has only just been sent.
+        // Calls that have only just been sent are left out, unless there are no others.
         var last = whole.LastOrDefault(_choice.HasHadTime, whole[^1]);
         var series = Array.FindAll(whole, call => call.Send.At <= last.Send.At);
         var telling = _choice.ToMostTellingTarget(series)[^1];

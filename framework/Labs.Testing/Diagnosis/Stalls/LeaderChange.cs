@@ -2,10 +2,9 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The end of a leadership, by the candidacy of a server that the leader can reach, or else by the leader's own
-/// step-down.</summary>
+/// <summary>The end of a leadership, by the candidacy of a server that the leader can reach, or else by a step-down.</summary>
 /// <remarks>For example, server 1 begins an election while server 0 leads, and server 0 steps down when it hears of it. The trigger is the
-/// candidacy of server 1. A leader's crash is no such change, and neither is a candidacy that is given up without deposing it.</remarks>
+/// candidacy of server 1. A leader's crash doesn't count, and neither does a candidacy that is given up without deposing it.</remarks>
 /// <param name="Trigger">The first such candidacy, or else the step-down.</param>
 /// <param name="HasEnded">Whether the leadership has ended. A check may fail as soon as the election begins.</param>
 internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasEnded)

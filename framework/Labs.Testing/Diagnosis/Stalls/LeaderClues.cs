@@ -58,7 +58,7 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
     }
 
     // The last request that the candidate has got, the leader's last one if it had no answer yet, and the leader's wait since then.
-    private IEnumerable<Evidence> SilenceBefore(TraceEvent candidacy, string leader)
+    private List<Evidence> SilenceBefore(TraceEvent candidacy, string leader)
     {
         string candidate = words.Name(candidacy.Node);
         var sent = run.Calls.Where(call => call.Caller == leader && call.Target == candidacy.Node && call.Send.Id < candidacy.Id).ToList();

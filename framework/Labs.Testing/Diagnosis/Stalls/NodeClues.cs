@@ -9,7 +9,7 @@ internal sealed class NodeClues(StalledRun run, Wording words)
     private const int RoundsMin = 10;
 
     /// <summary>Describes how work was lost or held up between the activities of a node; null if nothing shows that.</summary>
-    /// <param name="wait">The wait for that work, which is itself no finding.</param>
+    /// <param name="wait">The wait for that work, which is not an obstacle itself.</param>
     public Evidence[]? Obstacle(string node, TraceEvent wait)
     {
         var events = run.Events.Where(happened => happened.Node == node && run.InLiveIncarnation(happened)).ToList();

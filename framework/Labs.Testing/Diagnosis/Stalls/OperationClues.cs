@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Tells the calls of an operation that doesn't return, and then the wait, handler or refusal that holds it up.</summary>
+/// <summary>Describes the calls of an operation that doesn't return, and then the wait, handler or refusal that holds it up.</summary>
 /// <remarks>For example: "begins its operation on "k", which doesn't return in time", "sends Put(Number=7) to server 0, 39 times in all",
 /// "answers the last Put with PutReply(Done=false)". The order matters, because the last wait counts as nearest to the cause.</remarks>
 internal sealed class OperationClues(StalledRun run, Wording words)
@@ -13,7 +13,6 @@ internal sealed class OperationClues(StalledRun run, Wording words)
     private readonly CallChoice _choice = new(run, words, lagging: []);
     private readonly ActivityClues _activities = new(run, words, lagging: []);
 
-    /// <summary>Tells what an operation has done, and what it waits for.</summary>
     /// <param name="pending">The scenario's call that performs it.</param>
     public IEnumerable<Evidence> Of(TracedOperation operation, TraceEvent pending)
     {
@@ -67,7 +66,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         return [.. sent, .. Meanwhile(toBlocker[0].Target, pending, tree), .. ofBlocker, .. waits];
     }
 
-    // Tells the longest delay that holds the operation up, and the longest such wait of any other kind.
+    // Describes the longest delay that holds the operation up, and the longest such wait of any other kind.
     private List<Evidence> Waits(TracedCall[] calls, TraceEvent pending)
     {
         var waits = new ActivitySpan(run, pending).LongWaits().Where(wait => HoldsUp(wait, calls)).ToList();

@@ -2,8 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Tells how one node calls others during a stall, whichever of its activities sends, or why it has stopped calling.</summary>
-/// <param name="lagging">The servers that lack what the scenario waits for; none if the chain begins elsewhere.</param>
+/// <summary>Describes how one node calls others during a stall, whichever of its activities sends, or why it has stopped calling.</summary>
 internal sealed class SenderClues(StalledRun run, Wording words, string[] lagging)
 {
     private readonly ActivityClues _activities = new(run, words, lagging);
@@ -11,7 +10,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
 
     public TargetClues Targets => _activities.Targets;
 
-    /// <summary>Tells how a node calls some peers. A peer that it no longer calls says more than those that it does call.</summary>
+    /// <summary>Describes how a node calls some peers. A peer that it no longer calls says more than those that it does call.</summary>
     /// <param name="prefix">The words before the first verb, such as <c>as leader, </c>; often empty.</param>
     public IEnumerable<Evidence> CallsTo(string prefix, string sender, string[] peers)
     {
@@ -24,7 +23,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         return inStall.Length == 0 ? [] : LongWaitAround(prefix, inStall) ?? _activities.Calls.Ongoing(prefix, inStall);
     }
 
-    /// <summary>Tells all calls of a node during the stall; null if it has made none. If a server of another group simply answers them,
+    /// <summary>Describes all calls of a node during the stall; null if it has made none. If a server of another group simply answers them,
     /// the chain goes on to the node from which that server has its knowledge.</summary>
     public Evidence[]? AllCallsOf(string sender)
     {
@@ -39,7 +38,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         return endsAtLineOfAnswer ? [question, .. ofInformant] : [.. chain, .. ofInformant];
     }
 
-    /// <summary>Tells the longest wait that begins as one of these calls is sent, or for a delay, as one ends; null if none is long.
+    /// <summary>Describes the longest wait that begins as one of these calls is sent, or for a delay, as one ends; null if none is long.
     /// For example: "waits from now on for Task.WhenAll".</summary>
     public IEnumerable<Evidence>? LongWaitAround(string prefix, TracedCall[] calls)
     {
@@ -52,7 +51,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         return longest is null ? null : _activities.Waits.Of(prefix, longest, begin: longest, run.CallsOf(run.ActivityOf(longest)));
     }
 
-    /// <summary>Tells the exception or the long wait that has followed a call: "after that call, waits from now on for a lock".</summary>
+    /// <summary>Describes the exception or long wait that has followed a call: "after that call, waits from now on for a lock".</summary>
     public Evidence[] AfterLastCall(TracedCall last)
     {
         if (last.End is not { } end || !run.InLiveIncarnation(end))

@@ -18,7 +18,6 @@ public sealed record StallClue(string Text, TraceEvent Event)
         return new StallClue($"At {Wording.When(clue.At)}{where}: {clue.Text}{details}", clue.Event) { Source = clue.Source };
     }
 
-    /// <summary>Returns the whole sentence, with its place in the code.</summary>
     internal string Sentence(Func<string, string> pathFor) =>
         TraceText.Plain(Source is null ? $"{Text}." : $"{Text} ({pathFor(Source.File)}:{Source.Line}).");
 }

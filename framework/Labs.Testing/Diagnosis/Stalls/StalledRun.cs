@@ -5,36 +5,30 @@ namespace Labs.Testing;
 /// <summary>The facts of a stalled run: the time in which progress was due, its nodes at the end, and what their activities did.</summary>
 /// <remarks>Here, <i>the stall</i> is the time from <see cref="Begin"/> to <see cref="End"/>. The clues measure everything against it. In a
 /// stall from 2 s to 10 s, a wait of 1 s is long, and a node that has sent nothing since 6 s has fallen silent.</remarks>
-internal sealed class StalledRun
+internal sealed class StalledRun(RunIndex index)
 {
     /// <summary>A wait is long if it lasts for at least the time that is looked at, divided by this number.</summary>
     public const int LongWaitDivisor = 8;
 
-    public StalledRun(RunIndex index)
-    {
-        Index = index;
-        Failure = index.Last(EventKind.Failure) ?? Events[^1];
-        Expected = index.Last(EventKind.Expects);
-        var awaited = Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited);
-        Begin = (Expected ?? awaited ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
-    }
-
-    public RunIndex Index { get; }
+    public RunIndex Index { get; } = index;
 
     public IReadOnlyList<TraceEvent> Events => Index.Events;
 
     public IReadOnlyList<TracedCall> Calls => Index.Calls;
 
     /// <summary>The event at which the scenario began to wait; null if it is unknown.</summary>
-    public TraceEvent? Expected { get; }
+    public TraceEvent? Expected { get; } = index.Last(EventKind.Expects);
 
     /// <summary>The protocol's event that has created an unmet demand; null if there is none, or if the trace has dropped it.</summary>
     public TraceEvent? Demand => Expected?.Wait is { Event: > 0 and int demand } ? Index.Find(demand) : null;
 
-    public TraceEvent Failure { get; }
+    public TraceEvent Failure { get; } = index.Last(EventKind.Failure) ?? index.Events[^1];
 
     /// <summary>The time from which progress was due.</summary>
-    public TimeSpan Begin { get; }
+    public TimeSpan Begin { get; } = index.Last(EventKind.Expects)?.At
+        ?? index.Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited)?.At
+        ?? index.Last(EventKind.Heal)?.At
+        ?? TimeSpan.Zero;
 
     public TimeSpan End => Failure.At;
 
@@ -45,7 +39,6 @@ internal sealed class StalledRun
     public static Evidence AsCircumstance(Evidence clue) =>
         clue.Kind == FactKind.StallingException ? clue : clue with { Kind = FactKind.Circumstance };
 
-    /// <summary>Whether an event is in the second half of the stall.</summary>
     public bool InSecondHalf(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
 
     /// <summary>Whether the live incarnation of a node has made a call that was not over before the stall.</summary>
@@ -75,10 +68,8 @@ internal sealed class StalledRun
         Index.ActivityOf(happened.Activity, happened.Node).Where(other =>
             other is { Incarnation: > 0, Event: not (EventKind.Answer or EventKind.Timeout) } && other.Incarnation == happened.Incarnation);
 
-    /// <summary>Returns the events that an event has led to at its own node.</summary>
     public IEnumerable<TraceEvent> EffectsAtNode(TraceEvent begin) => Index.EffectsOf(begin).Where(effect => effect.Node == begin.Node);
 
-    /// <summary>Returns the calls that some events have sent.</summary>
     public TracedCall[] CallsOf(IEnumerable<TraceEvent> events) =>
         [.. events.Where(happened => happened.Event == EventKind.Send).Select(Index.CallOf).OfType<TracedCall>()];
 

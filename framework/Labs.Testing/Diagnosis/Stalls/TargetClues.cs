@@ -5,7 +5,6 @@ namespace Labs.Testing;
 
 /// <summary>Describes the target's side of the calls in a stall: why it holds up its reply, or else what it answers.</summary>
 /// <remarks>Each array has at least one call, all of one node, in the order of sending.</remarks>
-/// <param name="lagging">The servers that lack what the scenario waits for; none if the chain begins elsewhere.</param>
 internal sealed class TargetClues(StalledRun run, Wording words, ActivityClues activities, string[] lagging)
 {
     private readonly CallChoice _choice = new(run, words, lagging);
@@ -19,7 +18,7 @@ internal sealed class TargetClues(StalledRun run, Wording words, ActivityClues a
             return CutOffTarget(last) ?? SlowHandler(toTarget);
         if (last.Answer is null || CallChoice.IsToSuite(toTarget))
             return [];
-        // The picture opens at this event, and what went wrong is usually just before the first round.
+        // The row is about the first answer of a loop: the picture opens there, and what went wrong is usually just before it.
         var withSameReply = toTarget[(Array.FindLastIndex(toTarget, call => call.Content.Reply != last.Content.Reply) + 1)..];
         var first = withSameReply.Length >= CallChoice.RoundsMin ? withSameReply[0] : toTarget[0];
         return [AnswerRow(first, $"{first.Send.Type}") with { Kind = _choice.KindOf(last) }, .. NullFromLeader(last)];

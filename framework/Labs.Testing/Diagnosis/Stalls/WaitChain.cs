@@ -11,8 +11,7 @@ namespace Labs.Testing;
 /// wouldn't help to list the code that a stalled server no longer reaches, because healthy code skips most of its lines, too.</para>
 /// <para>The classes named <c>...Clues</c> each take one step, such as from a call to its handler. If a chain stops too early or takes a
 /// wrong turn, change that class, and add the bug to <c>StallTests</c>. Give a clue that is only a guess the kind
-/// <see cref="FactKind.Circumstance"/>, so that no report marks it as the cause. A chain that ends in a handler's ordinary answer gets no
-/// mark either, because the request may be what is wrong.</para>
+/// <see cref="FactKind.Circumstance"/>, so that no report marks it as the cause.</para>
 /// <para>To follow a new way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
 /// </remarks>
 internal sealed class WaitChain
@@ -49,7 +48,6 @@ internal sealed class WaitChain
     /// <summary>The clues of the chain, beginning with what was late; none if that is not known.</summary>
     public IReadOnlyList<Evidence> Clues { get; }
 
-    /// <summary>The state that the failure is about.</summary>
     public AwaitedState State { get; }
 
     /// <summary>Follows the waits of a run. Returns null if it didn't stall, or if a probe has already shown a wrong state.</summary>

@@ -69,6 +69,7 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
         var wait = row.Event;
         // The calls for which a task stands are sent at the same instant, before the wait begins.
         var awaited = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
+        // A call is slow if it has no answer, or has taken at least half of the wait.
         var slow = Array.FindAll(awaited, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
         if (slow.Length > 0)
             return [row, .. activities.Calls.Awaited(awaited, slow)];

@@ -26,7 +26,6 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     /// <summary>The line that has made the change; null if it is unknown.</summary>
     public SourceLine? Line => Fields.LineThatSets(Math.Max(After.LastChangeOf(Path), Before.StepIndex + 1), [Path]);
 
-    /// <summary>Returns the value of a path if it is a whole number; otherwise null.</summary>
     public static long? NumberIn(NodeState state, int path) =>
         long.TryParse(state.TextOf(path), CultureInfo.InvariantCulture, out long number) ? number : null;
 

@@ -3,9 +3,8 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the turn to which an event or a change of fields belongs.</summary>
-/// <remarks>A turn is all that a node's code does at one instant because of one <i>input</i>: a request, a reply, a timeout, a start, or a
-/// call of one of its methods. A timer's turn has no input. The run doesn't record turns, so this class finds the input of each event and
-/// <see cref="FieldHistory">step</see>, and joins those with the same node, time and input.</remarks>
+/// <remarks>A turn's <i>input</i> is a request, a reply, a timeout, a start, or a call of one of the node's methods; a timer's has none.
+/// The run doesn't record turns, so this class joins the events and steps that have the same node, time and input.</remarks>
 internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
 {
     // An endless loop can have any number of events and steps at one instant.
@@ -18,8 +17,7 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         .ToLookup(stepIndex => (fields.Steps[stepIndex].Node, fields.Steps[stepIndex].At));
 
     /// <summary>Returns the turn in which a node's event has happened.</summary>
-    /// <remarks>Only this method looks through a queue of requests. For a step of such a turn, <see cref="At"/> may give another
-    /// input.</remarks>
+    /// <remarks>Only this method looks through a queue of requests. So <see cref="At"/> may give the same turn another input.</remarks>
     public Turn Of(TraceEvent happened)
     {
         var input = InputOf(happened);
@@ -97,8 +95,7 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     private static bool IsInput(TraceEvent happened) =>
         happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Timeout or EventKind.Start or EventKind.Enter;
 
-    // A method's Enter is not among the causes of its events. So this looks back, within the scheduler's iteration, for one without an
-    // Exit.
+    // A method's Enter is not among the causes of its events. So this searches the scheduler's iteration for one without an Exit.
     private TraceEvent? EntryOfRunningMethod(TraceEvent happened)
     {
         HashSet<string?> returned = [];

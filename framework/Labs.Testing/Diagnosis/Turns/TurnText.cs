@@ -15,7 +15,7 @@ internal sealed class TurnText(FailureScene scene)
     private readonly RunIndex _index = scene.Index;
     private readonly FieldHistory _fields = scene.Fields;
 
-    /// <summary>Describes a turn with its changes. It leaves out times, and also tasks unless only tasks and Booleans have changed.</summary>
+    /// <summary>Describes a turn with its changes. Times are left out, and so are tasks if the turn has a more telling change.</summary>
     public Evidence Of(Turn turn)
     {
         var changes = FieldChange.In(turn, _fields).FindAll(change => !_fields.Paths[change.Path].IsTime);
@@ -24,7 +24,6 @@ internal sealed class TurnText(FailureScene scene)
         return Of(turn, changes);
     }
 
-    /// <summary>Describes a turn with some of its changes.</summary>
     public Evidence Of(Turn turn, IReadOnlyList<FieldChange> changes) => new(new OccasionText(scene).Of(turn), turn.Event)
     {
         At = turn.At,
