@@ -105,7 +105,7 @@ internal static class Inputs
     /// <summary>Creates the option to print only the summary.</summary>
     public static Option<bool> Quiet() => Flag("--quiet", "Print only the summary line");
 
-    /// <summary>Creates the option for the share of the work to do.</summary>
+    /// <summary>Creates the option for the shard to run.</summary>
     public static Option<Shard?> Shard(string description) => Parsed<Shard?>("--shard", "I/N", description, Grading.Shard.Parse);
 
     /// <summary>Creates the option for a time limit in seconds.</summary>

@@ -16,7 +16,6 @@ namespace Labs.Grader.Commands;
 /// <para>A change must preserve this: a released command or option is never removed or renamed, because instructors' scripts rely on
 /// it.</para>
 /// </remarks>
-/// <param name="description">The sentence for the help.</param>
 internal abstract class LabsCommand(CommandContext context, string name, string description)
 {
     protected CommandContext Context => context;

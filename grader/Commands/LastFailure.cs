@@ -22,7 +22,6 @@ internal static class LastFailure
     /// <summary>Completes a command line with the submission and the lower labs on which a trial ran, and says so.</summary>
     /// <param name="given">The code that the command line names.</param>
     /// <param name="last">The trial; null if the command line names its own.</param>
-    /// <param name="print">Prints a line for the user.</param>
     /// <exception cref="InputException">The trial's submission is gone.</exception>
     public static SubmissionChoice OnCodeOf(this SubmissionChoice given, ShownTrial? last, Action<string> print)
     {

@@ -5,7 +5,7 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs merge RESULT... --json FILE</c>: combines the results of several shares.</summary>
+/// <summary><c>labs merge RESULT... --json FILE</c>: combines the results of several shards.</summary>
 internal sealed class MergeCommand(CommandContext context)
     : LabsCommand(context, "merge", "Combines the results of 'grade --shard' into one, identical to a grading without shards.")
 {

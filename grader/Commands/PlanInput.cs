@@ -6,7 +6,6 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>The plan file that the command line names.</summary>
-/// <param name="Plan">Its content.</param>
 internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario)
 {
     /// <summary>Demands the options that name a trial, unless a file names it.</summary>
@@ -21,7 +20,6 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
     }
 
     /// <summary>Reads the plan, if the option is given.</summary>
-    /// <param name="scenarios">The lab's scenarios.</param>
     /// <param name="replaced">The options that a plan replaces.</param>
     /// <exception cref="InputException">The file can't be read, is not a plan, or doesn't belong to a search of the suite.</exception>
     public static PlanInput? Read(

@@ -6,7 +6,6 @@ namespace Labs.Grader.Commands;
 internal static class ScheduleInput
 {
     /// <summary>Reads a schedule, and checks that it belongs to the requested trial.</summary>
-    /// <param name="scenarios">The expected lab's scenarios.</param>
     /// <param name="scenario">The expected scenario; null for any.</param>
     /// <param name="seed">The expected seed; null for any.</param>
     /// <exception cref="InputException">The file can't be read, is not a schedule, or belongs to another trial.</exception>

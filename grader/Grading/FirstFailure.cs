@@ -21,7 +21,6 @@ internal sealed class FirstFailure
     private FailedTrial? _toShow;
 
     /// <summary>Prepares the search.</summary>
-    /// <param name="request">The submission and the options.</param>
     /// <param name="remembered">The seeds that failed in earlier commands.</param>
     public FirstFailure(GradeRequest request, RememberedSeeds remembered)
     {

@@ -15,9 +15,7 @@ namespace Labs.Grader.Grading;
 internal static class GradeResult
 {
     /// <summary>Creates the result from the trials that have finished.</summary>
-    /// <param name="request">The submission and the options.</param>
     /// <param name="table">The trials and their results. No trial may be running.</param>
-    /// <param name="wallTime">How long the grade took.</param>
     /// <param name="workerSandbox">The protections that all processes had that ran trials.</param>
     public static LabResult Of(GradeRequest request, TrialTable table, TimeSpan wallTime, SandboxFeatures workerSandbox)
     {

@@ -10,7 +10,6 @@ namespace Labs.Grader.Grading;
 /// <para>A change must preserve this: the trials, their seeds and their limits don't depend on the number of workers. So a grade can be
 /// repeated on another machine.</para>
 /// </remarks>
-/// <param name="request">The submission and the options.</param>
 internal sealed class GradeSetup(GradeRequest request)
 {
     /// <summary>The scenarios to grade, by name. A trial knows only the name of its scenario.</summary>

@@ -6,9 +6,6 @@ namespace Labs.Grader.Grading;
 /// <summary>A submission that was read and compiled for one lab.</summary>
 /// <param name="Name">The name of its folder.</param>
 /// <param name="Files">The number of its files.</param>
-/// <param name="SourceHash">A hash of its files.</param>
-/// <param name="Job">The job for the workers that run its trials.</param>
-/// <param name="Replay">The writer of commands that repeat a trial.</param>
 internal sealed record LoadedSubmission(string Name, int Files, string SourceHash, WorkerJob Job, SuggestedCommands Replay)
 {
     /// <summary>The folder to which its files' paths are relative; null if the files are in an archive.</summary>

@@ -7,7 +7,6 @@ namespace Labs.Grader.Grading;
 /// <remarks>They never come from a submission, so grading someone's code doesn't run their tests.</remarks>
 /// <param name="Content">What a worker needs to run them.</param>
 /// <param name="Suite">The scenarios and plans.</param>
-/// <param name="Warnings">The compiler's warnings.</param>
 internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<SourceProblem> Warnings)
 {
     /// <summary>Whether the folder also has unit tests, which only <c>dotnet test</c> compiles.</summary>

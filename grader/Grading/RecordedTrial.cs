@@ -8,7 +8,6 @@ namespace Labs.Grader.Grading;
 /// <remarks>For example, a seed is replayed with <c>--release 1.0.0</c>, but gives another run today. The user then gets a <i>caveat</i>: a
 /// text that names the cause, and says what to do. Releases before 1.2.0 didn't name themselves. So unless the user names one, it can only
 /// be recognized by a scenario's retired name, or by the deviations of a schedule.</remarks>
-/// <param name="scenario">Today's scenario.</param>
 /// <param name="recordedName">The scenario's name in the line or the schedule.</param>
 /// <param name="release">The release on the command line; null if there is none.</param>
 /// <param name="schedule">The schedule; null for a line without one.</param>
@@ -36,7 +35,6 @@ internal sealed partial class RecordedTrial(Scenario scenario, string recordedNa
     /// <summary>Returns the caveat for a finished run; null if no release is the cause of a difference.</summary>
     /// <remarks>If several causes are possible, that of <see cref="CaveatBeforeRun"/> is named. A run with the trace hash of its schedule
     /// needs no caveat, except for the one about repaired links.</remarks>
-    /// <param name="result">Today's result.</param>
     /// <param name="courseRelease">Today's release of the course; null if it has none.</param>
     public string? CaveatAfterRun(TrialResult result, string? courseRelease)
     {

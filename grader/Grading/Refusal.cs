@@ -8,9 +8,7 @@ namespace Labs.Grader.Grading;
 internal static class Refusal
 {
     /// <summary>Creates the result.</summary>
-    /// <param name="scenarios">The scenarios that were requested.</param>
     /// <param name="baseSeed">The seed, or the id of the set of seeds.</param>
-    /// <param name="reason">The reason why the submission can't run.</param>
     public static LabResult Result(
         BuiltSuite suite, IReadOnlyList<Scenario> scenarios, string submission, ulong baseSeed, string reason) => new()
         {

@@ -18,7 +18,6 @@ internal static class Scoring
 {
     /// <summary>Calculates the result of a scenario.</summary>
     /// <param name="trials">The trials that count, in order.</param>
-    /// <param name="replay">The writer of commands that repeat a trial.</param>
     public static TestResult Combine(Scenario scenario, IReadOnlyList<(int Trial, TrialResult Result)> trials, SuggestedCommands replay)
     {
         var tally = TrialTally.Of(trials.Select(trial => trial.Result));

@@ -25,7 +25,6 @@ internal sealed class SeedSecret
     /// <summary>Reads the secret that the command line names, and warns if the sandbox can't hide it from submissions.</summary>
     /// <param name="path">The secret's file; null for none.</param>
     /// <param name="seed">The seed on the command line; null for none.</param>
-    /// <param name="errors">The writer for the warning.</param>
     /// <returns>The secret; null if no file was given.</returns>
     /// <exception cref="InputException">A seed is given as well, or the file can't be read, or is not a secret.</exception>
     public static SeedSecret? Choose(UserPath? path, ulong? seed, string lab, TextWriter errors)

@@ -3,10 +3,9 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>One of several equal shares of some work.</summary>
-/// <remarks>The items are dealt out in turn, so that all shares take about the same time.</remarks>
-/// <param name="Number">The share's number, from 1.</param>
-/// <param name="Count">The number of shares.</param>
+/// <summary>One of several equal parts of some work, each for one machine.</summary>
+/// <remarks>The items are dealt out in turn, so that all shards take about the same time.</remarks>
+/// <param name="Number">The shard's number, from 1.</param>
 internal sealed record Shard(int Number, int Count)
 {
     private const int CountMax = 10_000;
@@ -18,11 +17,11 @@ internal sealed record Shard(int Number, int Count)
             ? new Shard(i, n)
             : throw new FormatException($"'{text}' is not a shard; write I/N, such as 2/5 for the second of five");
 
-    /// <summary>Selects the items of this share.</summary>
+    /// <summary>Selects the items of this shard.</summary>
     public IReadOnlyList<T> Of<T>(IReadOnlyList<T> all) => [.. all.Where((_, index) => index % Count == Number - 1)];
 
     /// <summary>Hashes all scenarios and their numbers of trials.</summary>
-    /// <remarks>Only shares with the same hash can be merged.</remarks>
+    /// <remarks>Only shards with the same hash can be merged.</remarks>
     public static string HashOf(IReadOnlyList<Scenario> scenarios, int? trials) => SourceHash.Of(
         scenarios.Select(scenario => new SourceFile($"{scenario.Name} {trials ?? scenario.Trials}", [])))[..16];
 

@@ -4,7 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Shows the failures of a result for its files. A failure is explained only once, however many files show it.</summary>
-/// <param name="request">The options of the grading.</param>
 /// <param name="replay">Runs a trial again, traced.</param>
 internal sealed class StoredFailures(GradeRequest request, Func<TrialRequest, TrialResult> replay)
 {

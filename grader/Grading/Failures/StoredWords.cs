@@ -6,7 +6,6 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Gives the report files of a result the words that a terminal has.</summary>
 /// <remarks>It uses only what a result file stores, so a resumed batch writes the same reports as a fresh one.</remarks>
-/// <param name="settings">The options of the grading.</param>
 /// <param name="references">The lower labs for which the reference solution replaced the submission.</param>
 internal sealed class StoredWords(GradeSettings settings, LabResult result, IReadOnlyList<string> references) : IReportWords
 {

@@ -8,7 +8,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Grading;
 
 /// <summary>Says what is graded, and shows the progress: as a bar on a terminal, and otherwise as a line now and then.</summary>
-/// <param name="request">The submission and the options.</param>
 internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, GradeDetail detail)
 {
     private const int Percent = 100;
@@ -25,7 +24,6 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     private int _failures;
 
     /// <summary>Runs a grading, and shows its progress.</summary>
-    /// <param name="run">The grading.</param>
     public void Watch(Action run)
     {
         if (detail != GradeDetail.Quiet) PrintHead();

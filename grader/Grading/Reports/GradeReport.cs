@@ -16,7 +16,6 @@ namespace Labs.Grader.Grading;
 /// If later rows push the reason off a terminal's screen, the reminder is printed before the summary.</para>
 /// </remarks>
 /// <param name="catalog">The repository in which to write the picture of a failure.</param>
-/// <param name="request">The submission and the options.</param>
 internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, GradeRequest request, GradeDetail detail)
 {
     private const int WarningsMax = 2;

@@ -7,8 +7,6 @@ using Spectre.Console;
 namespace Labs.Grader.Grading;
 
 /// <summary>Prints one trial: its events in order, the submission's output, and the result.</summary>
-/// <param name="events">The filter for the events.</param>
-/// <param name="place">The place where it is read.</param>
 internal sealed class ReplayReport(IAnsiConsole console, EventLines events, ReportPlace place)
 {
     private const int LineMax = 2000;

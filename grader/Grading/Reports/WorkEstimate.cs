@@ -5,7 +5,6 @@ namespace Labs.Grader.Grading;
 /// <summary>Estimates the share of a grade's work that is done, in events.</summary>
 /// <remarks>A count of trials would mislead: a trial that floods the network with messages costs as much as a hundred others, and then ends
 /// its scenario.</remarks>
-/// <param name="request">The submission and the options.</param>
 internal sealed class WorkEstimate(GradeRequest request)
 {
     // Starting a trial costs about as much as this many events.

@@ -11,9 +11,6 @@ namespace Labs.Grader.Grading;
 /// <para>This search gives no points, because that would be unfair: a solution that sends more messages has more places for faults, and
 /// would have to pass more runs.</para>
 /// </remarks>
-/// <param name="scenarios">The search scenarios.</param>
-/// <param name="faultsMax">The largest number of faults in a run.</param>
-/// <param name="seed">The seed of all runs.</param>
 internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int faultsMax, ulong seed)
 {
     /// <summary>The largest number of runs with the same number of faults. They would take hours.</summary>

@@ -16,7 +16,6 @@ internal sealed class ShrinkReport(IAnsiConsole console)
     public bool ShowsEvidence { get; init; } = true;
 
     /// <summary>Runs a search, and shows its progress.</summary>
-    /// <param name="seed">The failing trial's seed.</param>
     /// <param name="run">The search, which gets the action to call for each smaller run.</param>
     public ShrinkResult Watch(Scenario scenario, ulong seed, Func<Action<Finding, int>, ShrinkResult> run)
     {

@@ -6,8 +6,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Saves shrunk runs: the run of a search as a plan, and any other as a schedule.</summary>
-/// <param name="catalog">The course.</param>
-/// <param name="replay">The writer of commands that repeat a run.</param>
 internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, SuggestedCommands replay)
 {
     private const string ScheduleExtension = ".json";

@@ -4,7 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>What <c>dotnet test</c> has found in a part since its last grade.</summary>
-/// <param name="Outcome">The results.</param>
 /// <param name="Models">The lower labs that models have replaced.</param>
 /// <param name="Change">What has changed since that run; null if nothing has.</param>
 internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? Change)

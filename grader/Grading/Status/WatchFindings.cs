@@ -67,10 +67,8 @@ internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
 }
 
 /// <summary>The last thing that <c>watch</c> has found in a part.</summary>
-/// <param name="Schema">The file's format.</param>
 /// <param name="Release">The releases of Labs and of the course.</param>
 /// <param name="SourceHash">The hash of the student's files.</param>
-/// <param name="Outcome">What was found.</param>
 /// <param name="Scenario">The scenario that failed; empty if none did.</param>
 /// <param name="Points">The part's points if all trials have passed; otherwise 0.</param>
 /// <param name="Models">The lower labs that models replaced; null for those of the course.</param>

@@ -9,7 +9,6 @@ internal sealed class PassedParts
     private readonly SortedDictionary<string, Pass> _parts = new(StringComparer.Ordinal);
 
     /// <summary>Records that all scenarios of a part have passed.</summary>
-    /// <param name="sourceHash">The hash of the submission.</param>
     /// <param name="isQuick">Whether each scenario had only one trial.</param>
     public void Add(string part, string sourceHash, bool isQuick)
     {

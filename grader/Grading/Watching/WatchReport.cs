@@ -44,7 +44,6 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     public void WarnOf(LoadedSubmission submission) => _warnings = [.. WarningLines.Of(submission, WarningsMax)];
 
     /// <summary>Shows that all trials of the student's own tests passed.</summary>
-    /// <param name="count">The number of tests.</param>
     /// <param name="isLast">Whether nothing else will run.</param>
     public void ShowMinePassed(int count, bool isLast)
     {
@@ -78,7 +77,6 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
 
     /// <summary>Shows why code can't run, with as many whole errors as fit on the screen, and at least one.</summary>
-    /// <param name="reason">The errors.</param>
     /// <param name="command">The command that lists them all.</param>
     public void ShowRefusal(string reason, string command)
     {
@@ -114,7 +112,6 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
 
     /// <summary>Shows that all scenarios passed.</summary>
     /// <param name="leftOut">The optional parts that are not written yet.</param>
-    /// <param name="notChecked">The number of trials that were not checked.</param>
     public void ShowAllPassed(IEnumerable<string> leftOut, int notChecked) => Show(
         [
             "Each scenario passes, with as many trials as in a grade." + (notChecked == 0 ? "" : $" Trials not checked: {notChecked:N0}."),

@@ -37,8 +37,6 @@ internal sealed class WatchSession : IDisposable
 
     /// <summary>Prepares the session.</summary>
     /// <param name="scenarios">The lab's scenarios to run, in the suite's order; none for only the student's own.</param>
-    /// <param name="report">The screen to report on.</param>
-    /// <param name="jobs">The number of trials that run at the same time.</param>
     public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report, int jobs)
     {
         _commands = SuggestedCommands.Of(suite.Suite.Lab, choice);

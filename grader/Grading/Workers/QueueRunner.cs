@@ -11,7 +11,6 @@ namespace Labs.Grader.Grading;
 /// </remarks>
 /// <param name="queue">The trials. It decides their order, and stores their results.</param>
 /// <param name="supervisor">Owns the workers. It starts a process when a trial needs one.</param>
-/// <param name="retries">Runs a trial again whose worker was killed.</param>
 /// <param name="afterTrial">Called after each trial of a pass, on the thread of its worker and with that worker's index; or null.</param>
 internal sealed class QueueRunner(
     TrialQueue queue, WorkerSupervisor supervisor, Retries retries, Action<int, CancellationToken>? afterTrial)

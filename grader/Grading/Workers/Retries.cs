@@ -12,7 +12,7 @@ namespace Labs.Grader.Grading;
 /// they get a retry, too. <see cref="KilledAtLimit.IsBySystem"/> is true only if the operating system did it.</para>
 /// <para>A change must preserve this: a kill by the operating system must not cost points. If that has ended the last run, this class
 /// throws, and there is no grade. But if the first run has exceeded its own limit of memory, its result stands.</para>
-/// <para>Threads: the class has no state of its own, and any thread may call it.</para>
+/// <para>Threads: the class has no mutable state, and any thread may call it.</para>
 /// </remarks>
 /// <param name="supervisor">Starts the processes, and keeps the time budget that all trials share.</param>
 /// <param name="limits">The limits of a first run.</param>

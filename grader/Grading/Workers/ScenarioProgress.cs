@@ -39,7 +39,6 @@ internal sealed class ScenarioProgress
     }
 
     /// <summary>Whether the scenario has ended before a trial. Once this is true, no further result can make it false.</summary>
-    /// <param name="number">The trial's number within this scenario.</param>
     public bool HasEndedBefore(int number)
     {
         // LastTrial is the number of the last trial that counts. It is int.MaxValue until there are enough failures.

@@ -10,7 +10,6 @@ namespace Labs.Grader.Grading;
 /// <para>A change must preserve this: after finitely many calls of <see cref="OpenNext"/>, every scenario may run. Otherwise the queue
 /// would never become empty. The queue's lock guards this object.</para>
 /// </remarks>
-/// <param name="table">The results so far.</param>
 internal sealed class ScenarioTiers(TrialTable table)
 {
     private Tier _lastOpenTier = Tier.First;

@@ -10,7 +10,6 @@ internal static class Threads
     /// <param name="items">The items. Only one thread at a time reads them.</param>
     /// <param name="jobs">The largest number of threads.</param>
     /// <param name="work">The work, which gets an item and the thread's number, from 0.</param>
-    /// <param name="cancel">Cancels all threads.</param>
     /// <exception cref="OperationCanceledException">The work was canceled.</exception>
     public static void ForEach<T>(IEnumerable<T> items, int jobs, Action<T, int, CancellationToken> work, CancellationToken cancel)
     {
@@ -37,7 +36,6 @@ internal static class Threads
     /// <summary>Runs the same function on several threads, and waits for all of them.</summary>
     /// <remarks>The first error cancels the others and is thrown.</remarks>
     /// <param name="work">The function, which gets the thread's number, from 0.</param>
-    /// <param name="cancel">Cancels all threads.</param>
     /// <exception cref="OperationCanceledException">The work was canceled.</exception>
     public static void Run(int count, Action<int, CancellationToken> work, CancellationToken cancel)
     {

@@ -11,7 +11,7 @@ namespace Labs.Grader.Grading;
 /// <item><see cref="Run"/>: the trials of a grade. Only this method delays each retry until no other trial runs.</item>
 /// <item><see cref="RunInOrder"/>: many trials whose results are needed in order, as when a failure is rerun with fewer faults.</item>
 /// <item><see cref="RunWithRetry"/>: one trial, for a caller that has its own loop or threads.</item>
-/// <item><see cref="RunAlone"/>: one trial that needs a process of its own.</item>
+/// <item><see cref="RunAlone"/>: one trial that needs a new process.</item>
 /// <item><see cref="RunForReport"/>: one trial that records its events, to show them to a student.</item>
 /// </list>
 /// <para>Each method takes a <see cref="WorkerJob"/>, which is a compiled submission with its tests. A rule for callers: never give one
@@ -27,7 +27,7 @@ internal sealed class WorkerPool : IDisposable
     /// <summary>Creates the pool. A process starts only when a trial needs it.</summary>
     /// <param name="size">The largest number of workers that run at the same time.</param>
     /// <param name="limits">The limits of one trial, and the time budget of all trials together.</param>
-    /// <param name="hasManyTrials">Whether so many trials will run that it pays to use workers that start slowly but run faster.</param>
+    /// <param name="hasManyTrials">Whether to use workers that start slowly but run faster, which pays off in a long run.</param>
     public WorkerPool(int size, WorkerLimits limits, bool hasManyTrials = false)
     {
         _supervisor = new WorkerSupervisor(size, limits, hasManyTrials);
@@ -77,7 +77,7 @@ internal sealed class WorkerPool : IDisposable
         return Retries.RetryIfKilled(first, job, request, cancel);
     }
 
-    /// <summary>Runs a trial in a process of its own. If it is killed, it is retried at once.</summary>
+    /// <summary>Runs a trial in a new process. If it is killed, it is retried at once.</summary>
     public TrialResult RunAlone(WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
         var first = _supervisor.RunInNewProcess(job, request, _limits, cancel);

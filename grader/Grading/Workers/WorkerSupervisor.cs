@@ -18,9 +18,8 @@ namespace Labs.Grader.Grading;
 /// <para>Threads: there is no lock. Several threads may run trials if each has its own worker index, because all that they share is
 /// updated atomically. Call <see cref="RenewBudget"/> and <see cref="ReleaseWorkers"/> only while no trial runs.</para>
 /// </remarks>
-/// <param name="size">The number of worker indexes.</param>
 /// <param name="limits">The usual limits of one trial, and the time budget.</param>
-/// <param name="hasManyTrials">Whether so many trials will run that it pays to use workers that start slowly but run faster.</param>
+/// <param name="hasManyTrials">Whether to use workers that start slowly but run faster, which pays off in a long run.</param>
 internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasManyTrials)
 {
     // The number of crashes in one trial at which the supervisor gives up, and throws.
@@ -56,7 +55,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     public TrialResult RunIn(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel) =>
         RestartAfterCrashes(request, () => RunOnceIn(workerIndex, job, request, cancel));
 
-    /// <summary>Runs a trial like <see cref="RunIn"/>, but in a process of its own and within the given limits.</summary>
+    /// <summary>Runs a trial like <see cref="RunIn"/>, but in a new process and within the given limits.</summary>
     public TrialResult RunInNewProcess(WorkerJob job, TrialRequest request, WorkerLimits ownLimits, CancellationToken cancel)
     {
         if (Budget.IsSpent) return Budget.Refuse(request);
@@ -136,5 +135,4 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
 }
 
 /// <summary>The death of a worker that says nothing about the submission, such as a crash of the .NET runtime.</summary>
-/// <param name="death">How the worker ended.</param>
 internal sealed class WorkerCrashException(ChildDeath death) : Exception(death.Explain("the worker"));
