@@ -83,14 +83,14 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         };
         var shown = ShownFailure.OfRun(scenario, traced, place, new RunOrigin(trial.Attempt));
         report.Print(scenario, graded, traced, shown, parsed.GetValue(_field));
-        string? doubt = DoubtAbout(parsed, trial, scenario, graded);
-        PrintDifferences(report, trial, graded, doubt);
+        string? caveat = CaveatAbout(parsed, trial, scenario, graded);
+        PrintDifferences(report, trial, graded, caveat);
 
         if (trace is not null) WriteTrace(trace, traced, submission);
         if (html is not null) WritePicture(html, shown, report);
         report.PrintReminder();
         shown.Keep(html?.Full);
-        return StatusOf(scenario, graded, traced, doubt);
+        return StatusOf(scenario, graded, traced, caveat);
     }
 
     private ChosenTrial Choose(ParseResult parsed, ScenarioSource scenarios, ShownTrial? last)
@@ -127,18 +127,18 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         return trial.Plan is { } plan ? replay.Plan(plan.Path.Shown) : replay.For(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
     }
 
-    private string? DoubtAbout(ParseResult parsed, ChosenTrial trial, Scenario scenario, TrialResult graded)
+    private string? CaveatAbout(ParseResult parsed, ChosenTrial trial, Scenario scenario, TrialResult graded)
     {
         string? release = trial.Plan?.Plan.Release ?? parsed.GetValue(_release);
         var recorded = new RecordedTrial(scenario, trial.Name, release, trial.Schedule) { IsPlan = trial.Plan is not null };
         return recorded.CaveatAfterRun(graded, CourseRelease.Of(Catalog.Root));
     }
 
-    private static void PrintDifferences(ReplayReport report, ChosenTrial trial, TrialResult graded, string? doubt)
+    private static void PrintDifferences(ReplayReport report, ChosenTrial trial, TrialResult graded, string? caveat)
     {
         if (trial.Plan is not null) report.PrintUnreached(graded);
-        if (trial.Schedule is not null) report.PrintComparison(trial.Schedule, graded, isOtherRelease: doubt is not null);
-        if (doubt is not null) report.PrintDoubt(doubt);
+        if (trial.Schedule is not null) report.PrintComparison(trial.Schedule, graded, isOtherRelease: caveat is not null);
+        if (caveat is not null) report.PrintCaveat(caveat);
     }
 
     private static void WriteTrace(UserPath path, TrialResult traced, LoadedSubmission submission) =>
@@ -151,10 +151,10 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         report.PrintPicture(path.Shown);
     }
 
-    private static int StatusOf(Scenario scenario, TrialResult graded, TrialResult traced, string? doubt)
+    private static int StatusOf(Scenario scenario, TrialResult graded, TrialResult traced, string? caveat)
     {
         if (graded.Verdict != Verdict.Passed || !ShownFailure.IsSameRun(scenario, graded, traced)) return ExitStatus.PointsLost;
-        return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;
+        return caveat is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }
 
     /// <summary>The trial that the command line names: by a seed, by a file, or as the last failure.</summary>

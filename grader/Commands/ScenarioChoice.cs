@@ -29,7 +29,7 @@ internal static class ScenarioChoice
     }
 
     /// <summary>Selects scenarios like <see cref="Choose"/>, for a command that also has <c>--mine</c>.</summary>
-    public static IReadOnlyList<Scenario> ChooseWithoutMine(LabCatalog catalog, Suite suite, string? parts, string[]? patterns)
+    public static IReadOnlyList<Scenario> ChooseOfLab(LabCatalog catalog, Suite suite, string? parts, string[]? patterns)
     {
         try
         {

@@ -49,8 +49,8 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         OutputFile.Check(path);
 
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
-        string? doubt = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
-        if (doubt is not null) Context.Print($"{doubt}\n");
+        string? caveat = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
+        if (caveat is not null) Context.Print($"{caveat}\n");
         var report = new ShrinkReport(Screen.Open(Context));
         var run = new ShrinkRun(
             submission.Job,
@@ -77,7 +77,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         }
 
         Context.Cancel.ThrowIfCancellationRequested();
-        return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;
+        return caveat is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }
 
     // Returns the picture's paths for the terminal and for the kept trial; null if there is no picture.

@@ -18,14 +18,14 @@ internal sealed class WatchCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         var (suite, choice) = (OpenLab(parsed), ChoiceOf(parsed));
-        var (parts, patterns, isMine) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
-        var scenarios = isMine ? [] : ScenarioChoice.ChooseWithoutMine(Catalog, suite.Suite, parts, patterns);
+        var (parts, patterns, onlyOwnTests) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
+        var scenarios = onlyOwnTests ? [] : ScenarioChoice.ChooseOfLab(Catalog, suite.Suite, parts, patterns);
         var report = new WatchReport(Screen.Open(Context), Catalog, suite.Suite.Lab.Name);
         using var session = new WatchSession(suite, choice, scenarios, report, Inputs.JobsIn(parsed, _jobs))
         {
-            ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, patterns) : own.Suite.Scenarios,
-            Findings = choice.IsOwnWork
-                ? new WatchFindings(Catalog, suite.Suite.Lab.Name) { Models = choice.ModelsOf(suite.Suite.Lab) }
+            ChooseOwnTests = build => onlyOwnTests ? ScenarioChoice.Choose(build.Require(), parts, patterns) : build.Suite.Scenarios,
+            Records = choice.IsOwnWork
+                ? new WatchRecords(Catalog, suite.Suite.Lab.Name) { Models = choice.ModelsOf(suite.Suite.Lab) }
                 : null,
         };
         try

@@ -59,7 +59,7 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
             // A run that has stopped itself to stay within its limits can't be compared, because the machine has decided where it stopped.
             if (repeats.Results[i] is not { } second || HostMeter.HasEnded(second)) continue;
             if (graded.Results[due[i]] is { } first && !IsSame(first, second))
-                graded.Results[due[i]] = KilledAtLimit.Is(second) ? second : Differing(repeats.Job, repeats.Trials[i], first, second);
+                graded.Results[due[i]] = KilledOrDied.Is(second) ? second : Differing(repeats.Job, repeats.Trials[i], first, second);
         }
     }
 

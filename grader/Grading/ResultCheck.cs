@@ -8,7 +8,7 @@ namespace Labs.Grader.Grading;
 /// <summary>Repeats the grading of a result file, and says whether the result is the same (<c>--verify</c>).</summary>
 /// <remarks>
 /// <para>The caller takes these steps in order, and stops at the first obstacle: <see cref="CheckHidden"/>;
-/// <see cref="NeedsOtherRelease"/>; <see cref="WithTrialsOfFile"/>; <see cref="ReceiptDifferences"/>; then it runs the trials, and calls
+/// <see cref="NeedsOtherRelease"/>; <see cref="WithTrialsOfFile"/>; <see cref="ProvenanceDifferences"/>; then it runs the trials, and calls
 /// <see cref="PrintComparison"/>.</para>
 /// <para>A file of an earlier release may differ in some ways, and still be right. <see cref="ReleaseDifferences"/> lists those.</para>
 /// </remarks>
@@ -73,8 +73,8 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     }
 
     /// <summary>Lists the differences in what is graded, such as the submission's hash. They make it pointless to run any trial.</summary>
-    public IReadOnlyList<Difference> ReceiptDifferences(GradeRequest request, LabResult now) =>
-        saved.ReceiptDifferences(_releases.Hide(request, now));
+    public IReadOnlyList<Difference> ProvenanceDifferences(GradeRequest request, LabResult now) =>
+        saved.ProvenanceDifferences(_releases.Hide(request, now));
 
     /// <summary>Prints that the file is not verified because of some differences.</summary>
     public void PrintNotVerified(IReadOnlyList<Difference> differences) => PrintNotVerified(differences, shown: differences);

@@ -99,7 +99,7 @@ internal sealed class SavedResult
 
     /// <summary>Lists the differences in the receipt.</summary>
     /// <remarks>If there are any, repeating the trials is pointless.</remarks>
-    public IReadOnlyList<Difference> ReceiptDifferences(LabResult now) =>
+    public IReadOnlyList<Difference> ProvenanceDifferences(LabResult now) =>
         [.. Differences(now).Where(found => Receipt.Contains(found.Member))];
 
     /// <summary>Lists the differences from another result; none if the grades are the same.</summary>

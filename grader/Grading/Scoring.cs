@@ -58,7 +58,7 @@ internal static class Scoring
     /// <remarks>It would not if a limit of processor time or memory has ended the trial, or if the submission is
     /// nondeterministic.</remarks>
     public static bool IsRepeatable(TrialResult result) =>
-        !KilledAtLimit.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
+        !KilledOrDied.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
     private static CheckFinding? AdvisedRuleIn((int Trial, TrialResult Result) trial) =>
         Advice.RuleIn(trial.Result) is { } broken ? FindingOf(broken) with { Trial = trial.Trial } : null;
@@ -90,7 +90,7 @@ internal static class Scoring
                 ? new FailurePlace { File = Line(place.File), Line = place.Line, Method = Line(place.Method) }
                 : null,
             Topic = $"{found.Topic}",
-            At = KilledAtLimit.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
+            At = KilledOrDied.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
             IsUnwritten = found.IsUnwritten(),
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,

@@ -59,7 +59,7 @@ internal sealed class TrialJournal : IDisposable
     /// <exception cref="GraderException">The file can't be written.</exception>
     public void Keep(TrialRequest trial, bool isRepeat, TrialResult result)
     {
-        if (IsForPreview && (KilledAtLimit.Is(result) || HostMeter.HasEnded(result))) return;
+        if (IsForPreview && (KilledOrDied.Is(result) || HostMeter.HasEnded(result))) return;
         // A submission's output may be long, and is not part of the grade.
         var entry = new JournalEntry(trial.Scenario, trial.Number, isRepeat, result with { Console = "" });
         string line = JsonSerializer.Serialize(entry, JournalJson.Default.JournalEntry);

@@ -18,7 +18,7 @@ internal static class TrialReplay
 
         // A retry may use twice the memory, so these run one after the other.
         var graded = pool.Retries.RetryIfKilled(first[0], job, asGraded, cancel);
-        var traced = KilledAtLimit.Is(graded) ? graded : pool.Retries.RecordLessIfOverLimit(first[1], job, asTraced, cancel);
+        var traced = KilledOrDied.Is(graded) ? graded : pool.Retries.RecordLessIfOverLimit(first[1], job, asTraced, cancel);
         return (graded, traced);
     }
 }

@@ -39,7 +39,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     public void Finished(Scenario scenario, TrialResult? result)
     {
         _work.Add(scenario, result);
-        _bar?.Increment((Percent * _work.Share) - _bar.Value);
+        _bar?.Increment((Percent * _work.FractionDone) - _bar.Value);
         if (result is null || FailureReport.IsLeftOut(scenario, result) || OptionalPart.IsMissing(result)) return;
         if (result.Verdict == Verdict.Failed) _failures++;
         if (_bar is not null)
@@ -49,7 +49,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         else if (detail != GradeDetail.Quiet && _watch.Elapsed is var now && now >= _nextLine)
         {
             _nextLine = now + (now < SilenceMax ? now : SilenceMax);
-            console.Print($"... {(int)(Percent * _work.Share)} % done, {Count(_failures, "failure")}");
+            console.Print($"... {(int)(Percent * _work.FractionDone)} % done, {Count(_failures, "failure")}");
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private const int RowsAtEnd = 6;
 
     // A student's own tests give no points, and are not optional parts.
-    private readonly bool _isMine = request.Scenarios is [{ IsMine: true }, ..];
+    private readonly bool _areOwnTests = request.Scenarios is [{ IsMine: true }, ..];
 
     private readonly Dictionary<string, int> _plannedTrials =
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
@@ -85,7 +85,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     public void Print(LabResult result, Func<TrialRequest, TrialResult> replay)
     {
         result = WithoutUnwrittenParts(result);
-        var summary = new GradeSummary(result, _isMine) { NamesParts = request.IsOnlyDue };
+        var summary = new GradeSummary(result, _areOwnTests) { NamesParts = request.IsOnlyDue };
         if (detail != GradeDetail.Quiet)
         {
             PrintPoints(result);
@@ -102,11 +102,11 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         else foreach (string line in summary.ShortLines()) PrintText(line);
     }
 
-    private LabResult WithoutUnwrittenParts(LabResult result) => _isMine ? result : result.Shown;
+    private LabResult WithoutUnwrittenParts(LabResult result) => _areOwnTests ? result : result.Shown;
 
     private void PrintPoints(LabResult result)
     {
-        var tables = new GradeTables(request.Suite.Suite.Lab, result, _isMine);
+        var tables = new GradeTables(request.Suite.Suite.Lab, result, _areOwnTests);
         if (IsVerbose)
         {
             console.Write(tables.Scenarios());

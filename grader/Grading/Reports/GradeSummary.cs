@@ -5,8 +5,8 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Grading;
 
 /// <summary>The end of a grade. Scripts read the points from its last line.</summary>
-/// <param name="isMine">Whether the scenarios are the student's own, which give no points.</param>
-internal sealed class GradeSummary(LabResult result, bool isMine)
+/// <param name="areOwnTests">Whether the scenarios are the student's own, which give no points.</param>
+internal sealed class GradeSummary(LabResult result, bool areOwnTests)
 {
     // With so few trials, the bound is above 25 %, which would sound like bad news. A lab may give only some scenarios so few.
     private const int FewTrials = 10;
@@ -22,7 +22,7 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
 
     private string Models => string.Concat(result.Models.Select(lab => $", on the model of {lab}"));
 
-    private string Points => $"{result.Lab}, {result.Submission}{Models}: " + (isMine
+    private string Points => $"{result.Lab}, {result.Submission}{Models}: " + (areOwnTests
         ? $"{result.Tests.Count(test => test.Verdict == TestVerdict.Passed)} of your {Count(result.Tests.Count, "test")} passed"
         : LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints) + Parts);
 
@@ -39,7 +39,7 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
         : null;
 
     private bool FailsOnlyInOptionalParts =>
-        !isMine && _failed > 0 && result.Tests.All(test => test.Points == 0 || (test.Failed == 0 && !IsUndecided(test)));
+        !areOwnTests && _failed > 0 && result.Tests.All(test => test.Points == 0 || (test.Failed == 0 && !IsUndecided(test)));
 
     /// <summary>Returns the summary as a single line.</summary>
     public string Line()

@@ -6,12 +6,12 @@ using Spectre.Console;
 namespace Labs.Grader.Grading;
 
 /// <summary>The points of a grade, with a line for each part or a row for each scenario.</summary>
-/// <param name="isMine">Whether the scenarios are the student's own, which have neither parts nor points.</param>
-internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
+/// <param name="areOwnTests">Whether the scenarios are the student's own, which have neither parts nor points.</param>
+internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
 {
     private const int TitleMax = 37;
 
-    private (LabPart Part, TestResult[] Tests)[] Parts => isMine ? [] :
+    private (LabPart Part, TestResult[] Tests)[] Parts => areOwnTests ? [] :
     [
         .. lab.Parts.Select(part => (Part: part, Tests: result.Tests.Where(test => test.Part == part.Name).ToArray()))
             .Where(part => part.Tests.Length > 0),
@@ -38,9 +38,9 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
         bool hasUndecided = result.Tests.Any(test => test.Inconclusive > 0);
         var table = new Table().Border(TableBorder.Simple).AddColumn("Scenario");
         string[] titles = ["Points", "Trials", "Failed", .. hasUndecided ? ["Not checked"] : Array.Empty<string>(), "Virtual s", "RPCs"];
-        foreach (string title in titles.Skip(isMine ? 1 : 0))
+        foreach (string title in titles.Skip(areOwnTests ? 1 : 0))
             table.AddColumn(new TableColumn(title).RightAligned().NoWrap());
-        foreach (var test in isMine ? result.Tests : [])
+        foreach (var test in areOwnTests ? result.Tests : [])
             AddRow(Color([test]), test.Name.Replace('_', ' '), [test]);
         foreach (var (part, tests) in Parts)
         {
@@ -58,7 +58,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
             string[] cells =
             [
                 name,
-                .. isMine ? Array.Empty<string>() : [$"{tests.Sum(test => test.Score)}/{tests.Sum(test => test.Points)}"],
+                .. areOwnTests ? Array.Empty<string>() : [$"{tests.Sum(test => test.Score)}/{tests.Sum(test => test.Points)}"],
                 $"{tests.Sum(test => test.Trials):N0}",
                 $"{tests.Sum(test => test.Failed):N0}",
                 .. hasUndecided ? [$"{tests.Sum(test => test.Inconclusive):N0}"] : Array.Empty<string>(),

@@ -52,16 +52,16 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
         Print([.. advice.SelectMany(block => block.Lines)]);
         if (cut is not null) Print(cut);
-        if (KilledAtLimit.Is(graded)) return;
+        if (KilledOrDied.Is(graded)) return;
         Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
         PrintOtherCourse(scenario, graded, traced);
     }
 
     /// <summary>Prints a sentence about the release that has recorded the trial.</summary>
-    public void PrintDoubt(string doubt)
+    public void PrintCaveat(string caveat)
     {
         Print("");
-        Print(doubt);
+        Print(caveat);
     }
 
     /// <summary>Repeats the result if it has scrolled off the screen.</summary>
@@ -159,7 +159,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         }
 
         if (ShownFailure.IsSameRun(scenario, graded, traced)) return;
-        if (KilledAtLimit.Is(traced))
+        if (KilledOrDied.Is(traced))
         {
             Print($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
             return;
@@ -177,7 +177,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         var report = FailureReport.WithoutEvents(scenario, result);
         var reason = new ReportLayout(report with { Violation = report.Violation.WithTexts(place.PathFor) }).Reason();
         if (result.Run.Failure is not { } failure) return [new("", $"Inconclusive {whole}:", LineStyle.Title), .. reason];
-        string when = KilledAtLimit.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
+        string when = KilledOrDied.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
         return [new("", $"Failed{when}:", LineStyle.Title), .. reason];
     }
 

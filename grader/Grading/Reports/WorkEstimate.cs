@@ -2,7 +2,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Estimates the share of a grade's work that is done, in events.</summary>
+/// <summary>Estimates the fraction of a grade's work that is done, in events.</summary>
 /// <remarks>A count of trials would mislead: a trial that floods the network with messages costs as much as a hundred others, and then ends
 /// its scenario.</remarks>
 internal sealed class WorkEstimate(GradeRequest request)
@@ -18,8 +18,8 @@ internal sealed class WorkEstimate(GradeRequest request)
 
     private readonly List<ScenarioWork> _begun = [];
 
-    /// <summary>The share of the work that is done, from 0 to 1. It never falls.</summary>
-    public double Share { get; private set; }
+    /// <summary>The fraction of the work that is done, from 0 to 1. It never falls.</summary>
+    public double FractionDone { get; private set; }
 
     /// <summary>Records a trial that has ended; the result is null for a repetition or a skipped trial.</summary>
     public void Add(Scenario scenario, TrialResult? result)
@@ -31,7 +31,7 @@ internal sealed class WorkEstimate(GradeRequest request)
 
         double done = _begun.Sum(begun => begun.EventsDone);
         double total = done + _begun.Sum(begun => begun.EventsLeft) + EventsNotBegun();
-        Share = Math.Max(Share, done / total);
+        FractionDone = Math.Max(FractionDone, done / total);
     }
 
     // Averages one guess for each neighbour. If the neighbour will end early, each waiting scenario costs as much as that whole scenario.

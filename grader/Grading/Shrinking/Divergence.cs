@@ -17,7 +17,7 @@ internal static class Divergence
     /// <exception cref="GraderException">The runs differ, although each of them can be repeated.</exception>
     public static bool IsOfSubmission(Finding found, TrialResult saved, Func<Attempt, TrialResult> run)
     {
-        if (KilledAtLimit.Is(saved) || saved.Run.TraceHash == found.Result.Run.TraceHash) return false;
+        if (KilledOrDied.Is(saved) || saved.Run.TraceHash == found.Result.Run.TraceHash) return false;
         if (Enumerable.Range(0, Repetitions).Any(_ => Differs(found.Attempt, saved) || Differs(found.Tried, found.Result))) return true;
         string why = saved.Run.Search is { WrongStep: > 0 and int step }
             ? $"step {step} of its plan can't be read back"
@@ -27,6 +27,6 @@ internal static class Divergence
             + $"instructor. The failure itself is real, and 'replay' with the same seed shows it: {PlainText.Line(found.Failure.Reason)}");
 
         bool Differs(Attempt attempt, TrialResult before) =>
-            run(attempt) is var again && !KilledAtLimit.Is(again) && again.Run.TraceHash != before.Run.TraceHash;
+            run(attempt) is var again && !KilledOrDied.Is(again) && again.Run.TraceHash != before.Run.TraceHash;
     }
 }

@@ -30,8 +30,8 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         var shrinker = run.Shrinker;
         var (before, after) = (shrinker.Original!, shrinker.Best);
         var smallest = shown.Run ?? after.Result;
-        var doubts = shown.Guarded("comparison with the trial", () =>
-            ShrinkDoubts.Of(before, after, run.Stalled is null ? null : Stall.In(run.Stalled.Run), Stall.In(smallest.Run)));
+        var warnings = shown.Guarded("comparison with the trial", () =>
+            OtherBugSigns.Of(before, after, run.Stalled is null ? null : Stall.In(run.Stalled.Run), Stall.In(smallest.Run)));
         Print("");
         Print($"{Summary(before, after)}. Shrinking took {Count(shrinker.Attempts, "run")} and {run.Elapsed.TotalSeconds:0.0} s.");
         if (run.CutShort is { } reason) Print(reason);
@@ -48,7 +48,7 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         }
 
         Print("");
-        foreach (string line in doubts ?? [])
+        foreach (string line in warnings ?? [])
             Print(shown.Report.PathFor(PlainText.Line(line, LineMax)));
         if (run.IsNondeterministic) Print("Two runs with the same seed and the same faults differed: the submission is not deterministic.");
     }

@@ -14,7 +14,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     private const int PassingTriesMax = 5;
 
     // The rest of the time is for the runs with which the result is compared.
-    private const double ShareOfSearch = 0.8;
+    private const double FractionForSearch = 0.8;
 
     /// <summary>Searches for the smallest run that still fails.</summary>
     /// <param name="progressed">Called for each smaller run, with the number of attempts so far.</param>
@@ -103,7 +103,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 
     private static void Check(TrialResult first, string name)
     {
-        if (KilledAtLimit.Is(first))
+        if (KilledOrDied.Is(first))
             throw new InputException($"{name} was ended by the grader ({FailureReport.Word(first.Run.Failure!.Kind)}), so there is no list of its faults to shrink");
         if (first.Verdict == Verdict.Passed) throw new InputException($"{name} passes; choose one that a report lists as failed");
         if (first.Run.Failure is null) throw new InputException($"{name} is inconclusive: {first.Run.Inconclusive}");
@@ -124,7 +124,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         {
             if (_isStarted) return;
             _isStarted = true;
-            _search.CancelAfter(limit * ShareOfSearch);
+            _search.CancelAfter(limit * FractionForSearch);
             _all.CancelAfter(limit);
         }
 

@@ -25,7 +25,7 @@ internal sealed class LastGrades(LabCatalog catalog)
             {
                 OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
                 OutputFile.Write(path, stream => ResultFile.Write(stream, ofPart));
-                new WatchFindings(catalog, suite.Lab.Name).Forget(part.Key);
+                new WatchRecords(catalog, suite.Lab.Name).Forget(part.Key);
                 new LastTestRuns(catalog.Root, result.Lab).Forget(part.Key);
             }
             catch (InputException)
@@ -63,9 +63,9 @@ internal sealed class LastGrades(LabCatalog catalog)
         if (Find(lab.Name, part) is { } grade && SubjectOf(grade) == SubjectOf(result))
             failed.AddRange(grade.Tests.Where(test => test.IsOpen).Select(test => test.Name));
 
-        var findings = new WatchFindings(catalog, lab.Name);
-        if (findings.Find(part) is { Scenario.Length: > 0 } watched
-            && (watched.SourceHash, watched.Release) == (result.SubmissionHash, findings.Release))
+        var records = new WatchRecords(catalog, lab.Name);
+        if (records.Find(part) is { Scenario.Length: > 0 } watched
+            && (watched.SourceHash, watched.Release) == (result.SubmissionHash, records.Release))
             failed.Add(watched.Scenario);
 
         if (TestedPart.Find(catalog, lab, part) is { Change: null } tested && tested.Models.ToHashSet().SetEquals(result.Models))

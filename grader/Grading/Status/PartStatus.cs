@@ -8,7 +8,7 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>Each command stores one result for each part, without a time. Their order follows from which files exist: a grade deletes the
 /// other two (<see cref="LastGrades.Keep"/>), and <c>watch</c> usually deletes that of <c>dotnet test</c>
-/// (<see cref="WatchFindings.Keep"/>). So the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
+/// (<see cref="WatchRecords.Keep"/>). So the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
 /// <para>The latest result decides, unless an older one says more about the same sources. For example, one passed trial of each scenario
 /// in <c>watch</c> doesn't hide a grade of the same files. The constructor drops the results that add nothing.</para>
 /// </remarks>
@@ -21,7 +21,7 @@ internal sealed class PartStatus
     {
         (Part, _staleness) = (part, staleness);
         var grade = new LastGrades(catalog).Find(lab.Name, part.Name);
-        var watched = new WatchFindings(catalog, lab.Name).Find(part.Name);
+        var watched = new WatchRecords(catalog, lab.Name).Find(part.Name);
         var tested = TestedPart.Find(catalog, lab, part.Name);
         Grade = watched is { Outcome: WatchOutcome.AllTrials } ? null : grade;
         Watched = watched is not null && AddsToGrade(Grade, watched) ? watched : null;
@@ -36,7 +36,7 @@ internal sealed class PartStatus
     public LabResult? Grade { get; }
 
     /// <summary>What <c>watch</c> has found; null if nothing, or nothing new.</summary>
-    public WatchFinding? Watched { get; }
+    public WatchRecord? Watched { get; }
 
     /// <summary>What <c>dotnet test</c> has found; null if nothing, or nothing new. It never gives points.</summary>
     public TestedPart? Tested { get; }
@@ -73,7 +73,7 @@ internal sealed class PartStatus
     }
 
     // For the same sources, only a failure is new, and only if the grade has left the student nothing to fix.
-    private static bool AddsToGrade(LabResult? grade, WatchFinding watched)
+    private static bool AddsToGrade(LabResult? grade, WatchRecord watched)
     {
         if (grade is null || watched.SourceHash != grade.SubmissionHash) return true;
         return watched.Outcome != WatchOutcome.OneTrial && !grade.Tests.Any(test => test.IsOpen);
@@ -97,7 +97,7 @@ internal sealed class PartStatus
     private string? EarlierPointsInGrade() =>
         Grade is { MaxScore: > 0 } ? $"{Grade.Score} of {Grade.MaxScore} in the last grade; then " : null;
 
-    private string DescribeWatch(WatchFinding watched)
+    private string DescribeWatch(WatchRecord watched)
     {
         string found = watched.Outcome switch
         {

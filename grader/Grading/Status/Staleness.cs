@@ -7,7 +7,7 @@ namespace Labs.Grader.Grading;
 /// <summary>Tells whether a stored result still holds for today's sources and today's lab.</summary>
 internal sealed class Staleness(LabCatalog catalog, Lab lab)
 {
-    private readonly WatchFindings _findings = new(catalog, lab.Name);
+    private readonly WatchRecords _records = new(catalog, lab.Name);
     private readonly Dictionary<string, string> _hashesByModels = [];
 
     /// <summary>Says why a grade today may give other points; null if it won't.</summary>
@@ -19,10 +19,10 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
     }
 
     /// <summary>Says why <c>watch</c> may find something else today; null if it won't.</summary>
-    public string? ReasonFor(WatchFinding watched)
+    public string? ReasonFor(WatchRecord watched)
     {
         if (watched.SourceHash != SourceHashOn(ExistingModels(watched.Models))) return "sources changed since";
-        return watched.Release != _findings.Release ? "lab updated since" : null;
+        return watched.Release != _records.Release ? "lab updated since" : null;
     }
 
     /// <summary>Whether a grade is of today's sources.</summary>

@@ -23,20 +23,20 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
 
     // These lines are on each screen until the next save.
     private string[] _warnings = [];
-    private string[] _mine = [];
+    private string[] _ownTestLines = [];
 
     /// <summary>The lines about the parts that have passed, which are on each screen.</summary>
     public IReadOnlyList<string> Passed { get; set; } = [];
 
     /// <summary>Whether the tests in <c>my-tests</c> are still those that came with the lab.</summary>
-    public bool IsMineExample { get; set; }
+    public bool AreOwnTestsExamples { get; set; }
 
-    private string[] Standing => [.. Passed.Concat(_mine).Select(console.Fit)];
+    private string[] Standing => [.. Passed.Concat(_ownTestLines).Select(console.Fit)];
 
     /// <summary>Starts the clock for the time that the screen shows.</summary>
     public void Begin()
     {
-        (_begin, _warnings, _mine) = (Stopwatch.GetTimestamp(), [], []);
+        (_begin, _warnings, _ownTestLines) = (Stopwatch.GetTimestamp(), [], []);
         _screen.ShowMeanwhile($"{lab}: Compiling ...");
     }
 
@@ -45,11 +45,11 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
 
     /// <summary>Shows that all trials of the student's own tests passed.</summary>
     /// <param name="isLast">Whether nothing else will run.</param>
-    public void ShowMinePassed(int count, bool isLast)
+    public void ShowOwnTestsPassed(int count, bool isLast)
     {
-        string one = IsMineExample ? $"The example in {MyTests.Folder} passes." : "Your own test passes.";
-        string several = IsMineExample ? $"The {count:N0} examples in {MyTests.Folder} pass." : $"Your own {count:N0} tests pass.";
-        _mine = count switch
+        string one = AreOwnTestsExamples ? $"The example in {MyTests.Folder} passes." : "Your own test passes.";
+        string several = AreOwnTestsExamples ? $"The {count:N0} examples in {MyTests.Folder} pass." : $"Your own {count:N0} tests pass.";
+        _ownTestLines = count switch
         {
             0 => [],
             1 => [one],
@@ -59,12 +59,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     }
 
     /// <summary>Adds a line about the student's own tests to this screen and the next ones.</summary>
-    public void AddMine(LoadedSubmission submission, string problem)
+    public void AddOwnTests(LoadedSubmission submission, string problem)
     {
         // A student may never have heard of that folder.
-        string tests = IsMineExample ? $"The example for tests of your own, in labs/{lab}/{MyTests.Folder}" : "Your own tests";
-        _mine = [$"{tests}: {problem}; see {submission.Replay.Watch()} --mine"];
-        console.Print(_mine[0]);
+        string tests = AreOwnTestsExamples ? $"The example for tests of your own, in labs/{lab}/{MyTests.Folder}" : "Your own tests";
+        _ownTestLines = [$"{tests}: {problem}; see {submission.Replay.Watch()} --mine"];
+        console.Print(_ownTestLines[0]);
     }
 
     /// <summary>Adds a line about the lab's scenarios to a screen that shows the student's own tests.</summary>
@@ -102,7 +102,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         if (graded.IsUnwritten) place = place with { CommandsFor = (_, _) => [] };
         var shown = ShownFailure.Of(scenario, graded, replay, place);
         shown.StartHere();
-        string whose = IsMineExample ? $"The example in {MyTests.Folder}: " : "Your own test: ";
+        string whose = AreOwnTestsExamples ? $"The example in {MyTests.Folder}: " : "Your own test: ";
         var lines = shown.Lines(scenario.IsMine ? whose : "");
         ShowRows([.. console.Rows(lines)], NextStep, reminder: [.. console.Rows(lines.Take(LinesOfReminder))]);
     }

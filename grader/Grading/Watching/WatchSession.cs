@@ -58,10 +58,10 @@ internal sealed class WatchSession : IDisposable
     }
 
     /// <summary>Selects the student's own tests to run. It may throw an <see cref="InputException"/>.</summary>
-    public Func<MyTestsBuild, IReadOnlyList<Scenario>> ChooseMine { get; init; } = mine => mine.Suite.Scenarios;
+    public Func<MyTestsBuild, IReadOnlyList<Scenario>> ChooseOwnTests { get; init; } = build => build.Suite.Scenarios;
 
     /// <summary>Remembers for <c>status</c> what the lab's scenarios have shown; null if the code is not the student's own.</summary>
-    public WatchFindings? Findings { get; init; }
+    public WatchRecords? Records { get; init; }
 
     /// <summary>Runs until the session is canceled.</summary>
     public void Run(CancellationToken cancel)
@@ -156,7 +156,7 @@ internal sealed class WatchSession : IDisposable
             _report.WarnOf(withTests);
             var outcome = RunOwnTests(withTests, tests, isQuick: false, cancel);
             if (outcome is Failed failed) ShowFailure(withTests, failed, cancel);
-            if (outcome is Passed) _report.ShowMinePassed(tests.Count, isLast: _scenarios.Count == 0);
+            if (outcome is Passed) _report.ShowOwnTestsPassed(tests.Count, isLast: _scenarios.Count == 0);
             return outcome;
         }
         catch (InputException error)
@@ -189,11 +189,11 @@ internal sealed class WatchSession : IDisposable
             if (_files.HaveChanged) return;
             var (withTests, tests) = LoadOwnTests(submission, cancel);
             if (RunOwnTests(withTests, tests, isQuick, cancel) is Failed failed)
-                _report.AddMine(submission, $"'{failed.Scenario.Title}' fails");
+                _report.AddOwnTests(submission, $"'{failed.Scenario.Title}' fails");
         }
         catch (InputException)
         {
-            _report.AddMine(submission, "They have an error");
+            _report.AddOwnTests(submission, "They have an error");
         }
     }
 
@@ -228,14 +228,14 @@ internal sealed class WatchSession : IDisposable
         {
             if (!part.All(passed.Contains) || _leftOutParts.Contains(part.Key)) continue;
             _passedParts.Add(part.Key, submission.SourceHash, isQuick);
-            if (isQuick) Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
-            else Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
+            if (isQuick) Records?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
+            else Records?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
         }
 
         if (failure is var (failed, result))
         {
             var found = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
-            Findings?.Keep(failed.Part, submission.SourceHash, found, failed.Name);
+            Records?.Keep(failed.Part, submission.SourceHash, found, failed.Name);
             _passedParts.Remove(failed.Part);
         }
 
@@ -248,9 +248,9 @@ internal sealed class WatchSession : IDisposable
     private (LoadedSubmission Submission, IReadOnlyList<Scenario> Scenarios) LoadOwnTests(
         LoadedSubmission submission, CancellationToken cancel)
     {
-        _report.IsMineExample = AreOwnTestsExamples();
+        _report.AreOwnTestsExamples = AreOwnTestsExamples();
         _ownTests ??= MyTestsBuild.Load(_compiler, _choice.Catalog, _suite, cancel);
-        return (_ownTests.AddTo(submission), ChooseMine(_ownTests));
+        return (_ownTests.AddTo(submission), ChooseOwnTests(_ownTests));
     }
 
     private Outcome RunOwnTests(LoadedSubmission submission, IReadOnlyList<Scenario> tests, bool isQuick, CancellationToken cancel)

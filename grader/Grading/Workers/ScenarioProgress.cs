@@ -27,7 +27,7 @@ internal sealed class ScenarioProgress
     public ScenarioEnd? FailureRule { get; set; }
 
     /// <summary>Whether a trial is costly: its process was killed at a limit, or the simulator had to stop an endless loop.</summary>
-    public static bool IsCostly(TrialResult result) => KilledAtLimit.Is(result) || result.Run.Failure?.Kind == FailureKind.BusyLoop;
+    public static bool IsCostly(TrialResult result) => KilledOrDied.Is(result) || result.Run.Failure?.Kind == FailureKind.BusyLoop;
 
     /// <summary>Records a trial's final result.</summary>
     /// <param name="number">The trial's number within this scenario.</param>

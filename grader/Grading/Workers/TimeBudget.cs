@@ -14,12 +14,12 @@ internal sealed class TimeBudget(TimeSpan total)
     /// <summary>No limit, for single trials that the user started. A grade replaces it with the budget of <see cref="For"/>.</summary>
     public static readonly TimeSpan Unlimited = TimeSpan.MaxValue;
 
-    /// <summary>The number of trials that may hang, which is enough to show the problem.</summary>
+    // The number of trials that may hang, which is enough to show the problem.
     private const int HangsMax = 20;
 
-    private const int ShareOfLargeTrials = 3;
+    private const int LargeTrialsDivisor = 3;
 
-    private const int ShareOfFirstTrials = 20;
+    private const int MayRunOutDivisor = 20;
 
     private readonly ConcurrentDictionary<string, int> _costlyByScenario = new();
     private long _spent;
@@ -29,15 +29,15 @@ internal sealed class TimeBudget(TimeSpan total)
     public bool IsSpent => Interlocked.Read(ref _spent) >= total.Ticks;
 
     /// <summary>Whether the time of the large trials is used up, so that each ends as soon as it becomes large.</summary>
-    public bool IsSpentForLargeTrials => Interlocked.Read(ref _spentByLargeTrials) >= total.Ticks / ShareOfLargeTrials;
+    public bool IsSpentForLargeTrials => Interlocked.Read(ref _spentByLargeTrials) >= total.Ticks / LargeTrialsDivisor;
 
     /// <summary>Whether more than a twentieth of either time is used, so that the rest may not be enough.</summary>
     public bool MayRunOut
     {
         get
         {
-            long spent = Math.Max(Interlocked.Read(ref _spent), Interlocked.Read(ref _spentByLargeTrials) * ShareOfLargeTrials);
-            return spent > total.Ticks / ShareOfFirstTrials;
+            long spent = Math.Max(Interlocked.Read(ref _spent), Interlocked.Read(ref _spentByLargeTrials) * LargeTrialsDivisor);
+            return spent > total.Ticks / MayRunOutDivisor;
         }
     }
 

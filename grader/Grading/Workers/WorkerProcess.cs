@@ -17,8 +17,8 @@ internal sealed class WorkerProcess : IDisposable
     // The runtime never unloads a submission, and 'labs watch' loads a new one each time a file is saved.
     private const int SubmissionsMax = 100;
 
-    // Below this share of a processor, a process counts as waiting, however busy the machine is.
-    private const double IdleShare = 0.01;
+    // Below this fraction of a processor, a process counts as waiting, however busy the machine is.
+    private const double IdleFraction = 0.01;
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
 
@@ -144,7 +144,7 @@ internal sealed class WorkerProcess : IDisposable
             if (left <= TimeSpan.Zero)
                 return (null, $"the trial used {limit.TotalSeconds:0.###} s of processor time and did not end");
             // A process that is ready to run only waits for a processor.
-            bool isWorking = used - usedAtLastWork > idle.Elapsed * IdleShare || _process.IsReady;
+            bool isWorking = used - usedAtLastWork > idle.Elapsed * IdleFraction || _process.IsReady;
             if (isWorking)
             {
                 usedAtLastWork = used;
@@ -171,7 +171,7 @@ internal sealed class WorkerProcess : IDisposable
         var death = _process.Death();
         return death switch
         {
-            { IsKilled: true } => new(FailureKind.Worker, KilledAtLimit.BySystemReason, TimeSpan.Zero),
+            { IsKilled: true } => new(FailureKind.Worker, KilledOrDied.BySystemReason, TimeSpan.Zero),
             { IsOfSubmission: false } => throw new WorkerCrashException(death),
             { Status: ChildExit.Memory } => MemoryFailure.Of(_memory),
             _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", TimeSpan.Zero, death.Output),

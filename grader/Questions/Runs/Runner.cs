@@ -94,9 +94,9 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
         var result = _ended < EndedMax
             ? _pool.RunInOrder(job, [request], cancel).FirstOrDefault() ?? throw new OperationCanceledException(cancel)
             : TrialResult.WithoutRun(attempt.Seed, new Failure(FailureKind.Hang, "earlier trials did not end", TimeSpan.Zero));
-        if (KilledAtLimit.IsBySystem(result))
-            throw new GraderException($"{KilledAtLimit.BySystemReason}, probably because the machine ran out of memory");
-        if (KilledAtLimit.Is(result)) _ended++;
+        if (KilledOrDied.IsBySystem(result))
+            throw new GraderException($"{KilledOrDied.BySystemReason}, probably because the machine ran out of memory");
+        if (KilledOrDied.Is(result)) _ended++;
         if (job == code.Job && result.Verdict == Verdict.Passed) _longest = Math.Max(_longest, result.Run.Events);
         Events += result.Run.Events;
         Progressed?.Invoke(++_trials);

@@ -136,7 +136,7 @@ public sealed class StoredFileTests
         var catalog = new LabCatalog(folder.Path);
 
         Assert.That(new LastGrades(catalog).Find("relay", "A")?.Models, Is.EqualTo(["echo"]));
-        Assert.That(new WatchFindings(catalog, "relay").Find("B")?.Models, Is.EqualTo(["echo"]));
+        Assert.That(new WatchRecords(catalog, "relay").Find("B")?.Models, Is.EqualTo(["echo"]));
     }
 
     [Test]

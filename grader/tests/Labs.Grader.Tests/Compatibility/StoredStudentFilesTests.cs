@@ -28,11 +28,11 @@ public sealed class StoredStudentFilesTests
     public void Delete() => _course.Dispose();
 
     [Test]
-    public void The_finding_of_watch_is_read()
+    public void The_record_of_watch_is_read()
     {
-        var finding = new WatchFindings(new LabCatalog(_course.Root), "keeper").Find("A");
+        var record = new WatchRecords(new LabCatalog(_course.Root), "keeper").Find("A");
 
-        Assert.That((finding?.Release, finding?.Outcome, finding?.Scenario), Is.EqualTo(("1.3.0", WatchOutcome.Failed, Scenario)));
+        Assert.That((record?.Release, record?.Outcome, record?.Scenario), Is.EqualTo(("1.3.0", WatchOutcome.Failed, Scenario)));
     }
 
     [Test]

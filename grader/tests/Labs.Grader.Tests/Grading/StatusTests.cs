@@ -54,7 +54,7 @@ public sealed class StatusTests
         course.Write(".labs/keeper/test-A.json", TestRunOfToday(course, suite.Lab));
         Assert.That(StatusAfterGrade(), Does.Contain("dotnet test: 1 failed"));
 
-        new WatchFindings(catalog, "keeper").Keep("A", grade.SubmissionHash, WatchOutcome.Failed, Name);
+        new WatchRecords(catalog, "keeper").Keep("A", grade.SubmissionHash, WatchOutcome.Failed, Name);
         Assert.That(StatusAfterGrade(), Does.Contain("failed in watch"));
 
         var failed = grade.Tests.Select(test => test with { Verdict = TestVerdict.Failed, Score = 0 });

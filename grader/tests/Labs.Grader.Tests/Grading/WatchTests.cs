@@ -189,7 +189,7 @@ public sealed class WatchTests
             var suite = choice.Catalog.Open(lab);
             _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab), jobs: 2)
             {
-                Findings = choice.Given is null ? new WatchFindings(choice.Catalog, lab) : null,
+                Records = choice.Given is null ? new WatchRecords(choice.Catalog, lab) : null,
             };
             _run = Task.Run(() => _session.Run(_end.Token));
         }

@@ -3,7 +3,7 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Finds the signs that a shrunk run shows another bug than the trial did. Two bugs often break the same rule.</summary>
-internal static class ShrinkDoubts
+internal static class OtherBugSigns
 {
     /// <summary>Returns a warning and an empty line if the shrunk run may show another bug. Otherwise returns no lines.</summary>
     /// <param name="before">The trial before it was shrunk.</param>

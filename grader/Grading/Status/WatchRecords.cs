@@ -4,43 +4,43 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The findings of <c>watch</c> in each part of a lab since its last grade, as files <c>.labs/LAB/watch-A.json</c>.</summary>
+/// <summary>What <c>watch</c> has found in each part of a lab since its last grade, as files <c>.labs/LAB/watch-A.json</c>.</summary>
 /// <remarks>A file that can't be read or written counts as missing.</remarks>
-internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
+internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
 {
     private const string Schema = "labs-watch/1";
 
     /// <summary>The releases of Labs and of the course, which decide the scenarios and their points.</summary>
     public string Release => field ??= $"{Testing.Release.Current} {CourseRelease.Of(catalog.Root)}".TrimEnd();
 
-    /// <summary>The lower labs that models replace in the findings to store.</summary>
+    /// <summary>The lower labs that models replace in the records to store.</summary>
     public IReadOnlyList<string>? Models { get; init; }
 
-    /// <summary>Stores a finding. One trial says nothing new about sources for which more is known.</summary>
+    /// <summary>Stores a record. One trial says nothing new about sources for which more is known.</summary>
     public void Keep(string part, string sourceHash, WatchOutcome outcome, string scenario = "", int points = 0)
     {
         if (outcome == WatchOutcome.OneTrial && Find(part) is { } known && (known.SourceHash, known.Release) == (sourceHash, Release))
             return;
         if (outcome != WatchOutcome.OneTrial || TestedPart.Find(catalog, catalog.LabOf(lab), part) is { Change: not null })
             new Testing.LastTestRuns(catalog.Root, lab).Forget(part);
-        var finding = new WatchFinding(Schema, Release, sourceHash, outcome, scenario, points, Models);
+        var record = new WatchRecord(Schema, Release, sourceHash, outcome, scenario, points, Models);
         Try(() =>
         {
             OutputFile.CreateFolder(Path.GetDirectoryName(PathOf(part))!);
-            OutputFile.Write(PathOf(part), stream => JsonSerializer.Serialize(stream, finding, Json.Default.WatchFinding));
+            OutputFile.Write(PathOf(part), stream => JsonSerializer.Serialize(stream, record, Json.Default.WatchRecord));
         });
     }
 
-    /// <summary>Removes the finding of a part, because a grade says more.</summary>
+    /// <summary>Removes the record of a part, because a grade says more.</summary>
     public void Forget(string part) => Try(() => File.Delete(PathOf(part)));
 
-    /// <summary>Returns the finding of a part; null if there is none.</summary>
-    public WatchFinding? Find(string part)
+    /// <summary>Returns the record of a part; null if there is none.</summary>
+    public WatchRecord? Find(string part)
     {
-        WatchFinding? finding = null;
+        WatchRecord? record = null;
         if (File.Exists(PathOf(part)))
-            Try(() => finding = JsonSerializer.Deserialize(InputFile.ReadText(PathOf(part)), Json.Default.WatchFinding));
-        return finding is { Schema: Schema } ? finding : null;
+            Try(() => record = JsonSerializer.Deserialize(InputFile.ReadText(PathOf(part)), Json.Default.WatchRecord));
+        return record is { Schema: Schema } ? record : null;
     }
 
     private static void Try(Action use)
@@ -51,7 +51,7 @@ internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
         }
         catch (Exception error) when (error is InputException or IOException or UnauthorizedAccessException or JsonException)
         {
-            // The screen has shown the finding, which is what the student asked for.
+            // The screen has shown the result, which is what the student asked for.
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
         UseStringEnumConverter = true,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true)]
-    [JsonSerializable(typeof(WatchFinding))]
+    [JsonSerializable(typeof(WatchRecord))]
     private sealed partial class Json : JsonSerializerContext;
 }
 
@@ -72,7 +72,7 @@ internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
 /// <param name="Scenario">The scenario that failed; empty if none did.</param>
 /// <param name="Points">The part's points if all trials have passed; otherwise 0.</param>
 /// <param name="Models">The lower labs that models replaced; null for those of the course.</param>
-internal sealed record WatchFinding(
+internal sealed record WatchRecord(
     string Schema,
     string Release,
     string SourceHash,
