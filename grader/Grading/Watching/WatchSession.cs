@@ -203,7 +203,7 @@ internal sealed class WatchSession : IDisposable
         if (_labTrials.LastAmong(_scenarios) is { } last)
         {
             var again = OutcomeOf(_labTrials.RunAgain(submission.Job, last, cancel));
-            if (again is Failed) RecordParts(submission, [], isQuick: true, again);
+            if (again is Failed failed) RecordParts(submission, [], isQuick: true, (failed.Scenario, failed.Result));
             if (again is not Passed) return again;
             onFixed(last);
         }
@@ -213,16 +213,17 @@ internal sealed class WatchSession : IDisposable
 
     private Outcome RunLab(LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, CancellationToken cancel)
     {
-        var outcome = OutcomeOf(_labTrials.Run(submission.Job, scenarios, isQuick, cancel));
-        if (outcome is not Superseded) RecordParts(submission, scenarios, isQuick, outcome);
-        return outcome;
+        var failure = _labTrials.Run(submission.Job, scenarios, isQuick, cancel);
+        RecordParts(submission, scenarios, isQuick, failure);
+        // This comes last, so that a save during the recording also supersedes a pass.
+        return OutcomeOf(failure);
     }
 
     // Records for the screen and for 'status' which parts have passed or failed. The scenarios ran in order, up to the failure.
-    private void RecordParts(LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, Outcome outcome)
+    private void RecordParts(
+        LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
     {
         if (_files.HaveChanged) return;
-        var failure = outcome as Failed;
         var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario).ToHashSet();
         foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
         {
