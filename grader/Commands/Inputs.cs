@@ -126,6 +126,17 @@ internal static class Inputs
     public static Option? FirstGiven(ParseResult parsed, params IEnumerable<Option> options) =>
         options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
 
+    /// <summary>Demands the options that name a trial, unless a file names it.</summary>
+    public static void RequireTrial(CommandResult result, Argument lab, Option[] files, params Option[] needed)
+    {
+        // Without any of these options, the command takes the last failure.
+        if (files.Concat(needed).All(option => result.GetResult(option) is null)) return;
+        if (result.GetResult(lab) is not { Tokens.Count: > 0 }) result.AddError("The lab is missing; write its name after the command.");
+        if (files.Any(file => result.GetResult(file) is not null)) return;
+        foreach (var option in needed.Where(option => result.GetResult(option) is null))
+            result.AddError($"Option '{option.Name}' is required unless you give a {string.Join(" or a ", files.Select(file => file.Name))}.");
+    }
+
     private static TimeSpan ReadDuration(string name, string text, int hoursMax)
     {
         var (number, unit) = text switch

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Labs.Grader.Terminal;
 using Labs.Testing;
 
@@ -8,17 +7,6 @@ namespace Labs.Grader.Commands;
 /// <summary>The plan file that the command line names.</summary>
 internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario)
 {
-    /// <summary>Demands the options that name a trial, unless a file names it.</summary>
-    public static void RequireTrial(CommandResult result, Argument lab, Option[] files, params Option[] needed)
-    {
-        // Without any of these options, the command takes the last failure.
-        if (files.Concat(needed).All(option => result.GetResult(option) is null)) return;
-        if (result.GetResult(lab) is not { Tokens.Count: > 0 }) result.AddError("The lab is missing; write its name after the command.");
-        if (files.Any(file => result.GetResult(file) is not null)) return;
-        foreach (var option in needed.Where(option => result.GetResult(option) is null))
-            result.AddError($"Option '{option.Name}' is required unless you give a {string.Join(" or a ", files.Select(file => file.Name))}.");
-    }
-
     /// <summary>Reads the plan, if the option is given.</summary>
     /// <param name="replaced">The options that a plan replaces.</param>
     /// <exception cref="InputException">The file can't be read, is not a plan, or doesn't belong to a search of the suite.</exception>

@@ -50,7 +50,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         _field, _last, _verbose,
     ];
 
-    protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, _lab, [_schedule, _plan], _scenario, _seed);
+    protected override void Validate(CommandResult result) => Inputs.RequireTrial(result, _lab, [_schedule, _plan], _scenario, _seed);
 
     private static (string Name, object? Value)[] Fields(TraceEvent happened, LoadedSubmission submission) =>
     [

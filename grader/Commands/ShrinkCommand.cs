@@ -30,7 +30,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     protected override Symbol[] Symbols =>
         [_lab, _scenario, _seed, _plan, _release, SubmissionOption, ReferenceOption, ModelOption, _out, _jobs, _timeLimit, _html];
 
-    protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, _lab, [_plan], _scenario, _seed);
+    protected override void Validate(CommandResult result) => Inputs.RequireTrial(result, _lab, [_plan], _scenario, _seed);
 
     protected override int Run(ParseResult parsed)
     {

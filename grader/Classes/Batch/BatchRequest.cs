@@ -30,7 +30,7 @@ internal sealed record BatchRequest : BatchOptions
     public StudentReport Report(GradedSubmission graded)
     {
         var terms = new ReportTerms(Rules, graded, graded.Result!);
-        return BugOrder.ReportOn(graded.Result!, this, Course.WithReference) with
+        return StudentReports.Of(graded.Result!, this, Course.WithReference) with
         {
             ShowsSeeds = ShowsSeeds,
             HasSecretSeeds = Secret is not null,

@@ -78,18 +78,6 @@ internal static class BugOrder
     public static (bool IsHidden, object Cause) BugKeyOf(TestResult test, TrialFailure failure) =>
         (test.IsHidden, FailureCause.Of(failure));
 
-    /// <summary>Makes the report that a student gets, in the words that a terminal has.</summary>
-    public static StudentReport ReportOn(LabResult result, GradeSettings settings, IReadOnlyList<string> references) =>
-        ReportOn(result, settings.Suite.Suite.Lab) with { Words = new StoredWords(settings, result, references) };
-
-    /// <summary>Makes the report of a result that needs no words, such as that of a submission that was not run.</summary>
-    public static StudentReport ReportOn(LabResult result, Lab lab) => new(result)
-    {
-        Order = Of(result),
-        ShowsHidden = lab.ReportsHidden,
-        PartTitles = lab.Parts.ToDictionary(part => part.Name, part => part.Title),
-    };
-
     private static List<TestResult> WithFailures(IReadOnlyList<TestResult> tests, bool isHidden) =>
         [.. tests.Where(test => test.Failures.Count > 0 && test.IsHidden == isHidden)];
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Labs.Grader.Processes;
 using Labs.Simulation;
@@ -7,8 +6,7 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>A worker process that runs one trial at a time.</summary>
-/// <remarks>It only gets trial requests and returns reports, so it can't change the score. Normally the process lives as long as this
-/// object. Only a program that runs many commands, such as the grader's tests, passes it on through <see cref="KeptProcesses"/>.</remarks>
+/// <remarks>It only gets trial requests and returns reports, so it can't change the score.</remarks>
 internal sealed class WorkerProcess : IDisposable
 {
     /// <summary>The hidden command that starts a worker.</summary>
@@ -34,7 +32,7 @@ internal sealed class WorkerProcess : IDisposable
     private static readonly ChildKind Long = Short with { Settings = [.. Short.Settings, ("DOTNET_ReadyToRun", 0)] };
 
     private readonly ChildProcess<TrialReport> _process;
-    private readonly ConcurrentBag<ChildProcess<TrialReport>> _former;
+    private readonly WorkerReuse _reuse;
     private readonly object _reuseKey;
     private readonly long _memory;
     private readonly StartupCost _startup = new();
@@ -50,14 +48,12 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>Starts a worker.</summary>
     /// <param name="job">The first job. Later jobs must have the same suite.</param>
     /// <param name="memory">The heap's size limit, in bytes.</param>
-    /// <param name="former">The kept processes that the same pool has had. A repeated trial needs another process, so the worker takes
-    /// none of them, and adds its own when it ends.</param>
     /// <param name="hasManyTrials">Whether many trials will follow. Then the worker starts more slowly, but runs each trial faster.</param>
-    public WorkerProcess(WorkerJob job, long memory, ConcurrentBag<ChildProcess<TrialReport>> former, bool hasManyTrials = false)
+    public WorkerProcess(WorkerJob job, long memory, WorkerReuse reuse, bool hasManyTrials = false)
     {
-        (_memory, _former) = (memory, former);
-        _reuseKey = (job.Suite.Assembly, File.ReadAllText(job.Suite.Lab), job.RequiredSandbox, memory, hasManyTrials);
-        if (KeptProcesses.Take(_reuseKey, former) is { } kept)
+        (_memory, _reuse) = (memory, reuse);
+        _reuseKey = WorkerReuse.KeyOf(job, memory, hasManyTrials);
+        if (reuse.Take(_reuseKey) is { } kept)
         {
             _process = kept;
             return;
@@ -116,17 +112,11 @@ internal sealed class WorkerProcess : IDisposable
         return new TrialReport(TrialResult.WithoutRun(request.Seed, failure));
     }
 
-    /// <summary>Kills the process with all its children, or keeps it for the next command.</summary>
+    /// <summary>Kills the process with all its children, unless <see cref="WorkerReuse"/> keeps it.</summary>
     public void Dispose()
     {
-        if (MustBeReplaced || !KeptProcesses.IsOn)
-        {
-            _process.Dispose();
-            return;
-        }
-
-        _former.Add(_process);
-        KeptProcesses.Release(_process, _reuseKey);
+        if (MustBeReplaced) _process.Dispose();
+        else _reuse.Release(_process, _reuseKey);
     }
 
     // Waits for the report. A busy machine must not end a trial, so only processor time and idle time count.

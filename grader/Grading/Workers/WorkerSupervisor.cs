@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Labs.Grader.Processes;
 using Labs.Reporting;
 using Labs.Testing;
@@ -30,11 +29,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
 
     // An entry is null until a trial needs it, and again after its process was released.
     private readonly WorkerProcess?[] _workers = new WorkerProcess?[size];
-
-    // Only the grader's own tests need this. To save time, they keep released processes alive, and a new WorkerProcess may adopt one. But a
-    // caller that asks for a new process relies on getting a different one. So WorkerProcess adds its process to this bag when it is
-    // disposed, and never adopts one from the bag.
-    private readonly ConcurrentBag<ChildProcess<TrialReport>> _released = [];
+    private readonly WorkerReuse _reuse = new();
 
     // The SandboxFeatures of all workers, as an int for Interlocked.
     private int _commonSandbox = NoWorkerHasAnswered;
@@ -61,7 +56,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
         if (Budget.IsSpent) return Budget.Refuse(request);
         return RestartAfterCrashes(request, () =>
         {
-            using var worker = new WorkerProcess(job, ownLimits.Memory, _released);
+            using var worker = new WorkerProcess(job, ownLimits.Memory, _reuse);
             return RunAndCharge(worker, job, request, ownLimits.Time, cancel);
         });
     }
@@ -82,7 +77,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     private TrialResult RunOnceIn(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
         if (Budget.IsSpent) return Budget.Refuse(request);
-        var worker = _workers[workerIndex] ?? new WorkerProcess(job, limits.Memory, _released, hasManyTrials);
+        var worker = _workers[workerIndex] ?? new WorkerProcess(job, limits.Memory, _reuse, hasManyTrials);
         _workers[workerIndex] = worker;
         try
         {

@@ -118,7 +118,7 @@ public sealed class AdviceTests
             SuiteHash = "",
         };
         var settings = new Settings { Suite = Vault, Scenarios = Scenarios, BaseSeed = 1, Limits = WorkerLimits.Default };
-        return BugOrder.ReportOn(result, settings, references: []);
+        return StudentReports.Of(result, settings, references: []);
     }
 
     private static TestResult Passed(string? advice, int scenario = 0) => new()
