@@ -93,15 +93,9 @@ internal sealed class SearchCommand(CommandContext context)
 
     private ShownFailure Shrink(LoadedSubmission submission, FoundFailure found, int jobs)
     {
-        var scenario = found.Scenario;
         var report = new ShrinkReport(Screen.Open(Context)) { ShowsEvidence = false };
-        var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
-        var shrunk = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
-        var files = new ShrunkFiles(Catalog, scenario, submission.Replay);
-        var path = files.DefaultPath(shrunk.Shrinker.Best.Attempt.Seed);
-        var shown = shrunk.Show(scenario, submission.InTerminal(Catalog).Offering(files.CommandFor(shrunk.Shrinker.Best, path)));
-        report.Print(scenario, shrunk, shown);
-        files.Save(shrunk.Shrinker.Best, path, shown.Run);
-        return shown;
+        var session = new ShrinkSession(Catalog, submission, found.Scenario, report);
+        var shrunk = session.Shrink(found.Attempt, jobs, TimeLimits.Shrink, Context.Cancel);
+        return session.PrintAndSave(shrunk, session.Files.DefaultPath(shrunk.Shrinker.Best.Attempt.Seed));
     }
 }

@@ -44,36 +44,28 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         var failing = plan?.Plan.Attempt ?? last?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
         var (html, given) = (OutputOf(parsed, _html), OutputOf(parsed, _out));
         var submission = scenarios.Load(ChoiceOf(parsed).OnCodeOf(last, Context.Print));
-        var files = new ShrunkFiles(Catalog, scenario, submission.Replay);
-        var path = given ?? files.DefaultPath(seed);
+        var report = new ShrinkReport(Screen.Open(Context));
+        var session = new ShrinkSession(Catalog, submission, scenario, report);
+        var path = given ?? session.Files.DefaultPath(seed);
         OutputFile.Check(path);
 
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
         string? caveat = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
         if (caveat is not null) Context.Print($"{caveat}\n");
-        var report = new ShrinkReport(Screen.Open(Context));
-        var run = new ShrinkRun(
-            submission.Job,
-            scenario,
-            Inputs.JobsIn(parsed, _jobs),
-            parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink);
-        var shrunk = report.Watch(
-            scenario, seed, progressed => run.Run(failing, progressed, Context.Cancel, first => plan?.Check(first)));
 
-        string command = files.CommandFor(shrunk.Shrinker.Best, path);
-        var shown = shrunk.Show(scenario, submission.InTerminal(Catalog).Offering(command));
-        report.Print(scenario, shrunk, shown);
-        files.Save(shrunk.Shrinker.Best, path, shown.Run);
+        var timeLimit = parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink;
+        var shrunk = session.Shrink(failing, Inputs.JobsIn(parsed, _jobs), timeLimit, Context.Cancel, first => plan?.Check(first));
+        var shown = session.PrintAndSave(shrunk, path);
         var picture = Draw(shown, html);
         report.PrintPicture(picture?.Shown);
         shown.Keep(picture?.Kept);
-        report.PrintSaved(path.Shown, command);
+        report.PrintSaved(path.Shown, session.Files.CommandFor(shrunk.Shrinker.Best, path));
 
         if (shrunk.Shrinker.Other is { } other)
         {
-            var beside = files.Beside(path);
-            files.Save(other, beside);
-            report.PrintOther(other, beside.Shown, files.CommandFor(other, beside), shown.Report.PathFor);
+            var beside = session.Files.Beside(path);
+            session.Files.Save(other, beside);
+            report.PrintOther(other, beside.Shown, session.Files.CommandFor(other, beside), shown.Report.PathFor);
         }
 
         Context.Cancel.ThrowIfCancellationRequested();

@@ -21,9 +21,6 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private const int WarningsMax = 2;
     private const int VerboseWarningsMax = 5;
 
-    // The title and the reason.
-    private const int LinesOfReminder = 2;
-
     // The summary, and the shell's prompt.
     private const int RowsAtEnd = 6;
 
@@ -40,9 +37,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     // The failure that was shown while the grade went on. The grade ends with the same one.
     private ShownFailure? _earlyFailure;
 
-    // The title and the reason of the failure to start with, and the rows that were printed from there on.
-    private List<ReportLine> _reminder = [];
-    private int _rowsSinceReason;
+    // The title and the reason of the failure to start with.
+    private Reminder _reminder = new([]);
 
     /// <summary>The lines that say in what the repository differs from the course's handout, or what the course lacks.</summary>
     public IReadOnlyList<string> Edits { get; init; } = [];
@@ -61,7 +57,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         _earlyFailure.StartHere();
         var lines = _earlyFailure.Lines("First failure: ", IsVerbose);
         string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
-        console.PrintAboveBar(["", .. console.Rows(IsTerminal ? lines : lines.Take(LinesOfReminder)), "", goesOn]);
+        console.PrintAboveBar(["", .. console.Rows(IsTerminal ? lines : Reminder.TitleAndReason(lines)), "", goesOn]);
     }
 
     /// <summary>Prints what is known after an interruption. That includes no points, because no scenario is sure to have them.</summary>
@@ -72,7 +68,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             PrintText("");
             PrintWarnings();
-            if (_earlyFailure is not null && IsTerminal) PrintLines(ReminderOf(_earlyFailure.Lines(FailureOverview.StartHere)));
+            if (_earlyFailure is not null && IsTerminal) PrintLines(Shortened(_earlyFailure.Lines(FailureOverview.StartHere)));
             else PrintFailures(result, replay: null);
             RemindIfScrolledOff();
         }
@@ -181,8 +177,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintText($"{test.Name.Replace('_', ' ')} ({test.Part}): {DescribeRate(test)}: {ReportOf(test).Headline}");
         if (OverviewOf(result) is not { } overview) return;
         var first = LinesOfFirst(TestOf(overview.First, result), replay);
-        _reminder = ReminderOf(first);
-        _rowsSinceReason = 0;
+        _reminder = new Reminder(Shortened(first));
         PrintLines(first);
         if (IsVerbose) PrintAlike(overview.Bugs()[0].Length - 1);
         PrintText("");
@@ -200,16 +195,16 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         }
 
         var lines = _earlyFailure.Lines(FailureOverview.StartHere, IsVerbose, DescribeRate(test));
-        return IsTerminal ? ReminderOf(lines, $"{DescribeRate(test)}. ") : lines;
+        return IsTerminal ? Shortened(lines, $"{DescribeRate(test)}. ") : lines;
     }
 
-    private static List<ReportLine> ReminderOf(List<ReportLine> report, string rate = "") =>
-        [.. report.Take(LinesOfReminder), new("  ", $"{rate}Its whole report is above.")];
+    private static List<ReportLine> Shortened(List<ReportLine> report, string rate = "") =>
+        [.. Reminder.TitleAndReason(report), new("  ", $"{rate}Its whole report is above.")];
 
     // The reason must be on the last screen.
     private void RemindIfScrolledOff()
     {
-        if (IsTerminal && _rowsSinceReason + RowsAtEnd > console.Profile.Height) PrintLines(_reminder);
+        if (IsTerminal && _reminder.ScrollsOff(console, RowsAtEnd)) PrintLines(_reminder.Lines);
     }
 
     private void PrintOtherBugs(FailureOverview overview, LabResult result, Func<TrialRequest, TrialResult>? replay)
@@ -251,7 +246,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (string row in rows)
         {
             console.PrintFitted(row);
-            _rowsSinceReason += 1 + ((row.Length - 1) / Math.Max(1, console.Profile.Width));
+            _reminder.AddRows(1 + ((row.Length - 1) / Math.Max(1, console.Profile.Width)));
         }
     }
 

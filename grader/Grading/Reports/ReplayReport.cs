@@ -15,8 +15,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     // The empty line above the result, and the next prompt.
     private const int RowsAround = 2;
 
-    private List<ReportLine> _result = [];
-    private int _rowsSinceResult;
+    private Reminder _result = new([]);
 
     /// <summary>Whether to print all evidence of a failure.</summary>
     public bool IsVerbose { get; init; }
@@ -45,9 +44,8 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         if (traced.Run.Trace.Count == 0) PrintBlock("The submission printed:", traced.Console);
         PrintBlock("Details:", ExactLines.Merge(graded, traced).Run.Failure?.Details ?? "");
         Print("");
-        _result = ResultOf(scenario, graded);
-        _rowsSinceResult = 0;
-        Print(_result);
+        _result = new Reminder(ResultOf(scenario, graded));
+        Print(_result.Lines);
         if (traced.Run.Failure is not null) Print(shown.Body(IsVerbose));
         var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
         Print([.. advice.SelectMany(block => block.Lines)]);
@@ -67,9 +65,9 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     /// <summary>Repeats the result if it has scrolled off the screen.</summary>
     public void PrintReminder()
     {
-        if (!IsOnScreen || _rowsSinceResult + RowsAround <= console.Profile.Height) return;
+        if (!IsOnScreen || !_result.ScrollsOff(console, RowsAround)) return;
         Print("");
-        Print(_result);
+        Print(_result.Lines);
     }
 
     /// <summary>Compares the trial with the file that its schedule came from.</summary>
@@ -183,13 +181,13 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
 
     private void Print(string line)
     {
-        _rowsSinceResult += ReportLine.RowsOf([new("", line)]);
+        _result.AddRows(ReportLine.RowsOf([new("", line)]));
         console.Print(line);
     }
 
     private void Print(List<ReportLine> lines)
     {
-        _rowsSinceResult += ReportLine.RowsOf(lines);
+        _result.AddRows(ReportLine.RowsOf(lines));
         console.Print(lines);
     }
 }

@@ -13,9 +13,6 @@ namespace Labs.Grader.Grading;
 internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, string lab)
 {
     private const int WarningsMax = 3;
-
-    // The title and the reason.
-    private const int LinesOfReminder = 2;
     private const string NextStep = "Save a file to run it again. Press Ctrl-C to stop.";
 
     private readonly WatchScreen _screen = new(console);
@@ -104,7 +101,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         shown.StartHere();
         string whose = AreOwnTestsExamples ? $"The example in {MyTests.Folder}: " : "Your own test: ";
         var lines = shown.Lines(scenario.IsMine ? whose : "");
-        ShowRows([.. console.Rows(lines)], NextStep, reminder: [.. console.Rows(lines.Take(LinesOfReminder))]);
+        ShowRows([.. console.Rows(lines)], NextStep, reminder: [.. console.Rows(Reminder.TitleAndReason(lines))]);
     }
 
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
