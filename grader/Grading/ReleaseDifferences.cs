@@ -1,63 +1,64 @@
 using Labs.Grader.Submissions;
 using Labs.Reporting;
-using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The ways in which a result file of an earlier release may differ from today's result, and still be right.</summary>
-/// <remarks>For example, a later release may describe the same failed run in other words. <see cref="Hide"/> copies the file's words into
-/// today's result, so that a comparison of the two finds only differences that matter.</remarks>
+/// <summary>Excuses the ways in which a result file of an earlier release may differ from today's result, and still be right.</summary>
+/// <remarks>To excuse a difference, <see cref="Excuse"/> copies the file's value into today's result, before the two are compared:
+/// <list type="bullet">
+/// <item>always the release, the suite's hash, the notes, and the words for a failure or for advice;</item>
+/// <item>if the lab has changed, also each scenario's name, part, advice and maximum points;</item>
+/// <item>if a scenario's trials have changed, but its verdict is the same, all of its result except the score.</item>
+/// </list>
+/// A change must preserve this: a score always follows from today's verdict.</remarks>
 internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
 {
     /// <summary>Whether the file is not of this release. A file of a later release is refused before it gets here.</summary>
     public bool IsOfEarlierRelease => file.Framework != Release.Current;
 
-    /// <summary>Whether the lab has changed since the file's release, so that only the file knows its points and numbers of
-    /// trials.</summary>
-    public bool IsOfFormerSuite => IsOfEarlierRelease && file.SuiteHash != suite.SourceHash && !suite.FormerHashes.Contains(file.SuiteHash);
+    /// <summary>Whether the lab has changed since the file's release. Then only the file knows its points and numbers of trials.</summary>
+    public bool HasLabChanged => IsOfEarlierRelease && !HasSameSuite;
 
-    /// <summary>Before 1.16.0, a student's own grade could end a scenario after three failed trials, even if it tolerates them.</summary>
-    public bool MayHaveEndedByOldRule(TestResult stored) =>
-        Release.IsBefore(file.Framework, "1.16.0") && stored is { Verdict: TestVerdict.Failed, Trials: 3, Failed: 3 };
+    /// <summary>The scenarios whose trials have changed since the file's release.</summary>
+    public ChangedTrials Trials { get; } = new(file.Framework, suite.Suite);
+
+    // Earlier releases may have stored other hashes for the same sources, which are the FormerHashes.
+    private bool HasSameSuite => file.SuiteHash == suite.SourceHash || suite.FormerHashes.Contains(file.SuiteHash);
 
     /// <summary>Returns today's result with the file's value wherever the releases may differ.</summary>
-    /// <remarks>Today's result must have the file's scenarios, in the file's order.</remarks>
-    public LabResult Hide(GradeRequest request, LabResult now)
+    /// <param name="now">Today's result, which must have the file's scenarios, in the file's order.</param>
+    public LabResult Excuse(LoadedSubmission submission, LabResult now)
     {
         if (!IsOfEarlierRelease) return now;
         return now with
         {
             Framework = file.Framework,
             SuiteHash = file.SuiteHash,
-            SubmissionHash = request.Submission.FormerHashes.Contains(file.SubmissionHash) ? file.SubmissionHash : now.SubmissionHash,
+            SubmissionHash = submission.FormerHashes.Contains(file.SubmissionHash) ? file.SubmissionHash : now.SubmissionHash,
             Notes = file.Notes,
-            Tests = [.. file.Tests.Zip(now.Tests, HideInScenario)],
+            Tests = [.. file.Tests.Zip(now.Tests, ExcuseInScenario)],
         };
     }
 
-    /// <summary>Whether a scenario's seeds may give other runs today, so that only its verdict can be compared.</summary>
-    /// <remarks>There are four causes: the scenario itself has changed, its search repairs bad links earlier, an endless loop is stopped
-    /// sooner, or a check has become more patient.</remarks>
-    public bool HasOtherTrials(TestResult stored, TestResult now) =>
-        Release.IsBefore(file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince)
-        || (now.HasRepairedLinksEarly && Release.IsBefore(file.Framework, Release.SameLinkRepairsSince))
-        || HasLongerLoop(stored, file.Framework)
-        || MayBreakLoosenedRule(stored, file.Framework, suite.Suite.Rules);
+    private TestResult ExcuseInScenario(TestResult stored, TestResult now)
+    {
+        var scored = HasLabChanged ? WithDefinitionOf(stored, now) : now;
+        bool isVerdictEnough = Trials.MayDiffer(stored, now) && now.Verdict == stored.Verdict;
+        return isVerdictEnough ? stored with { Score = scored.Score } : WithWordsOf(stored, scored);
+    }
 
-    /// <summary>Whether a release may have failed a trial of this scenario at a check that is more patient in this one.</summary>
-    /// <remarks>A result lists only the first failures, so each later one may have broken any rule.</remarks>
-    internal static bool MayBreakLoosenedRule(TestResult stored, string release, IEnumerable<Rule> rules) => rules
-        .Where(rule => Release.IsBefore(release, rule.LoosenedIn))
-        .Any(rule => stored.Failed > stored.Failures.Count || stored.Failures.Any(failure => failure.Rule == rule.Id));
+    private static TestResult WithDefinitionOf(TestResult stored, TestResult now) => now with
+    {
+        Name = stored.Name,
+        Part = stored.Part,
+        Advice = stored.Advice,
+        AdvisedRule = stored.AdvisedRule,
+        Points = stored.Points,
+        Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
+    };
 
-    /// <summary>Whether a release has stopped an endless loop of this scenario later than this one does.</summary>
-    internal static bool HasLongerLoop(TestResult stored, string release) =>
-        Release.IsBefore(release, Release.SameLoopLimitsSince)
-        && stored.Failures.Any(failure => failure.Kind == FailureReport.Word(FailureKind.BusyLoop));
-
-    /// <summary>Returns today's result of a scenario with the file's texts, and without the members that the file's release
-    /// lacked.</summary>
+    /// <summary>Returns today's result of a scenario in the file's words, without the members that its release lacked.</summary>
     internal static TestResult WithWordsOf(TestResult stored, TestResult now)
     {
         var failures = now.Failures.Select(failure => WithWordsOfSameRun(stored, failure));
@@ -70,27 +71,9 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
             EndedEarly = stored.EndedEarly,
             // The framework words some advice, so its text can change although the suite has not.
             Advice = stored.Advice is not null && now.Advice is not null ? stored.Advice : now.Advice,
-            AdvisedRule = now.AdvisedRule is { } found ? found with { Text = stored.AdvisedRule?.Text ?? found.Text } : null,
+            AdvisedRule = WithTextOf(stored.AdvisedRule, now.AdvisedRule),
         };
     }
-
-    private TestResult HideInScenario(TestResult stored, TestResult now)
-    {
-        var scored = IsOfFormerSuite ? WithSuiteOf(stored, now) : now;
-        bool isVerdictEnough = HasOtherTrials(stored, now) && now.Verdict == stored.Verdict;
-        return isVerdictEnough ? stored with { Score = scored.Score } : WithWordsOf(stored, scored);
-    }
-
-    // Takes from the file what a changed lab may state differently. The score still follows from today's verdict.
-    private static TestResult WithSuiteOf(TestResult stored, TestResult now) => now with
-    {
-        Name = stored.Name,
-        Part = stored.Part,
-        Advice = stored.Advice,
-        AdvisedRule = stored.AdvisedRule,
-        Points = stored.Points,
-        Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
-    };
 
     // A later release may describe the same run in other words, and with a more exact line.
     private static TrialFailure WithWordsOfSameRun(TestResult stored, TrialFailure now)
@@ -98,6 +81,9 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         var old = stored.Failures.FirstOrDefault(failure => failure.Trial == now.Trial && failure.TraceHash == now.TraceHash);
         return old is null ? now : now with { Reason = old.Reason, Text = old.Text, Cause = old.Cause, Place = old.Place };
     }
+
+    private static CheckFinding? WithTextOf(CheckFinding? stored, CheckFinding? now) =>
+        stored is null || now is null ? now : now with { Text = stored.Text };
 
     private static TrialFailure AsSentence(TrialFailure failure) =>
         failure with { Text = null, See = null, Rule = null, Cause = null, Place = null };

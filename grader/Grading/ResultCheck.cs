@@ -58,23 +58,24 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     public GradeRequest WithTrialsOfFile(GradeRequest request)
     {
         IEnumerable<(Scenario Scenario, TestResult Stored)> pairs = Scenarios.Zip(_file.Tests);
-        if (_releases.IsOfFormerSuite)
+        if (_releases.HasLabChanged)
             return request with { TrialsByScenario = pairs.ToDictionary(pair => pair.Scenario.Name, StoredTrialsOf) };
 
-        var planned = request with { Trials = saved.Trials(Scenarios) };
-        var endedEarly = pairs.Where(pair => saved.StatesEarlyEnd(pair.Stored, planned.TrialsOf(pair.Scenario)));
+        var inFile = new PlannedTrials(saved);
+        var planned = request with { Trials = inFile.Infer(Scenarios) };
+        var endedEarly = pairs.Where(pair => inFile.StatesEndAsLost(pair.Stored, planned.TrialsOf(pair.Scenario)));
         return planned with
         {
             EarlyEnds = endedEarly.ToDictionary(pair => pair.Scenario.Name, pair => pair.Stored.Failed),
             TrialsByScenario = pairs.ToDictionary(
                 pair => pair.Scenario.Name,
-                pair => _releases.MayHaveEndedByOldRule(pair.Stored) ? pair.Stored.Trials : planned.TrialsOf(pair.Scenario)),
+                pair => _releases.Trials.MayHaveEndedByOldRule(pair.Stored) ? pair.Stored.Trials : planned.TrialsOf(pair.Scenario)),
         };
     }
 
     /// <summary>Lists the differences in what is graded, such as the submission's hash. They make it pointless to run any trial.</summary>
     public IReadOnlyList<Difference> ProvenanceDifferences(GradeRequest request, LabResult now) =>
-        saved.ProvenanceDifferences(_releases.Hide(request, now));
+        ResultComparison.ProvenanceDifferences(saved, _releases.Excuse(request.Submission, now));
 
     /// <summary>Prints that the file is not verified because of some differences.</summary>
     public void PrintNotVerified(IReadOnlyList<Difference> differences) => PrintNotVerified(differences, shown: differences);
@@ -84,7 +85,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     public int PrintComparison(GradeRequest request, LabResult now)
     {
         PrintWhatIsNotChecked(now);
-        var differences = saved.Differences(_releases.Hide(request, now));
+        var differences = ResultComparison.Differences(saved, _releases.Excuse(request.Submission, now));
         if (differences.Count == 0)
         {
             PrintVerified(now);
@@ -103,14 +104,14 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         // A result with a missing scenario looks like one that was made with --part or --scenario.
         var (tests, all) = (now.Tests.Count, suite.Suite.Scenarios.Count);
         if (tests < all) output.WriteLine($"The file has only {tests} of the lab's {all} scenarios; its points cover only these.");
-        if (_releases.IsOfFormerSuite)
+        if (_releases.HasLabChanged)
         {
             output.WriteLine(
                 $"The lab has changed since release {_file.Framework} gave {_file.Score} of {_file.MaxScore} points. "
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
 
-        int withOtherTrials = PairedWith(now).Count(pair => _releases.HasOtherTrials(pair.Stored, pair.Now));
+        int withOtherTrials = PairedWith(now).Count(pair => _releases.Trials.MayDiffer(pair.Stored, pair.Now));
         if (withOtherTrials > 0)
         {
             output.WriteLine(
@@ -124,7 +125,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         var otherVerdicts = PairedWith(now)
             .Where(pair => _releases.IsOfEarlierRelease && pair.Stored.Verdict != pair.Now.Verdict)
             .ToList();
-        var changed = otherVerdicts.FindAll(pair => _releases.HasOtherTrials(pair.Stored, pair.Now));
+        var changed = otherVerdicts.FindAll(pair => _releases.Trials.MayDiffer(pair.Stored, pair.Now));
         // The other figures of a changed scenario say nothing.
         var shown = differences.Where(difference => !changed.Exists(pair => pair.Stored.Name == difference.Scenario));
         PrintNotVerified(differences, [.. shown]);
@@ -168,7 +169,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         if (MayNeedSecret(request)) output.WriteLine("If the first grading used secret seeds, add --seed-secret.");
         if (haveScenariosChanged)
             output.WriteLine($"To check the file's verdicts, verify with release {_file.Framework}; {Releases}.");
-        else if (_releases.IsOfFormerSuite)
+        else if (_releases.HasLabChanged)
             output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
     }
 

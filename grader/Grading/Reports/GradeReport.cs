@@ -131,7 +131,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private void PrintEarlyEnds(LabResult result)
     {
-        int ended = result.Tests.Count(test => SavedResult.HasEndedEarly(test, _plannedTrials[test.Name]));
+        int ended = result.Tests.Count(test => PlannedTrials.HasEndedAsLost(test, _plannedTrials[test.Name]));
         if (!request.EndsLostScenarios || ended == 0) return;
         string count = ended == 1 ? "counts" : "count";
         PrintText($"{Quantity.Count(ended, "failed scenario")} ended early, and {count} as lost. --trials N runs all N.");

@@ -1,3 +1,4 @@
+using Labs.Reporting;
 using Labs.Simulation;
 using Labs.Testing;
 
@@ -16,6 +17,8 @@ internal sealed class ScenarioProgress
     /// <summary>The number of costly trials after which a scenario ends early.</summary>
     public const int CostlyMax = 3;
 
+    private static readonly FailureKind[] CostlyKinds = [.. KilledOrDied.Kinds, FailureKind.BusyLoop];
+
     private readonly List<int> _costlyNumbers = [];
 
     /// <summary>How many results have each verdict, including the results that don't count.</summary>
@@ -27,7 +30,11 @@ internal sealed class ScenarioProgress
     public ScenarioEnd? FailureRule { get; set; }
 
     /// <summary>Whether a trial is costly: its process was killed at a limit, or the simulator had to stop an endless loop.</summary>
-    public static bool IsCostly(TrialResult result) => KilledOrDied.Is(result) || result.Run.Failure?.Kind == FailureKind.BusyLoop;
+    public static bool IsCostly(TrialResult result) => result.Run.Failure is { } failure && CostlyKinds.Contains(failure.Kind);
+
+    /// <summary>Whether the failures that a stored result lists are enough costly trials to end its scenario.</summary>
+    public static bool HasEndedAsCostly(TestResult test) =>
+        test.Failures.Count(failure => CostlyKinds.Select(FailureReport.Word).Contains(failure.Kind)) >= CostlyMax;
 
     /// <summary>Records a trial's final result.</summary>
     /// <param name="number">The trial's number within this scenario.</param>

@@ -202,7 +202,7 @@ public sealed class VerifyTests
             });
         }
 
-        Assert.That(SavedResult.Read(path).Trials(scenarios), Is.Null);
+        Assert.That(new PlannedTrials(SavedResult.Read(path)).Infer(scenarios), Is.Null);
     }
 
     [TestCase("bad-links", ExpectedResult = true)]
@@ -222,7 +222,7 @@ public sealed class VerifyTests
     {
         var stored = Trials("any", failed: 1);
 
-        return ReleaseDifferences.HasLongerLoop(stored with { Failures = [stored.Failures[0] with { Kind = kind }] }, release);
+        return ChangedTrials.HasLongerLoop(stored with { Failures = [stored.Failures[0] with { Kind = kind }] }, release);
     }
 
     [TestCase("patient", "1.8.0", ExpectedResult = true)]
@@ -233,7 +233,7 @@ public sealed class VerifyTests
         var stored = Trials("any", failed: 1);
         Rule[] rules = [Rule.Safety("patient", "A", "Any.") with { LoosenedIn = "1.9.0" }, Rule.Safety("strict", "A", "Any.")];
 
-        return ReleaseDifferences.MayBreakLoosenedRule(
+        return ChangedTrials.MayBreakLoosenedRule(
             stored with { Failures = [stored.Failures[0] with { Rule = broken }] }, release, rules);
     }
 
@@ -245,7 +245,7 @@ public sealed class VerifyTests
     {
         var rule = Rule.Safety("patient", "A", "Any.") with { LoosenedIn = loosenedIn };
 
-        return ReleaseDifferences.MayBreakLoosenedRule(Trials("any", failed: failed), release, [rule]);
+        return ChangedTrials.MayBreakLoosenedRule(Trials("any", failed: failed), release, [rule]);
     }
 
     [Test]
