@@ -16,7 +16,7 @@ internal sealed class LabStatus
     {
         _lab = lab;
         _staleness = new Staleness(catalog, lab);
-        _parts = [.. lab.Parts.Select(part => new PartStatus(catalog, lab, part, _staleness))];
+        _parts = [.. lab.Parts.Select(part => PartStatus.Read(catalog, lab, part, _staleness))];
         IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true
             || _parts.Any(status => status.Grade is not null || status.Watched is not null || status.Tested is not null);
     }
@@ -38,12 +38,13 @@ internal sealed class LabStatus
     {
         yield return $"{Name}: {Total()}{(Grades.Any(_staleness.IsBeforeUpdate) ? ", graded before the last update" : "")}{PassedInTests()}";
         int width = _parts.Select(status => status.Part.Title.Length).DefaultIfEmpty().Max();
+        var description = new PartDescription(_staleness);
         foreach (var status in _parts)
         {
             var part = status.Part;
             string models = DescribeModels(status.Tested?.Models ?? status.Models);
             string hidden = part.HiddenPoints > 0 ? $" ({Terminal.Quantity.Count(part.HiddenPoints, "hidden point")})" : "";
-            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {status.Describe()}{models}{hidden}".TrimEnd();
+            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {description.Of(status)}{models}{hidden}".TrimEnd();
         }
 
         yield return $"  next: {NextInDotnetTest() ?? WatchOfFailure() ?? NextWithoutFailure()}";

@@ -15,7 +15,7 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
     {
         if (!HasSameSources(grade)) return "sources changed since";
         if (IsBeforeUpdate(grade)) return "lab updated since";
-        return grade.Tests.Any(test => test.Score > 0 && test.Trials < Listed(test)!.Trials) ? "with fewer trials than a grade" : null;
+        return HasFewTrials(grade) ? "with fewer trials than a grade" : null;
     }
 
     /// <summary>Says why <c>watch</c> may find something else today; null if it won't.</summary>
@@ -24,6 +24,15 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
         if (watched.SourceHash != SourceHashOn(ExistingModels(watched.Models))) return "sources changed since";
         return watched.Release != _records.Release ? "lab updated since" : null;
     }
+
+    /// <summary>Whether the sources or the lab have changed since a grade.</summary>
+    public bool IsStale(LabResult grade) => !HasSameSources(grade) || IsBeforeUpdate(grade);
+
+    /// <summary>Whether the sources or the lab have changed since <c>watch</c> ran.</summary>
+    public bool IsStale(WatchRecord watched) => ReasonFor(watched) is not null;
+
+    /// <summary>Whether a scenario has got points with fewer trials than the lab gives it.</summary>
+    public bool HasFewTrials(LabResult grade) => grade.Tests.Any(test => test.Score > 0 && test.Trials < Listed(test)?.Trials);
 
     /// <summary>Whether a grade is of today's sources.</summary>
     public bool HasSameSources(LabResult grade) => grade.SubmissionHash == SourceHashOn(ExistingModels(grade.Models));

@@ -1,0 +1,50 @@
+using Labs.Reporting;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Describes a <see cref="PartStatus"/>: its latest result, after any points that an earlier one has given.</summary>
+/// <remarks>For example: "5 of 10 in the last grade; then not written yet in watch".</remarks>
+internal sealed class PartDescription(Staleness staleness)
+{
+    /// <summary>Returns the description.</summary>
+    public string Of(PartStatus status)
+    {
+        if (status.Tested is { } tested) return PointsBeforeTests(status) + tested.Describe();
+        if (status.Watched is { } watched) return PointsOfEarlier(status.Grade) + DescribeWatch(watched);
+        return status.Grade is { } grade ? DescribeGrade(grade) : "not graded";
+    }
+
+    private static string PointsBeforeTests(PartStatus status) =>
+        status.Watched is { Points: > 0 and var points } ? $"{points} of {points} in watch; then " : PointsOfEarlier(status.Grade);
+
+    private static string PointsOfEarlier(LabResult? grade) =>
+        grade is { MaxScore: > 0 } ? $"{grade.Score} of {grade.MaxScore} in the last grade; then " : "";
+
+    private string DescribeWatch(WatchRecord watched)
+    {
+        string found = watched.Outcome switch
+        {
+            WatchOutcome.AllTrials when watched.Points == 0 => "optional, all scenarios passed in watch",
+            WatchOutcome.AllTrials => $"{watched.Points} of {watched.Points}, all scenarios passed in watch",
+            WatchOutcome.OneTrial => "one trial of each scenario passed in watch",
+            WatchOutcome.Unwritten => "not written yet in watch",
+            _ => $"'{PlainText.Line(watched.Scenario.Replace('_', ' '))}' failed in watch",
+        };
+        return staleness.ReasonFor(watched) is { } reason ? $"{found}, {reason}" : found;
+    }
+
+    private string DescribeGrade(LabResult grade)
+    {
+        string points = grade.MaxScore == 0 ? "optional" : $"{grade.Score} of {grade.MaxScore}";
+        string?[] remarks = [points, RemarkOnScenarios(grade), staleness.ReasonFor(grade)];
+        return string.Join(", ", remarks.OfType<string>());
+    }
+
+    private static string? RemarkOnScenarios(LabResult grade)
+    {
+        if (grade.Tests.All(test => test.Failures is [{ IsUnwritten: true }, ..])) return "not written yet";
+        int failed = grade.Tests.Count(test => test.IsOpen);
+        if (failed > 0) return $"{failed} of {grade.Tests.Count} scenarios failed";
+        return grade.MaxScore == 0 ? "passed" : null;
+    }
+}
