@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using Labs.Grader.Authoring;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
@@ -10,8 +9,8 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs mutants LAB</c>: tests a suite with solutions that have known bugs.</summary>
-/// <remarks>It runs the lab's own mutants, or generated ones, which must all lose points. Or it runs <i>variants</i>, the lab's other
-/// solutions, each of which must get the result that it expects. The type <see cref="Mutant"/> holds all three kinds.</remarks>
+/// <remarks>This class selects the solutions, and <see cref="MutantsRun"/> runs them. The type <see cref="Mutant"/> holds the solutions of
+/// each <see cref="Mode"/>, even correct ones.</remarks>
 internal sealed class MutantsCommand(CommandContext context)
     : LabsCommand(context, "mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
 {
@@ -62,6 +61,18 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private readonly Option<bool> _quiet = Inputs.Quiet();
 
+    private enum Mode
+    {
+        // The lab's wrong solutions, which must all lose points.
+        Mutants,
+
+        // Small edits of the reference solution, which must also lose points.
+        Generated,
+
+        // The lab's other solutions, or a single stub. Each must get the result that it expects.
+        Variants,
+    }
+
     protected override Symbol[] Symbols =>
     [
         _labs, _mutant, _generated, _variants, _part, _scenario, _trials, _best, _seed, _jobs, _timeLimit, _json, _write, _quiet, _sample,
@@ -88,59 +99,47 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private static void RefuseTogether(ParseResult parsed, params Option[] options)
     {
-        if (options.Where(option => Inputs.FirstGiven(parsed, option) is not null).ToList() is [var one, var other, ..])
-            throw new InputException($"{one.Name} and {other.Name} can't be combined; use one of them");
+        if (options.Where(option => Inputs.FirstGiven(parsed, option) is not null).ToList() is [var first, var second, ..])
+            throw new InputException($"{first.Name} and {second.Name} can't be combined; use one of them");
     }
 
     // Returns whether the suite has judged all solutions as expected. With --write, they are only written, and that counts as a pass.
     private bool RunLab(ParseResult parsed, BuiltSuite suite)
     {
-        bool areVariants = parsed.GetValue(_variants) || (PathOf(parsed, _mutant) is { } chosen && MutantBank.IsStub(chosen));
+        var mode = ModeOf(parsed);
         var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
         var folder = PathOf(parsed, _write);
-        var report = new MutantsReport(Screen.Open(Context), areVariants, parsed.GetValue(_quiet));
-        var mutants = Select(parsed, suite.Suite, bank, report, isWritten: folder is not null);
+        var report = new MutantsReport(Screen.Open(Context), areVariants: mode == Mode.Variants, parsed.GetValue(_quiet));
+        var selected = Select(parsed, suite.Suite, bank, report, isWritten: folder is not null);
         if (folder is not null)
         {
-            Write(mutants, folder, areGenerated: parsed.GetValue(_generated));
+            Write(selected, folder, mode);
             return true;
         }
 
-        var watch = Stopwatch.StartNew();
-        var plan = Plan(parsed, suite.Suite, stopsAtDeath: parsed.GetValue(_generated) || parsed.GetValue(_untilDead));
-        var tested = WithoutUntestedStubs(mutants, suite.Suite, plan, report);
-        var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []);
-        // Variants must obey the compiler's rules for students' code. Mutants needn't.
-        var compiler = new MutantCompiler(suite, Catalog, checksBans: areVariants, models);
-        var lab = suite.Suite.Lab;
-        string title = models.Count == 0 ? lab.Name : $"{lab.Name} on the model of {string.Join(" and ", models)}";
-        var matrix = areVariants ? RunVariants() : RunMutants();
-        if (PathOf(parsed, _json) is { } file)
-            OutputFile.Write(file, stream => KillFile.Write(stream, lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
-        if (areVariants) return matrix.Results.All(result => VariantVerdict.Of(result).IsRight);
-        // Each mutant must fail a scenario (be "dead"), and often enough. The reference solution must not fail.
-        return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
-
-        KillMatrix RunVariants()
+        var plan = Plan(parsed, suite.Suite, stopsAtDeath: mode == Mode.Generated || parsed.GetValue(_untilDead));
+        var tested = WithoutUntestedStubs(selected, suite.Suite, plan, report);
+        var run = new MutantsRun(Catalog, suite, plan, report, Context.Cancel)
         {
-            var found = RunAll(parsed, lab, plan, compiler.All(tested, "solution", Context.Cancel), reference: null, report, "solution");
-            if (parsed.GetValue(_variants) && parsed.GetValue(_sample) is null) report.PrintPartsWithoutStub(plan.Scenarios, mutants);
-            report.PrintVariants(found, title, watch.Elapsed);
-            return found;
-        }
-
-        KillMatrix RunMutants()
+            Models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []),
+            Jobs = Inputs.JobsIn(parsed, _jobs),
+            Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory),
+            MatrixFile = PathOf(parsed, _json),
+        };
+        bool hasAllVariants = parsed.GetValue(_variants) && parsed.GetValue(_sample) is null;
+        return mode switch
         {
-            var compiled = parsed.GetValue(_generated)
-                ? CompileGenerated(compiler, tested, report)
-                : compiler.All(tested, "mutant", Context.Cancel);
-            var found = RunAll(parsed, lab, plan, compiled, compiler.Reference(bank), report, "mutant");
-            if (!plan.StopsAtDeath) report.PrintMatrix(found);
-            // The scenarios that detected nothing mean little if each mutant began with the one that shows its bug.
-            if (!parsed.GetValue(_untilDead)) report.PrintIdle(found);
-            report.PrintSummary(found, title, watch.Elapsed);
-            return found;
-        }
+            Mode.Variants => run.TestVariants(tested, allVariants: hasAllVariants ? selected : null),
+            Mode.Generated => run.TestGenerated(tested, bank, listsIdleScenarios: !parsed.GetValue(_untilDead)),
+            _ => run.TestMutants(tested, bank),
+        };
+    }
+
+    private Mode ModeOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(_generated)) return Mode.Generated;
+        bool areVariants = parsed.GetValue(_variants) || (PathOf(parsed, _mutant) is { } named && MutantBank.IsStub(named));
+        return areVariants ? Mode.Variants : Mode.Mutants;
     }
 
     // Loads the solutions that the options name, and filters them. The sample is drawn last, from those that would otherwise all be used.
@@ -154,35 +153,12 @@ internal sealed class MutantsCommand(CommandContext context)
         return parsed.GetValue(_sample) is { } count ? MutantSample.Of(wanted, count, parsed.GetValue(_sampleKey) ?? "") : wanted;
     }
 
-    // A generated mutant that doesn't compile is left out. For any other, that is an error.
-    private CompiledMutant[] CompileGenerated(MutantCompiler compiler, List<Mutant> mutants, MutantsReport report)
-    {
-        var compiled = compiler.Some(mutants, Context.Cancel);
-        report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
-        return compiled;
-    }
-
     private MutantPlan Plan(ParseResult parsed, Suite suite, bool stopsAtDeath) => new(
         ScenarioChoice.Choose(suite, parsed.GetValue(_part), parsed.GetValue(_scenario)),
         parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Lab.Name),
         parsed.GetValue(_trials),
         stopsAtDeath,
         parsed.GetValue(_best));
-
-    private KillMatrix RunAll(
-        ParseResult parsed, Lab lab, MutantPlan plan, CompiledMutant[] compiled, WorkerJob? reference, MutantsReport report, string noun)
-    {
-        MutantResult[] results = [];
-        var limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory);
-        var runner = new MutantRunner(lab, plan, Inputs.JobsIn(parsed, _jobs), limits);
-        report.PrintDetail(
-            $"{Quantity.Count(compiled.Length, noun)}, {Quantity.Count(plan.Scenarios.Count, "scenario")}, "
-            + $"{Quantity.Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");
-        report.Watch(plan.TrialsOfAll * compiled.Length, RunTrials);
-        return new KillMatrix(plan.Scenarios, results);
-
-        void RunTrials() => results = runner.Run(compiled, reference, report.Tried, report.Finished, Context.Cancel);
-    }
 
     private IReadOnlyList<Mutant> Load(ParseResult parsed, MutantBank bank, bool isWritten)
     {
@@ -226,12 +202,12 @@ internal sealed class MutantsCommand(CommandContext context)
         return [.. mutants.Except(skipped)];
     }
 
-    private void Write(IReadOnlyList<Mutant> mutants, UserPath folder, bool areGenerated)
+    private void Write(IReadOnlyList<Mutant> mutants, UserPath folder, Mode mode)
     {
         for (int i = 0; i < mutants.Count; i++)
         {
             // The name of a generated mutant is a line of code, which can't be a folder's name.
-            string name = areGenerated ? $"{i:0000}" : mutants[i].Name;
+            string name = mode == Mode.Generated ? $"{i:0000}" : mutants[i].Name;
             OutputFile.WriteAll(folder.Combine(name), mutants[i].Files);
             Context.Print($"{folder.Combine(name)}: {mutants[i].Name}");
         }
