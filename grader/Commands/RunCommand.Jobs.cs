@@ -37,7 +37,7 @@ internal sealed partial class RunCommand
         if (expected.Keys.FirstOrDefault(folder.Inputs.ContainsKey) is { } taken)
             throw new InputException($"{input} contains '{taken}', which is the name of an output file; use a folder without old output");
 
-        var submission = LoadedSubmission.Load(suite, ChoiceOf(parsed) with { WithModel = [] }, Context.Cancel, isSimulated: false);
+        var submission = LoadedSubmission.Load(suite, ChoiceWithoutModels(parsed), Context.Cancel, isSimulated: false);
         int workers = parsed.GetValue(_workers) ?? WorkersDefault;
         Context.Print($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
         foreach (string name in folder.Skipped)

@@ -1,11 +1,9 @@
 using System.CommandLine;
-using Labs.Checking;
 using Labs.Grader.Grading;
 using Labs.Grader.Running;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Reporting;
-using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
@@ -42,6 +40,15 @@ internal sealed partial class RunCommand(CommandContext context)
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The seed from which the scenario draws its faults; 'random' draws one");
 
+    private readonly Option<int?> _gets =
+        Inputs.Count("--gets", "The percentage of gets among the operations of the load test (default: about half)", 100, min: 0);
+
+    private readonly Option<string?> _reads = Inputs.Value(
+        "--reads",
+        "MODES",
+        "The servers' method for answering reads, if the lab offers a choice, such as 'log', 'index' or 'lease'. With several "
+        + "methods, separated by commas, run a load test of each and compare them");
+
     protected override Symbol[] Symbols =>
     [
         LabArgument, SubmissionOption, ReferenceOption, _servers, _data, _clients, _duration, _faults, _history, _json, _gets, _reads,
@@ -62,41 +69,51 @@ internal sealed partial class RunCommand(CommandContext context)
         var deployment = BuiltSuite.LoadDeployment(suite.Files) ?? throw new InputException(NoService(suite));
         if (parsed.GetValue(_scenario) is { } name) return RunScenario(parsed, suite, deployment, name);
         if (parsed.GetResult(_seed) is not null) throw new InputException("--seed needs --scenario: only a scenario draws its faults from a seed");
-        return RunService(parsed, suite, deployment);
+
+        string lab = suite.Suite.Lab.Name;
+        var service = new ServiceChoice(suite, deployment, Servers(parsed, lab, deployment), ReadModes(parsed, lab, deployment));
+        bool isLoadTest = service.ReadModes.Length > 1 || Inputs.FirstGiven(parsed, LoadOptions) is not null;
+        return isLoadTest ? RunLoadTest(parsed, service) : RunPrompt(parsed, service);
     }
 
-    private int RunService(ParseResult parsed, BuiltSuite suite, Deployment deployment)
+    private int RunPrompt(ParseResult parsed, ServiceChoice service)
     {
-        int servers = Servers(parsed, suite.Suite.Lab.Name, deployment);
-        string[] modes = ReadModes(parsed, suite.Suite.Lab.Name, deployment);
-        bool isLoad = modes.Length > 1 || Inputs.FirstGiven(parsed, LoadOptions) is not null;
-        var plan = isLoad ? Plan(parsed, suite.Suite.Lab.Name, deployment) : null;
-        var choice = ChoiceOf(parsed) with { WithModel = [] };
-        using var disks = DiskFolder.Open(PathOf(parsed, _data), suite.Suite.Lab.Name, servers);
-        if (plan is not null && disks.Number > 1 && deployment is ServiceDeployment { HasOnlyNewKeys: false })
-            throw new InputException($"the answers of {suite.Suite.Lab.Name} depend on all earlier operations, so its load test needs empty disks; leave out --data, or name a new folder");
-        var request = new RunRequest(
-            suite,
-            deployment,
-            LoadedSubmission.Load(suite, choice, Context.Cancel, isSimulated: false),
-            servers,
-            plan is null ? PromptClients : parsed.GetValue(_clients) ?? LoadClientsDefault)
-        {
-            Spares = NeedsSpares(deployment, plan, disks, servers) ? servers : 0,
-            Reads = modes.FirstOrDefault(),
-            Required = modes,
-        };
-        if (modes.Length > 1) return CompareReads(request, plan!, modes);
-        if (plan is not null) return RunLoadTest(request, plan, disks, PathOf(parsed, _json)).Status;
-        using var prompt = new Prompt(request, disks, Context);
+        var choice = ChoiceWithoutModels(parsed);
+        using var disks = DiskFolder.Open(PathOf(parsed, _data), service.Lab, service.Servers);
+        using var prompt = new Prompt(Compile(service, choice, PromptClients, mayChangeMembers: true), disks, Context);
         return prompt.Run();
     }
 
-    // Clerks also try the spares, so a load has them only if the members change, or may have changed in an earlier run.
-    private static bool NeedsSpares(Deployment deployment, LoadPlan? plan, DiskFolder disks, int servers) =>
-        deployment.Faults.ContainsKey(FaultKind.Members)
-        && (plan is null || plan.Faults.Contains(FaultKind.Members)
-            || Enumerable.Range(servers, servers).Select(Deployment.ServerAddress).Any(disks.Has));
+    private int RunLoadTest(ParseResult parsed, ServiceChoice service)
+    {
+        var plan = Plan(parsed, service.Lab, service.Deployment);
+        var choice = ChoiceWithoutModels(parsed);
+        using var disks = DiskFolder.Open(PathOf(parsed, _data), service.Lab, service.Servers);
+        if (disks.Number > 1 && service.Deployment is ServiceDeployment { HasOnlyNewKeys: false })
+            throw new InputException($"the answers of {service.Lab} depend on all earlier operations, so its load test needs empty disks; leave out --data, or name a new folder");
+
+        // Clerks also try the spares, so a load test has them only if the members change, or may have changed in an earlier run.
+        bool hasDisksOfSpares = Enumerable.Range(service.Servers, service.Servers).Select(Deployment.ServerAddress).Any(disks.Has);
+        bool mayChangeMembers = plan.Faults.Contains(FaultKind.Members) || hasDisksOfSpares;
+        var request = Compile(service, choice, parsed.GetValue(_clients) ?? LoadClientsDefault, mayChangeMembers);
+        var test = new LoadTest(Context, plan);
+        if (service.ReadModes.Length > 1) return test.CompareReads(request, service.ReadModes);
+        return test.Run(request, disks, PathOf(parsed, _json));
+    }
+
+    private RunRequest Compile(ServiceChoice service, SubmissionChoice choice, int clients, bool mayChangeMembers)
+    {
+        var submission = LoadedSubmission.Load(service.Suite, choice, Context.Cancel, isSimulated: false);
+        bool hasSpares = mayChangeMembers && service.Deployment.Faults.ContainsKey(FaultKind.Members);
+        return new RunRequest(service.Suite, service.Deployment, submission, service.Servers, clients)
+        {
+            Spares = hasSpares ? service.Servers : 0,
+            Reads = service.ReadModes.FirstOrDefault(),
+            Required = service.ReadModes,
+        };
+    }
+
+    private SubmissionChoice ChoiceWithoutModels(ParseResult parsed) => ChoiceOf(parsed) with { WithModel = [] };
 
     private int RunScenario(ParseResult parsed, BuiltSuite suite, Deployment deployment, string name)
     {
@@ -105,7 +122,7 @@ internal sealed partial class RunCommand(CommandContext context)
         var scenario = ScenarioChoice.Find(suite.Suite, name);
         if (!deployment.Scenarios.Contains(scenario.Name))
             throw new InputException(OnlySimulated(suite.Suite.Lab.Name, scenario.Name, deployment));
-        var choice = ChoiceOf(parsed) with { WithModel = [] };
+        var choice = ChoiceWithoutModels(parsed);
         using var disks = DiskFolder.Open(null, suite.Suite.Lab.Name, scenario.Servers);
         var request = new RunRequest(
             suite, deployment, LoadedSubmission.Load(suite, choice, Context.Cancel), scenario.Servers, ScenarioClients);
@@ -130,67 +147,6 @@ internal sealed partial class RunCommand(CommandContext context)
     private static string OnlySimulated(string lab, string scenario, Deployment deployment) => deployment.Scenarios.Count == 0
         ? $"{lab} has no scenario that runs on real servers; use 'labs grade {lab} --scenario {scenario}'"
         : $"{scenario} runs only in the simulation; on real servers run one of these: {string.Join(", ", deployment.Scenarios)}";
-
-    private (int Status, LoadResult Result) RunLoadTest(RunRequest request, LoadPlan plan, DiskFolder disks, UserPath? json)
-    {
-        var history = plan.History ?? (UserPath)Path.Combine(disks.Path, "history.jsonl");
-        var report = new LoadReport(Screen.Open(Context), request, plan);
-        var result = RecordLoad(request, plan, disks, report, history);
-        if (result.Record.Problem is { } problem) throw new InputException(problem);
-
-        bool hasStarted = result.Time != TimeSpan.Zero;
-        if (hasStarted) report.Print(result);
-        int verdict = hasStarted ? CheckHistory(request, history) : ExitStatus.Undecided;
-        if (json is not null) OutputFile.Write(json, stream => LoadFile.Write(stream, request, plan, result, verdict));
-        if (!hasStarted) return (Fail(result), result);
-
-        int status = result.Failure is null ? verdict : Fail(result);
-        if (status == ExitStatus.PointsLost) PrintNextSteps(request, plan, disks, history);
-        return (status, result);
-    }
-
-    private void PrintNextSteps(RunRequest request, LoadPlan plan, DiskFolder disks, UserPath path)
-    {
-        if (plan.History is null)
-        {
-            // Without --history, the file is in the folder of the disks. If that is temporary, it must not be deleted.
-            path = disks.Keep(path);
-            Context.Print($"The history is in {path}.");
-        }
-
-        if (request.Deployment is ServiceDeployment or { Model: SequentialModel })
-            Context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
-        foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) Context.Print(line);
-    }
-
-    // The history of a long load can be too large to read. Its figures are right anyway.
-    private int CheckHistory(RunRequest request, UserPath path)
-    {
-        try
-        {
-            var history = HistoryText.Read(path, Context.Cancel);
-            return HistoryModel.Of(request.Deployment).Check(history, null, TimeLimits.History, Context);
-        }
-        catch (InputException error)
-        {
-            Context.Print($"UNKNOWN: {error.Message}");
-            return ExitStatus.Undecided;
-        }
-    }
-
-    // The stack trace was already printed.
-    private int Fail(LoadResult result)
-    {
-        Context.Print($"FAILED: {result.Failure!.Split('\n')[0]}");
-        return ExitStatus.PointsLost;
-    }
-
-    private LoadResult RecordLoad(RunRequest request, LoadPlan plan, DiskFolder disks, LoadReport report, UserPath path)
-    {
-        using var record = new LoadRecord(File.Create(path), request.Deployment.Model, report.PrintLine) { Changed = report.PrintLine };
-        return report.Watch(
-            record, () => new LoadRun(request, plan, disks, record, report.PrintLine, report.Update).Run(Context.Cancel));
-    }
 
     private LoadPlan Plan(ParseResult parsed, string lab, Deployment deployment)
     {
@@ -227,6 +183,18 @@ internal sealed partial class RunCommand(CommandContext context)
             : throw new InputException($"{lab} can run on at most {deployment.ServersMax} server{(deployment.ServersMax == 1 ? "" : "s")}, not {servers}");
     }
 
+    private string[] ReadModes(ParseResult parsed, string lab, Deployment deployment)
+    {
+        if (parsed.GetValue(_reads) is not { } given) return [];
+        if (deployment.ReadModes.Count == 0) throw new InputException($"{lab} has only one way to answer gets; leave out --reads");
+        string[] modes = given.Split(',', StringSplitOptions.TrimEntries);
+        if (modes.FirstOrDefault(mode => !deployment.ReadModes.Contains(mode)) is { } unknown)
+            throw new InputException($"unknown read mode '{unknown}'; {lab} has {string.Join(", ", deployment.ReadModes)}");
+        if (modes.Length > 1 && Inputs.FirstGiven(parsed, _data, _history, _json) is { } other)
+            throw new InputException($"{other.Name} is for a single load test; name only one mode in --reads");
+        return modes;
+    }
+
     private string NoService(BuiltSuite suite)
     {
         string lab = suite.Suite.Lab.Name;
@@ -234,5 +202,11 @@ internal sealed partial class RunCommand(CommandContext context)
         string[] others = [.. Catalog.Labs().Where(other => Catalog.LabOf(other).BuildsOn.Contains(lab))];
         string hint = others.Length == 0 ? "" : $"; run a lab that builds on it: {string.Join(", ", others)}";
         return $"{lab} has no service for clients{hint}";
+    }
+
+    // What the prompt and a load test have in common.
+    private sealed record ServiceChoice(BuiltSuite Suite, Deployment Deployment, int Servers, string[] ReadModes)
+    {
+        public string Lab => Suite.Suite.Lab.Name;
     }
 }
