@@ -18,7 +18,6 @@ internal static class Inputs
         CustomParser = result => LabPath.NameIn(result.Tokens[0].Value, context.Folder),
     };
 
-    /// <summary>Creates an option without a value.</summary>
     public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
     /// <summary>Creates an option with a text, which the help calls <paramref name="valueName"/>.</summary>
@@ -51,7 +50,6 @@ internal static class Inputs
     /// <summary>Returns the number after <see cref="Jobs"/>, or else the default for this machine.</summary>
     public static int JobsIn(ParseResult parsed, Option<int?> option) => parsed.GetValue(option) ?? DefaultJobs.OfMachine();
 
-    /// <summary>Creates the option for a seed.</summary>
     public static Option<ulong?> Seed(string description) => Parsed<ulong?>("--seed", "0x..", description, text => Seeds.Parse(text));
 
     /// <summary>Creates the option for the release that recorded a trial.</summary>
@@ -72,14 +70,11 @@ internal static class Inputs
     /// <summary>Creates the option for the HTML file with the picture of a run.</summary>
     public static Option<string?> Html() => Value("--html", "FILE", "Write a picture of the run to this file, to open in a browser");
 
-    /// <summary>Creates the option for the student's own tests.</summary>
     public static Option<bool> Mine() => Flag(
         "--mine", "Run only your own scenarios and .plan files, which are in labs/LAB/my-tests and give no points");
 
-    /// <summary>Creates the option for the parts of the lab to run.</summary>
     public static Option<string?> Part() => Value("--part", "A,B", "Only these parts");
 
-    /// <summary>Creates the option for the scenario to run.</summary>
     public static Option<string?> ScenarioName(string description = "The scenario's name") => Value("--scenario", "NAME", description);
 
     /// <summary>Creates the option for patterns of the names of the scenarios to run.</summary>
@@ -92,7 +87,6 @@ internal static class Inputs
             ? number
             : throw new FormatException($"'{text}' is not a valid number for {name}; write a whole number from {min} to {max}"));
 
-    /// <summary>Creates the option for the number of trials.</summary>
     public static Option<int?> Trials() =>
         Count("--trials", "The number of trials for each scenario (default: the number in lab.json)", 1_000_000);
 
@@ -102,23 +96,18 @@ internal static class Inputs
         "Refuse to run unless this system supports the whole sandbox. Only the protections 'network' and 'reads' may be missing; see "
         + "grader/reference/limits.md");
 
-    /// <summary>Creates the option to print only the summary.</summary>
     public static Option<bool> Quiet() => Flag("--quiet", "Print only the summary line");
 
-    /// <summary>Creates the option for the shard to run.</summary>
     public static Option<Shard?> Shard(string description) => Parsed<Shard?>("--shard", "I/N", description, Grading.Shard.Parse);
 
-    /// <summary>Creates the option for a time limit in seconds.</summary>
     public static Option<TimeSpan?> TimeLimit(string description, TimeSpan defaultLimit) =>
         Seconds("--time-limit", $"{description}, in seconds (default: {defaultLimit.TotalSeconds})");
 
-    /// <summary>Creates an option for a time in whole seconds.</summary>
     public static Option<TimeSpan?> Seconds(string name, string description) => Parsed<TimeSpan?>(name, "T", description, text =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 86_400
             ? TimeSpan.FromSeconds(seconds)
             : throw new FormatException($"'{text}' is not a valid time limit; write whole seconds from 1 to 86400"));
 
-    /// <summary>Creates an option for a duration.</summary>
     public static Option<TimeSpan?> Duration(string name, string description, int hoursMax = 1) =>
         Parsed<TimeSpan?>(name, "T", description, text => ReadDuration(name, text, hoursMax));
 

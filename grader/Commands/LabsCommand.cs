@@ -55,10 +55,8 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
     {
     }
 
-    /// <summary>Loads the suite of the lab that the user has named.</summary>
     protected BuiltSuite OpenLab(ParseResult parsed) => Catalog.Open(parsed.GetRequiredValue(LabArgument));
 
-    /// <summary>Returns the submission that the user has chosen.</summary>
     protected SubmissionChoice ChoiceOf(ParseResult parsed) =>
         new(Catalog, PathOf(parsed, SubmissionOption), parsed.GetValue(ReferenceOption) ?? [])
         {

@@ -7,7 +7,6 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Guesses the command that a user has meant, if its name is wrong or missing, or a value lacks its option.</summary>
-/// <param name="root">All commands.</param>
 internal sealed class MeantCommand(RootCommand root, ParserConfiguration parser, CommandContext context)
 {
     private const string Grade = "grade";

@@ -20,7 +20,6 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     /// <summary>The number of trials that run at the same time.</summary>
     public required int Jobs { get; init; }
 
-    /// <summary>The limits of one trial.</summary>
     public required WorkerLimits Limits { get; init; }
 
     /// <summary>The file for the kill matrix; null for none.</summary>

@@ -7,7 +7,6 @@ namespace Labs.Grader.Commands;
 
 /// <summary>The answer to <c>labs --help</c>, which groups the commands by their users.</summary>
 /// <param name="audiences">The users and their commands; the students come first.</param>
-/// <param name="isInHandout">Whether the command runs in a student's repository.</param>
 internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isInHandout) : SynchronousCommandLineAction
 {
     /// <summary>The answer to <c>labs</c> without a command.</summary>

@@ -23,7 +23,6 @@ internal sealed class ReportFiles(CommandContext context)
 
     public IEnumerable<Option<string?>> Options => [_json, _markdown, _junit, _classroom, _classroom50, _gradescope];
 
-    /// <summary>Whether the result file is asked for.</summary>
     public bool HasResult(ParseResult parsed) => parsed.GetValue(_json) is not null;
 
     /// <summary>Whether a file for people or a platform is asked for, and not just the result.</summary>

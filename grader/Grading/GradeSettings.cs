@@ -33,7 +33,6 @@ internal abstract record GradeSettings
     /// <summary>Returns the number of a scenario's trials. A plan always has one.</summary>
     public virtual int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 
-    /// <summary>Derives the seed of a trial.</summary>
     public ulong SeedOf(Scenario scenario, int trial) =>
         Secret?.SeedOf(scenario.SeedName, trial) ?? Seeds.Derive(BaseSeed, scenario.SeedName, trial);
 }

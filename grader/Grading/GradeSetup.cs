@@ -20,7 +20,7 @@ internal sealed class GradeSetup(GradeRequest request)
     /// <summary>Lists all trials, with the results that an interrupted grade has saved in the request's journal.</summary>
     public TrialTable CreateTable()
     {
-        // A search is a scenario with random steps. It has hundreds of trials for a few points, so it must not use up the others' time.
+        // A search has hundreds of trials for a few points, so it must not use up the others' time.
         var searchesLast = request.Scenarios.OrderBy(scenario => scenario.IsSearch);
         var codeToLoad = request.Submission.Job with { RequiredSandbox = request.RequiredSandbox };
         var table = new TrialTable(
@@ -39,7 +39,6 @@ internal sealed class GradeSetup(GradeRequest request)
         return table;
     }
 
-    /// <summary>Creates the workers for the trials of a table.</summary>
     public WorkerPool CreatePool(TrialTable table)
     {
         // The check for determinism runs a sample of the trials a second time.

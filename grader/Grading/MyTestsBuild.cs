@@ -6,7 +6,6 @@ namespace Labs.Grader.Grading;
 /// <summary>The scenarios and plans in this repository's <c>labs/LAB/my-tests</c>, compiled and loaded.</summary>
 /// <remarks>They never come from a submission, so grading someone's code doesn't run their tests.</remarks>
 /// <param name="Content">What a worker needs to run them.</param>
-/// <param name="Suite">The scenarios and plans.</param>
 internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<SourceProblem> Warnings)
 {
     /// <summary>Whether the folder also has unit tests, which only <c>dotnet test</c> compiles.</summary>
@@ -19,7 +18,6 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
 
     private string UnitTestNote => $"a [Test] runs only under dotnet test labs/{Suite.Lab.Name}/{MyTests.Folder}";
 
-    /// <summary>Returns the folder of a lab's tests.</summary>
     public static string FolderOf(LabCatalog catalog, string lab) => Path.Combine(catalog.DefaultSubmission, lab, MyTests.Folder);
 
     /// <summary>Reads and compiles the tests. A missing folder has none.</summary>

@@ -42,7 +42,6 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
             throw new InputException("the result includes hidden scenarios, which this handout lacks; only the instructor's course can verify it");
     }
 
-    /// <summary>Prints which release the file needs.</summary>
     public void PrintNeededRelease()
     {
         string release = PlainText.Line(_file.Framework, most: 100);
@@ -80,8 +79,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     /// <summary>Prints that the file is not verified because of some differences.</summary>
     public void PrintNotVerified(IReadOnlyList<Difference> differences) => PrintNotVerified(differences, shown: differences);
 
-    /// <summary>Prints whether the second grading had the same result.</summary>
-    /// <returns>The exit status.</returns>
+    /// <summary>Prints whether the second grading had the same result, and returns the exit status.</summary>
     public int PrintComparison(GradeRequest request, LabResult now)
     {
         PrintWhatIsNotChecked(now);

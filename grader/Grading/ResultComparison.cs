@@ -84,7 +84,6 @@ internal static class ResultComparison
 /// <param name="Line">The value's path and both values, for the user.</param>
 internal sealed record Difference(string Member, string Line)
 {
-    /// <summary>The member with the scenarios' results.</summary>
     public const string Tests = "tests";
 
     /// <summary>The name of the scenario that the value belongs to, as in the file; null if there is none.</summary>

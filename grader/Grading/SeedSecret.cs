@@ -56,7 +56,6 @@ internal sealed class SeedSecret
     public SeedSecret? For(ulong setId) =>
         new[] { this, new SeedSecret(Trim(_file), _file, _lab) }.FirstOrDefault(secret => secret.SetId == setId);
 
-    /// <summary>Derives the seed of a trial.</summary>
     public ulong SeedOf(string scenario, int trial) => Draw($"labs-seed/1\n{_lab}\n{scenario}\n{trial}");
 
     private static byte[] Trim(byte[] bytes) => bytes.AsSpan().Trim(" \t\r\n"u8).ToArray();

@@ -13,7 +13,6 @@ internal sealed class SourceLines(IReadOnlyList<SourceFile> files)
 
     private readonly ConcurrentDictionary<string, string[]> _lines = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a line is in one of the student's files.</summary>
     public bool Has(SourceLine line) => LinesOf(line.File).Length > 0;
 
     /// <summary>Returns the text of a line; null if it is not in the student's files.</summary>

@@ -83,10 +83,8 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     /// <summary>Writes the command that replays or shrinks the trial that was shown last.</summary>
     public string ForLast(string verb) => WithOptions($"{verb} {Lab}");
 
-    /// <summary>Writes the command that grades a scenario.</summary>
     public string Grade(string scenario) => WithOptions(ReplayCommand.Arguments("grade", Lab, scenario, seed: null));
 
-    /// <summary>Writes the command that grades the whole lab.</summary>
     public string Grade() => WithOptions($"grade {Lab}");
 
     /// <summary>Writes the command that runs the submission whenever a file is saved.</summary>

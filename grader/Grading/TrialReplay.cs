@@ -6,7 +6,6 @@ namespace Labs.Grader.Grading;
 internal static class TrialReplay
 {
     /// <summary>Runs both requests at the same time.</summary>
-    /// <param name="asGraded">The trial as a grade runs it.</param>
     /// <param name="asTraced">The same trial, with all that a report needs.</param>
     /// <returns>The two results. A trial that was killed at a limit has no events, so then both are that of the first request.</returns>
     public static (TrialResult Graded, TrialResult Traced) Run(

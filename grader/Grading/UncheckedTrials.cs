@@ -7,10 +7,8 @@ internal sealed class UncheckedTrials
 {
     private readonly Dictionary<Scenario, TrialTally> _tallies = [];
 
-    /// <summary>The number of trials that were not checked.</summary>
     public int Count => (int)_tallies.Values.Sum(tally => tally.NotChecked);
 
-    /// <summary>Counts a trial.</summary>
     public void Add(Scenario scenario, TrialResult result)
     {
         // If the command goes on after a failure, it has chosen to ignore it, as with code that is not written yet.

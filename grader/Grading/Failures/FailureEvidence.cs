@@ -10,7 +10,6 @@ internal static class FailureEvidence
     /// <summary>The columns of a report in a file, because web pages don't wrap a block of code.</summary>
     public const int Width = 100;
 
-    /// <summary>Returns the result with its evidence.</summary>
     public static LabResult Add(LabResult result, StoredFailures failures) =>
         WithChosen(result, (test, failure) => failure with { Evidence = EvidenceOf(failures.Show(test, failure)) });
 

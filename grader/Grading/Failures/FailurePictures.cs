@@ -29,8 +29,7 @@ internal static class FailurePictures
         return found;
     }
 
-    /// <summary>Draws the pictures.</summary>
-    /// <returns>The pages, by file name.</returns>
+    /// <summary>Draws the pictures, and returns them by file name.</summary>
     public static IReadOnlyDictionary<string, byte[]> Make(LabResult result, StoredFailures failures)
     {
         var pages = new Dictionary<string, byte[]>();

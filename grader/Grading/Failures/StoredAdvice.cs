@@ -11,7 +11,6 @@ internal sealed class StoredAdvice(Suite suite, Func<Scenario, int, ulong> seedO
     /// <inheritdoc cref="AdviceLayout.PathFor"/>
     public Func<string, string> PathFor { get; init; } = static path => path;
 
-    /// <summary>Lays out the advice of some scenarios.</summary>
     public IEnumerable<AdviceBlock> In(IReadOnlyList<TestResult> tests)
     {
         var failures = tests.SelectMany(test => test.Failures, (test, failure) => StoredFailures.ReportOn(suite, test, failure));

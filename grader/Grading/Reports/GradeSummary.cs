@@ -41,7 +41,6 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
     private bool FailsOnlyInOptionalParts =>
         !areOwnTests && _failed > 0 && result.Tests.All(test => test.Points == 0 || (test.Failed == 0 && !IsUndecided(test)));
 
-    /// <summary>Returns the summary as a single line.</summary>
     public string Line()
     {
         string remark = Bound is { } bound ? $" (every scenario {bound})"

@@ -32,7 +32,6 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
         static string Short(string title) => title.Length <= TitleMax ? title : $"{title[..(TitleMax - 3)]}...";
     }
 
-    /// <summary>Returns the table of all scenarios.</summary>
     public Table Scenarios()
     {
         bool hasUndecided = result.Tests.Any(test => test.Inconclusive > 0);

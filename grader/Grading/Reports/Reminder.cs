@@ -9,13 +9,11 @@ internal sealed class Reminder(List<ReportLine> lines)
 {
     private int _rowsSince;
 
-    /// <summary>The lines to repeat.</summary>
     public List<ReportLine> Lines => lines;
 
     /// <summary>Returns the first two lines of a failure's report.</summary>
     public static IEnumerable<ReportLine> TitleAndReason(IEnumerable<ReportLine> report) => report.Take(2);
 
-    /// <summary>Counts rows that were printed.</summary>
     public void AddRows(int rows) => _rowsSince += rows;
 
     /// <summary>Whether the lines will be off the screen after some more rows.</summary>

@@ -20,7 +20,6 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     /// <summary>Whether to print all evidence of a failure.</summary>
     public bool IsVerbose { get; init; }
 
-    /// <summary>The rules of the lab.</summary>
     public required IReadOnlyList<Testing.Rule> Rules { get; init; }
 
     /// <summary>Whether a person reads the output as it scrolls by.</summary>
@@ -96,7 +95,6 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
             Print($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
     }
 
-    /// <summary>Prints the path of the run's picture.</summary>
     public void PrintPicture(string path) => Print($"To see it as a picture, open {path} in a browser.");
 
     private static IReadOnlyList<TraceEvent> ChangesAndFaults(RunResult run, string field)

@@ -26,6 +26,5 @@ internal sealed class ExhaustiveStart(Scenario scenario, string step, ulong seed
         return new Attempt(seed, scenario.UsualServers, new Schedule([.. keys]) { ListsChoices = listsChoices });
     }
 
-    /// <summary>Returns the run with some faults.</summary>
     public Attempt With(IEnumerable<string> faults, bool listsChoices) => Plan(scenario, seed, faults.Prepend(step), listsChoices);
 }

@@ -10,10 +10,8 @@ internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong base
     private readonly Dictionary<Scenario, FoundFailure> _unwritten = [];
     private readonly UncheckedTrials _unchecked = new();
 
-    /// <summary>The number of trials that were not checked.</summary>
     public int NotChecked => _unchecked.Count;
 
-    /// <summary>The number of trials that have passed.</summary>
     public long Passed { get; private set; }
 
     /// <summary>The scenarios that were left out, because they need code that is not written yet.</summary>

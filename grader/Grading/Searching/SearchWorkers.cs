@@ -5,7 +5,6 @@ namespace Labs.Grader.Grading;
 /// <summary>Runs the trials of a search in several workers, until the first one that doesn't pass.</summary>
 /// <param name="jobs">The number of workers, which doesn't affect the failure that is found.</param>
 /// <param name="isLong">Whether the search is worth workers that start more slowly, but run faster.</param>
-/// <param name="end">Ends the search.</param>
 internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, CancellationToken end) : IDisposable
 {
     private readonly WorkerPool _pool = new(jobs, WorkerLimits.Default, isLong);
@@ -14,7 +13,6 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
     public bool HasEnded => end.IsCancellationRequested;
 
     /// <summary>Runs the items of a sequence, which may be endless.</summary>
-    /// <param name="requestOf">Returns the trial of an item.</param>
     /// <param name="isFine">Notes a result, and returns whether the search goes on. Only one thread at a time calls it.</param>
     /// <returns>The first item of the sequence that is not fine, with its result; null if there was none.</returns>
     public (T Item, TrialResult Result)? Run<T>(IEnumerable<T> items, Func<T, TrialRequest> requestOf, Func<T, TrialResult, bool> isFine)

@@ -24,7 +24,6 @@ internal sealed class ShrinkReport(IAnsiConsole console)
             show($"{Faults(best)}{(best.Operations > 0 ? $", {Count(best.Operations, "operation")}" : "")} after {Count(attempts, "run")}")));
     }
 
-    /// <summary>Prints the smallest run.</summary>
     public void Print(Scenario scenario, ShrinkResult run, ShownFailure shown)
     {
         var shrinker = run.Shrinker;

@@ -143,7 +143,6 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 /// <param name="Stalled">The trial before it was shrunk, traced; null unless it stalled and the time was enough.</param>
 /// <param name="IsNondeterministic">Whether two runs with the same seed and the same schedule have differed.</param>
 /// <param name="CutShort">The reason why the search ended early, for the user; null if it didn't.</param>
-/// <param name="Elapsed">The duration of all runs.</param>
 internal sealed record ShrinkResult(
     Shrinker Shrinker,
     TrialResult Traced,

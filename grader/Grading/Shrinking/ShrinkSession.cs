@@ -6,7 +6,6 @@ namespace Labs.Grader.Grading;
 /// <summary>The steps that <c>shrink</c> and <c>search</c> share: shrink a trial, then print and save the smallest run.</summary>
 internal sealed class ShrinkSession(LabCatalog catalog, LoadedSubmission submission, Scenario scenario, ShrinkReport report)
 {
-    /// <summary>Names and writes the files of this scenario's shrunk runs.</summary>
     public ShrunkFiles Files { get; } = new(catalog, scenario, submission.Replay);
 
     /// <summary>Runs a <see cref="ShrinkRun"/>, and shows its progress.</summary>

@@ -21,7 +21,6 @@ internal sealed class LabStatus
             || _parts.Any(status => status.Grade is not null || status.Watched is not null || status.Tested is not null);
     }
 
-    /// <summary>The lab's name.</summary>
     public string Name => _lab.Name;
 
     /// <summary>Whether the student has changed a file, or has run a part.</summary>

@@ -6,7 +6,6 @@ namespace Labs.Grader.Grading;
 /// <remarks>For example: "5 of 10 in the last grade; then not written yet in watch".</remarks>
 internal sealed class PartDescription(Staleness staleness)
 {
-    /// <summary>Returns the description.</summary>
     public string Of(PartStatus status)
     {
         if (status.Tested is { } tested) return PointsBeforeTests(status) + tested.Describe();

@@ -32,7 +32,6 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     /// <summary>The models that <c>watch</c> has used, or else the grade, or else those of the course.</summary>
     public string[] Models => Staleness.ExistingModels(Watched?.Models ?? Grade?.Models);
 
-    /// <summary>Reads the stored results of a part.</summary>
     public static PartStatus Read(LabCatalog catalog, Lab lab, LabPart part, Staleness staleness)
     {
         var graded = new PartStatus(part, staleness) { Grade = new LastGrades(catalog).Find(lab.Name, part.Name) };

@@ -4,14 +4,12 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>What <c>dotnet test</c> has found in a part since its last grade.</summary>
-/// <param name="Models">The lower labs that models have replaced.</param>
 /// <param name="Change">What has changed since that run; null if nothing has.</param>
 internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? Change)
 {
     /// <summary>The lab's parts that give points.</summary>
     public required IReadOnlyList<string> RequiredParts { get; init; }
 
-    /// <summary>The names of the scenarios that have failed.</summary>
     public required IReadOnlyList<string> Failed { get; init; }
 
     /// <summary>Whether today's sources have passed all scenarios, with as many trials as in a grade.</summary>

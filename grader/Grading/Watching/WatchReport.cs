@@ -70,7 +70,6 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         ? "The lab's scenarios: one trial of each passes."
         : PlainText.Line($"The lab's scenarios: {failure.Title} fails: {failure.ReasonText}"));
 
-    /// <summary>Shows that the last failure is fixed.</summary>
     public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
 
     /// <summary>Shows why code can't run, with as many whole errors as fit on the screen, and at least one.</summary>

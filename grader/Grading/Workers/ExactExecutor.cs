@@ -10,7 +10,6 @@ internal sealed class ExactExecutor(WorkerJob job)
     private WorkerJob _job = job;
     private TrialExecutor? _unoptimized;
 
-    /// <summary>Runs a trial.</summary>
     public TrialReport Answer(TrialRequest request)
     {
         _optimized.Load(request);

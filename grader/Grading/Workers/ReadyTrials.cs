@@ -14,7 +14,6 @@ internal sealed class ReadyTrials(TrialTable table, Func<int, WorkerProcess?>? e
 {
     private LinkedList<int> _indexes = new(Enumerable.Range(0, table.Trials.Count).Where(index => table.Results[index] is null));
 
-    /// <summary>The number of ready trials.</summary>
     public int Count => _indexes.Count;
 
     /// <summary>Whether the order that <see cref="Reorder"/> has set is in force.</summary>

@@ -25,7 +25,6 @@ internal sealed class TimeBudget(TimeSpan total)
     private long _spent;
     private long _spentByLargeTrials;
 
-    /// <summary>Whether the time is used up.</summary>
     public bool IsSpent => Interlocked.Read(ref _spent) >= total.Ticks;
 
     /// <summary>Whether the time of the large trials is used up, so that each ends as soon as it becomes large.</summary>
@@ -64,7 +63,6 @@ internal sealed class TimeBudget(TimeSpan total)
         Charge(cost, isLarge: result.Run.Search?.IsLarge == true);
     }
 
-    /// <summary>Subtracts the cost of a trial.</summary>
     public void Charge(TimeSpan time, bool isLarge) => Interlocked.Add(ref isLarge ? ref _spentByLargeTrials : ref _spent, time.Ticks);
 
     /// <summary>Creates the result of a trial that can't run anymore.</summary>

@@ -31,7 +31,6 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
         if (request.MyTests is { } tests) (_myTests, _mySuite) = (tests, null);
     }
 
-    /// <summary>Runs a trial.</summary>
     public TrialReport Answer(TrialRequest request)
     {
         // The meter lets a trial with much data stop itself before the grader would kill its process.

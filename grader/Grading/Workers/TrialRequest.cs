@@ -5,7 +5,7 @@ namespace Labs.Grader.Grading;
 
 /// <summary>A message that asks a worker to run one trial.</summary>
 /// <param name="Number">The trial's number in its scenario, from 0.</param>
-/// <param name="KeepTrace">Whether the run is traced, which means that it records its events.</param>
+/// <param name="KeepTrace">Whether the run is traced.</param>
 /// <param name="Images">The submission to load first; null for the current one. A process never runs the submissions of two
 /// students.</param>
 internal sealed record TrialRequest(

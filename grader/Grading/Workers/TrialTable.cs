@@ -60,7 +60,6 @@ internal sealed class TrialTable
         _progressByScenario[ScenarioOf(index)].Add(Trials[index].Number, result);
     }
 
-    /// <summary>Returns the name of a trial's scenario.</summary>
     public string ScenarioOf(int index) => Trials[index].Scenario;
 
     /// <summary>Returns how many of a scenario's results so far have each verdict.</summary>

@@ -10,10 +10,8 @@ internal sealed record WorkerLimits(TimeSpan Time, long Memory)
     /// <summary>The default heap size, with which the whole process stays below 512 MB.</summary>
     public const long DefaultMemory = 400L * 1024 * 1024;
 
-    /// <summary>The default time limit of a trial.</summary>
     public static readonly TimeSpan DefaultTime = TimeLimits.Trial;
 
-    /// <summary>The default limits of a trial.</summary>
     public static readonly WorkerLimits Default = new(DefaultTime, DefaultMemory);
 
     /// <summary>The time limit for all trials of a submission together.</summary>
