@@ -1,32 +1,26 @@
 namespace Labs.Reporting;
 
 /// <summary>The lines that a report has about a bug. They are safe to print, and all but the reason are indented.</summary>
-internal sealed class FailureText(StudentReport report, FailureGroup bug)
+internal sealed class FailureText(ReportText report, FailureGroup bug)
 {
     private const int OthersMax = 5;
 
     private readonly FailureWords _words = report.WordsOf(bug.Test, bug.Failure);
 
-    /// <summary>Describes a failure without the other scenarios that have it.</summary>
-    public FailureText(StudentReport report, TestResult test, TrialFailure failure)
-        : this(report, new FailureGroup(test, failure, []))
-    {
-    }
-
     /// <summary>Whether the student should begin with this bug.</summary>
     public bool IsFirst { get; init; }
 
     /// <summary>The scenario and its part, after the words that say when to look at it.</summary>
-    public string Heading => $"{Label}: {StudentReport.TitleOf(bug.Test)} (part {PlainText.Line(bug.Test.Part)})";
+    public string Heading => $"{Label}: {ReportText.TitleOf(bug.Test)} (part {PlainText.Line(bug.Test.Part)})";
 
     /// <summary>The timeline; empty if the failure has none.</summary>
     public string[] Timeline => bug.Failure.Evidence is { Timeline: [_, ..] rows } ? PlainText.Lines(rows).Split('\n') : [];
 
     /// <summary>The command that repeats the trial; null if its seed is secret.</summary>
-    public string? Command => report.ShowsSeeds ? report.Replay(bug.Test, bug.Failure) : null;
+    public string? Command => report.Replay(bug.Test.Name, bug.Failure.Seed);
 
     /// <summary>The file beside the report that shows the run; null if there is none.</summary>
-    public string? Picture => report.Pictures.GetValueOrDefault(bug.Test.Name);
+    public string? Picture => report.PictureOf(bug.Test);
 
     /// <summary>The name of the scenario that is shown.</summary>
     public string Scenario => bug.Test.Name;
@@ -34,13 +28,13 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
     /// <inheritdoc cref="FailureWords.Model"/>
     public (string Purpose, string Command)? Model => _words.Model;
 
-    private string Reason => StudentReport.SafeLine(_words.Reason);
+    private string Reason => ReportText.SafeLine(_words.Reason);
 
-    private IEnumerable<string> During => _words.During.Select(StudentReport.SafeLine);
+    private IEnumerable<string> During => _words.During.Select(ReportText.SafeLine);
 
     // A timeline ends with the rule, and with the limit that its check has applied.
     private IEnumerable<string> Links =>
-        (Timeline.Length > 0 ? _words.ToRead : _words.Rule.Concat(_words.ToRead)).Select(StudentReport.SafeLine);
+        (Timeline.Length > 0 ? _words.ToRead : _words.Rule.Concat(_words.ToRead)).Select(ReportText.SafeLine);
 
     private string Trial =>
         report.ShowsSeeds ? $"  trial {bug.Failure.Trial}, seed {Hex.Format(bug.Failure.Seed)}" : $"  trial {bug.Failure.Trial}";
@@ -84,6 +78,6 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
         if (tests.Count == 0) return [];
         string more = tests.Count > OthersMax ? $"; and {tests.Count - OthersMax} more" : "";
         string others = tests.Count == 1 ? "another scenario" : $"{tests.Count} other scenarios";
-        return [$"  the same in {others}: {string.Join("; ", tests.Take(OthersMax).Select(StudentReport.TitleOf))}{more}"];
+        return [$"  the same in {others}: {string.Join("; ", tests.Take(OthersMax).Select(ReportText.TitleOf))}{more}"];
     }
 }

@@ -2,17 +2,11 @@ namespace Labs.Reporting;
 
 /// <summary>A result as students see it, from which all report files are made. Its text is safe to print, and each score is between 0 and
 /// the scenario's points, so all files have the same points.</summary>
-/// <remarks>A hidden scenario is <i>concealed</i>, unless <see cref="ShowsHidden"/> is set: it appears under a name such as
-/// <c>Hidden_scenario_1</c>, with only its part, points and verdict. <see cref="Result"/> still has everything, so a report file must take
-/// names and failures from <see cref="Tests"/> and <see cref="Bugs"/>.</remarks>
+/// <remarks>This record holds the whole result and the options. A report file is made in two steps: <see cref="Redacted"/> removes what the
+/// student may not see, and <see cref="ReportText"/> puts the rest into words.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StudentReport(LabResult Result)
 {
-    private const int RefusalMax = 4000;
-
-    // A result has up to 500 characters of a reason, and as many of its cause.
-    private const int LineMax = 1100;
-
     /// <summary>The reason why the submission was not run; null if it was.</summary>
     public string? Refusal => Result.Refusal;
 
@@ -50,7 +44,7 @@ public sealed record StudentReport(LabResult Result)
 
     /// <summary>The bugs as the grader has grouped them, in the order in which to fix them. Without it, the report groups them itself, by
     /// <see cref="CauseOf"/>.</summary>
-    internal IReadOnlyList<FailureGroup>? Order { get; init; }
+    internal IReadOnlyList<FailureGroup>? Bugs { get; init; }
 
     /// <summary>The grader's explanations of failures. Without them, the report shows the kinds and reasons that the result
     /// stores.</summary>
@@ -62,31 +56,27 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Whether the seeds come from a secret. They also do if they are not shown.</summary>
     internal bool HasSecretSeeds { get => field || !ShowsSeeds; init; }
 
-    // ---- What the student may see -----------------------------------------------------------------------------------------------
-
-    /// <summary>The scenarios, without those of an optional part that is not written yet. Of a concealed scenario, only the part, the
-    /// points and the verdict remain.</summary>
-    internal IReadOnlyList<TestResult> Tests
-    {
-        get
-        {
-            int hidden = 0;
-            return [.. Result.Shown.Tests.Select(test => IsConcealed(test) ? OnlyPoints(test, ++hidden) : test)];
-        }
-    }
-
-    /// <summary>The bugs that the student may see, in order.</summary>
-    internal IEnumerable<FailureGroup> Bugs => (Order ?? GroupFailuresByCause()).Where(bug => !IsConcealed(bug.Test));
-
-    // Advice may quote a trial, so a concealed scenario gives none.
-    private IEnumerable<TestResult> UnconcealedTests => Result.Shown.Tests.Where(test => !IsConcealed(test));
-
     /// <summary>Selects the pictures that the student may see.</summary>
     /// <param name="pictures">The files, by the scenario's name.</param>
     public IReadOnlyDictionary<string, string> Visible(IReadOnlyDictionary<string, string> pictures) => pictures
         .Where(picture => ShowsSeeds && !Result.Tests.Any(test => test.Name == picture.Key && IsConcealed(test))).ToDictionary();
 
-    private bool IsConcealed(TestResult test) => test.IsHidden && !ShowsHidden;
+    /// <summary>Returns a copy that contains only the scenarios and bugs that the student may see, with its <see cref="Bugs"/>
+    /// set.</summary>
+    /// <remarks>A concealed scenario keeps only its part, points and verdict, under a name such as <c>Hidden_scenario_1</c>. An optional
+    /// part that is not written yet becomes a note. The points stay the same.</remarks>
+    internal StudentReport Redacted()
+    {
+        var shown = Result.Shown;
+        int concealed = 0;
+        TestResult[] tests = [.. shown.Tests.Select(test => IsConcealed(test) ? OnlyPoints(test, ++concealed) : test)];
+        var bugs = (Bugs ?? GroupByCause(tests)).Where(bug => !IsConcealed(bug.Test));
+        return this with { Result = shown with { Tests = tests }, Bugs = [.. bugs] };
+    }
+
+    internal bool IsConcealed(TestResult test) => test.IsHidden && !ShowsHidden;
+
+    internal bool IsPassed(TestResult test) => Refusal is null && test.Verdict == TestVerdict.Passed;
 
     // A submission controls the texts of its failures, and also its numbers of calls and events. So none of them is copied.
     private static TestResult OnlyPoints(TestResult test, int number) => new()
@@ -106,111 +96,9 @@ public sealed record StudentReport(LabResult Result)
         Events = 0,
     };
 
-    // ---- Wording ----------------------------------------------------------------------------------------------------------------
-
-    internal IReadOnlyList<PartResult> Parts =>
-    [
-        .. Tests.GroupBy(test => test.Part)
-            .Select(part => new PartResult(part.Key, [.. part]) { Title = PartTitles.GetValueOrDefault(part.Key, "") }),
-    ];
-
-    /// <summary>The notes on how the submission was read, each in one line.</summary>
-    internal IEnumerable<string> Notes => Result.Models
-        .Select(lab => $"The scenarios ran on the model of {lab}, and not on your own {lab}.")
-        .Concat(Result.Shown.Notes).Select(note => PlainText.Line(note));
-
-    internal string Lab => PlainText.Line(Result.Lab);
-
-    /// <summary>The points for a title: those that count under the course's rules, with a remark on what the grade covers.</summary>
-    internal string HeadlinePoints => PlainText.Line(FinalPoints ?? Points) + Coverage.RemarkOn(Result);
-
-    /// <summary>The sum of the scenarios, before the course's rules. It also says if the submission was not run.</summary>
-    internal string Total => $"{Points}{Coverage.RemarkOn(Result)}{(Refusal is null ? "" : ": the submission was not run")}";
-
-    private string Points => LabResult.DescribePoints(Score, MaxScore, Result.HiddenPoints);
-
-    /// <summary>The seeds and versions that are needed to repeat the grade.</summary>
-    internal IEnumerable<(string Name, string Value)> Receipt
-    {
-        get
-        {
-            yield return ("seedSet", Hex.Format(Result.BaseSeed));
-            yield return ("suiteHash", Result.SuiteHash);
-            yield return ("framework", Result.Framework);
-            yield return ("submissionHash", Result.SubmissionHash);
-            if (Result.CourseRelease is { } release) yield return ("courseRelease", PlainText.Line(release, most: 100));
-            if (Result.HiddenPoints > 0) yield return ("hiddenPoints", $"{Result.HiddenPoints}");
-            if (Result.Coverage is { } coverage) yield return ("coverage", coverage.Name());
-        }
-    }
-
-    internal string RefusalText => PlainText.Lines(Refusal ?? "", RefusalMax);
-
-    internal static string TitleOf(TestResult test) => PlainText.Line(test.Name.Replace('_', ' '));
-
-    internal bool IsPassed(TestResult test) => Refusal is null && test.Verdict == TestVerdict.Passed;
-
-    /// <summary>Describes the result of a scenario's trials in one line.</summary>
-    internal string Outcome(TestResult test)
-    {
-        if (Refusal is not null) return "not run";
-        if (IsConcealed(test)) return IsPassed(test) ? "passed" : "not passed; the details are hidden";
-        if (test.IsUnwritten) return "not written yet";
-        if (test.Failed == 0 && test.NotChecked == 0) return $"no failure in {Count(test.Trials)}";
-        string failed = test.Failed == 0 ? "no failure" : $"{test.Failed} failed";
-        string undecided = test.NotChecked == 0 ? "" : $", {test.NotChecked} not checked";
-        return $"{failed} in {Count(test.Trials)}{undecided}{(IsPassed(test) ? "; within its tolerance" : "")}";
-    }
-
-    /// <summary>Returns the sentences that follow the points: the course's rules, what was graded, and with which seeds.</summary>
-    internal IEnumerable<string> Sentences()
-    {
-        foreach (string term in Terms) yield return PlainText.Line(term);
-        if (Result.Coverage is { } coverage) yield return $"This grade covers {coverage.Describe(MaxScore + Result.HiddenPoints)}.";
-        if (!HasSecretSeeds || Refusal is not null) yield break;
-        string advice = ShowsSeeds ? "each failure's command repeats its trial" : "ask your instructor to repeat a failed trial for you";
-        yield return $"This grade used secret seeds, so its trials differ from those at home; {advice}.";
-    }
-
-    /// <summary>Describes the bugs, in order.</summary>
-    internal IReadOnlyList<FailureText> BugTexts() => [.. Bugs.Select((bug, index) => new FailureText(this, bug) { IsFirst = index == 0 })];
-
-    /// <summary>Returns one failure of each kind in a scenario, as lines. The one with a timeline comes first.</summary>
-    internal IEnumerable<string> FailureLines(TestResult test) => OneFailureOfEachKind(test)
-        .Select(failure => new FailureText(this, test, failure))
-        .SelectMany(text => text.Whole().Concat(text.CommandLines()));
-
-    /// <summary>Returns the advice, each with the command that repeats its trial; null if its seed is secret.</summary>
-    internal IEnumerable<(string[] Lines, string? Command)> AdviceTexts() =>
-        from advice in Words?.AdviceIn([.. UnconcealedTests]) ?? []
-        select (advice.Lines.Select(SafeLine).ToArray(), ShowsSeeds ? Replay(advice.Scenario, advice.Seed) : null);
-
-    /// <summary>Returns the command that repeats a failed trial in the student's repository.</summary>
-    internal string Replay(TestResult test, TrialFailure failure) => Replay(test.Name, failure.Seed);
-
-    /// <summary>Returns the words of a failure, which are not yet safe to print.</summary>
-    internal FailureWords WordsOf(TestResult test, TrialFailure failure) =>
-        Words?.Of(test, failure) ?? new FailureWords($"{failure.Kind}: {failure.Reason}");
-
-    /// <summary>Returns the kind and the reason of a failure in one line.</summary>
-    internal string ReasonLine(TestResult test, TrialFailure failure) => SafeLine(WordsOf(test, failure).Reason);
-
-    /// <summary>Makes a line about a failure safe to print. It may be longer than other lines.</summary>
-    internal static string SafeLine(string text) => PlainText.Line(text, LineMax);
-
-    private string Replay(string scenario, ulong seed) => PlainText.Line(
-        ReplayCommand.For("replay", Result.Lab, scenario, seed, Result.Framework)
-        + string.Concat(Result.Models.Select(lab => $" --with-model {lab}")));
-
-    // A failure with evidence is preferred, because only it has a timeline.
-    private static IEnumerable<TrialFailure> OneFailureOfEachKind(TestResult test) =>
-        test.Failures.OrderBy(failure => failure.Evidence is null).DistinctBy(failure => failure.Kind);
-
     // Failures that a scenario has tolerated come last.
-    private IEnumerable<FailureGroup> GroupFailuresByCause() => Tests
-        .SelectMany(OneFailureOfEachKind, (test, failure) => (Test: test, Failure: failure))
+    private IEnumerable<FailureGroup> GroupByCause(IEnumerable<TestResult> tests) => tests
+        .SelectMany(test => test.OneFailureOfEachKind(), (test, failure) => (Test: test, Failure: failure))
         .OrderBy(found => IsPassed(found.Test))
         .GroupBy(found => CauseOf(found.Failure), (_, alike) => FailureGroup.Of(alike));
-
-    private static string Count(int trials) => trials == 1 ? "1 trial" : $"{trials} trials";
 }

@@ -79,4 +79,8 @@ public sealed record TestResult
 
     /// <summary>The maximum number of failures in a scenario's result.</summary>
     public const int FailuresMax = 10;
+
+    /// <summary>Picks one failure of each kind. A failure with evidence comes first, because only it has a timeline.</summary>
+    internal IEnumerable<TrialFailure> OneFailureOfEachKind() =>
+        Failures.OrderBy(failure => failure.Evidence is null).DistinctBy(failure => failure.Kind);
 }

@@ -15,9 +15,11 @@ public static partial class Annotations
     /// <summary>Writes an annotation for the first bug, and for each of the next that has a timeline or a line of code.</summary>
     /// <param name="output">The job's log.</param>
     /// <param name="folder">The sources' folder relative to the repository's root, such as <c>labs</c>; null if it is outside.</param>
-    public static void Write(TextWriter output, StudentReport report, string? folder)
+    public static void Write(TextWriter output, StudentReport report, string? folder) => Write(output, new ReportText(report), folder);
+
+    private static void Write(TextWriter output, ReportText report, string? folder)
     {
-        if (report.Refusal is not null)
+        if (report.IsRefused)
         {
             WriteRefusal(output, report, folder);
             return;
@@ -45,7 +47,7 @@ public static partial class Annotations
     }
 
     private static string TitleOf(TestResult test) =>
-        $"{StudentReport.TitleOf(test)} ({test.Part}, {StudentReport.ScoreOf(test)}/{StudentReport.PointsOf(test)})";
+        $"{ReportText.TitleOf(test)} ({test.Part}, {StudentReport.ScoreOf(test)}/{StudentReport.PointsOf(test)})";
 
     private static Place? PlaceOf(TrialFailure failure)
     {
@@ -55,7 +57,7 @@ public static partial class Annotations
     }
 
     // Each compile error and each broken rule begins with its file and line.
-    private static void WriteRefusal(TextWriter output, StudentReport report, string? folder)
+    private static void WriteRefusal(TextWriter output, ReportText report, string? folder)
     {
         string[] lines = report.RefusalText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var placed = lines.Select(line => CompilerLine().Match(line)).Where(match => match.Success)

@@ -14,7 +14,10 @@ public static class Classroom50File
     public const string Schema = "classroom50/result/v1";
 
     /// <summary>Writes the file.</summary>
-    public static void Write(Stream stream, StudentReport report, ClassroomSubmission submission) => ReportJson.Write(stream, new()
+    public static void Write(Stream stream, StudentReport report, ClassroomSubmission submission) =>
+        ReportJson.Write(stream, Content(new ReportText(report), submission));
+
+    private static JsonObject Content(ReportText report, ClassroomSubmission submission) => new()
     {
         ["schema"] = Schema,
         ["classroom"] = submission.Classroom,
@@ -29,20 +32,20 @@ public static class Classroom50File
         ["score"] = report.Score,
         ["max-score"] = report.MaxScore,
         ["tests"] = ReportJson.List(report.Tests.Select((test, i) => i == 0 ? FirstTest(report, test) : Test(report, test))),
-    });
+    };
 
-    private static JsonObject FirstTest(StudentReport report, TestResult test)
+    private static JsonObject FirstTest(ReportText report, TestResult test)
     {
         var first = Test(report, test);
-        if (report.Refusal is not null) first["message"] = $"{report.Outcome(test)}: {report.RefusalText}";
+        if (report.IsRefused) first["message"] = $"{report.Outcome(test)}: {report.RefusalText}";
         if (report.Result.Coverage is { } coverage)
             first["coverage"] = coverage.Describe(report.Result.MaxScore + report.Result.HiddenPoints);
         return first;
     }
 
-    private static JsonObject Test(StudentReport report, TestResult test) => new()
+    private static JsonObject Test(ReportText report, TestResult test) => new()
     {
-        ["test-name"] = $"{PlainText.Line(test.Part)}: {StudentReport.TitleOf(test)}",
+        ["test-name"] = $"{PlainText.Line(test.Part)}: {ReportText.TitleOf(test)}",
         ["passed"] = report.IsPassed(test),
         ["score"] = StudentReport.ScoreOf(test),
         ["max-score"] = StudentReport.PointsOf(test),

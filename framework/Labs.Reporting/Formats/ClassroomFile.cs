@@ -14,7 +14,9 @@ namespace Labs.Reporting;
 public static class ClassroomFile
 {
     /// <summary>Writes the line.</summary>
-    public static void Write(Stream stream, StudentReport report)
+    public static void Write(Stream stream, StudentReport report) => Write(stream, new ReportText(report));
+
+    private static void Write(Stream stream, ReportText report)
     {
         var file = new JsonObject
         {
@@ -26,29 +28,29 @@ public static class ClassroomFile
         stream.Write(Encoding.ASCII.GetBytes(Convert.ToBase64String(Encoding.UTF8.GetBytes(file.ToJsonString())) + '\n'));
     }
 
-    private static JsonObject Test(StudentReport report, TestResult test) => new()
+    private static JsonObject Test(ReportText report, TestResult test) => new()
     {
-        ["name"] = $"{PlainText.Line(test.Part)}: {StudentReport.TitleOf(test)}",
+        ["name"] = $"{PlainText.Line(test.Part)}: {ReportText.TitleOf(test)}",
         ["status"] = Status(report, report.IsPassed(test)),
         ["score"] = StudentReport.ScoreOf(test),
         ["max_score"] = StudentReport.PointsOf(test),
         ["message"] = Message(report, test),
-        ["test_code"] = !report.IsPassed(test) && report.ShowsSeeds && test.Failures is [var first, ..] ? report.Replay(test, first) : "",
+        ["test_code"] = !report.IsPassed(test) && test.Failures is [var first, ..] ? report.Replay(test.Name, first.Seed) ?? "" : "",
         ["filename"] = "",
         ["line_no"] = 0,
         ["duration"] = 0,
     };
 
-    private static string Message(StudentReport report, TestResult test)
+    private static string Message(ReportText report, TestResult test)
     {
-        if (report.Refusal is { } refusal) return PlainText.Line($"not run: {refusal}");
+        if (report.Result.Refusal is { } refusal) return PlainText.Line($"not run: {refusal}");
         string outcome = report.Outcome(test);
         return test.Failures is [var first, ..] ? $"{outcome}; {report.ReasonLine(test, first)}" : outcome;
     }
 
-    private static string Status(StudentReport report, bool isPassed)
+    private static string Status(ReportText report, bool isPassed)
     {
-        if (report.Refusal is not null) return "error";
+        if (report.IsRefused) return "error";
         return isPassed ? "pass" : "fail";
     }
 }

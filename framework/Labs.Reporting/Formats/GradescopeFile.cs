@@ -16,45 +16,54 @@ public static class GradescopeFile
     /// withholds its total, too.</param>
     public static void Write(Stream stream, StudentReport report, bool withholdsHidden)
     {
-        bool withholds = withholdsHidden && !report.ShowsHidden && report.Tests.Any(test => test.IsHidden);
+        var text = new ReportText(report);
+        bool withholds = withholdsHidden && !report.ShowsHidden && text.Tests.Any(test => test.IsHidden);
+        var shown = withholds ? new ReportText(WithoutHidden(report)) : text;
+        ReportJson.Write(stream, Content(text, shown, withholds));
+    }
+
+    private static StudentReport WithoutHidden(StudentReport report) =>
+        report with { Result = report.Result with { Tests = [.. report.Result.Tests.Where(test => !test.IsHidden)] } };
+
+    // The overview is made from "shown", which is the report without the withheld scenarios.
+    private static JsonObject Content(ReportText report, ReportText shown, bool withholds)
+    {
         var tests = report.Tests.GroupBy(test => test.Part)
             .SelectMany(part => part.Select((test, i) => Test(report, test, $"{PlainText.Line(part.Key)}.{i + 1}", withholds)));
         var file = new JsonObject
         {
             ["score"] = report.Score,
             ["execution_time"] = (int)Math.Ceiling(report.Result.WallTime.TotalSeconds),
-            ["output"] = string.Join('\n', Output(report, withholds)),
+            ["output"] = string.Join('\n', Output(report, shown, withholds)),
             ["output_format"] = "text",
             ["test_output_format"] = "text",
             ["test_name_format"] = "text",
             ["visibility"] = "visible",
             ["stdout_visibility"] = "hidden",
             ["tests"] = ReportJson.List(tests),
-            ["extra_data"] = new JsonObject(report.Receipt.Select(entry => KeyValuePair.Create(entry.Name, (JsonNode?)entry.Value))),
+            ["extra_data"] = new JsonObject(report.Receipt().Select(entry => KeyValuePair.Create(entry.Name, (JsonNode?)entry.Value))),
         };
         // Without a score, Gradescope adds up the tests.
         if (withholds) file.Remove("score");
-        ReportJson.Write(stream, file);
+        return file;
     }
 
-    private static IEnumerable<string> Output(StudentReport report, bool withholds)
+    private static IEnumerable<string> Output(ReportText report, ReportText shown, bool withholds)
     {
-        var tests = report.Result.Tests.Where(test => !withholds || !test.IsHidden);
-        var shown = report with { Result = report.Result with { Tests = [.. tests] } };
-        yield return $"{report.Lab}: {shown.Total}";
+        yield return $"{report.Lab}: {shown.ScenarioPoints}";
         if (withholds)
             yield return $"Hidden scenarios can add up to {report.MaxScore - shown.MaxScore} more. You see their results when the grades are published.";
         if (report.Result.HiddenPoints > 0)
             yield return "This grade is incomplete, because the autograder lacks the course's hidden scenarios. Tell your instructor.";
         // The sentences count the points of withheld scenarios, too.
         foreach (string sentence in report.Sentences()) yield return sentence;
-        var details = report.Refusal is null ? TextFile.Overview(shown) : [report.RefusalText];
+        var details = report.IsRefused ? [report.RefusalText] : TextFile.Overview(shown);
         foreach (string line in details) yield return line;
     }
 
-    private static JsonObject Test(StudentReport report, TestResult test, string number, bool withholds) => new()
+    private static JsonObject Test(ReportText report, TestResult test, string number, bool withholds) => new()
     {
-        ["name"] = StudentReport.TitleOf(test),
+        ["name"] = ReportText.TitleOf(test),
         ["number"] = number,
         ["score"] = StudentReport.ScoreOf(test),
         ["max_score"] = StudentReport.PointsOf(test),

@@ -20,7 +20,12 @@ public static class HtmlFile
     {
         ArgumentNullException.ThrowIfNull(stream);
         ArgumentNullException.ThrowIfNull(report);
-        string title = $"{report.Lab}: {report.HeadlinePoints}";
+        stream.Write(Encoding.UTF8.GetBytes(Page(new ReportText(report))));
+    }
+
+    private static string Page(ReportText report)
+    {
+        string title = $"{report.Lab}: {report.FinalPoints}";
         var page = new HtmlFormat();
         page.Add($"""
             <!DOCTYPE html>
@@ -38,19 +43,19 @@ public static class HtmlFile
             <h1>{title}</h1>
             """);
         foreach (string sentence in report.Sentences()) page.Add($"<p>{sentence}</p>");
-        if (report.Refusal is null) AddParts(page, report);
-        else page.Add($"<p>The submission was not run.</p>\n<pre>{report.RefusalText:lines}</pre>");
+        if (report.IsRefused) page.Add($"<p>The submission was not run.</p>\n<pre>{report.RefusalText:lines}</pre>");
+        else AddParts(page, report);
         foreach (var bug in report.BugTexts()) AddBug(page, bug);
         foreach (var advice in report.AdviceTexts()) AddBlock(page, TextFile.LinesOf(advice));
         foreach (string note in report.Notes) page.Add($"<p>{note}</p>");
         AddTable(page, report);
 
-        var receipt = report.Receipt.Where(entry => entry.Value.Length > 0).Select(entry => $"{entry.Name} {entry.Value}");
+        var receipt = report.Receipt().Where(entry => entry.Value.Length > 0).Select(entry => $"{entry.Name} {entry.Value}");
         page.Add($"<footer>{string.Join(", ", receipt)}</footer>\n</body>\n</html>");
-        stream.Write(Encoding.UTF8.GetBytes(page.ToString()));
+        return page.ToString();
     }
 
-    private static void AddParts(HtmlFormat page, StudentReport report)
+    private static void AddParts(HtmlFormat page, ReportText report)
     {
         page.Add($"<table>\n<tr><th>Part<th class=\"n\">Points<th>Outcome");
         foreach (var part in report.Parts)
@@ -76,7 +81,7 @@ public static class HtmlFile
         if (bug.Picture is { } picture) page.Add($"<p><a href=\"{picture}\">See the run as a picture</a></p>");
     }
 
-    private static void AddTable(HtmlFormat page, StudentReport report)
+    private static void AddTable(HtmlFormat page, ReportText report)
     {
         page.Add($"<details><summary>All scenarios</summary>\n<table>\n<tr><th>Scenario<th class=\"n\">Points<th>Outcome");
         foreach (var part in report.Parts)
@@ -86,7 +91,7 @@ public static class HtmlFile
             {
                 string points = $"{StudentReport.ScoreOf(test)}/{StudentReport.PointsOf(test)}";
                 string mark = Mark(report.IsPassed(test));
-                page.Add($"<tr{mark:raw}><td>{StudentReport.TitleOf(test)}<td class=\"n\">{points}<td>{report.Outcome(test)}");
+                page.Add($"<tr{mark:raw}><td>{ReportText.TitleOf(test)}<td class=\"n\">{points}<td>{report.Outcome(test)}");
             }
         }
 

@@ -22,7 +22,9 @@ public static class JUnitFile
     };
 
     /// <summary>Writes the file.</summary>
-    public static void Write(Stream stream, StudentReport report)
+    public static void Write(Stream stream, StudentReport report) => Write(stream, new ReportText(report));
+
+    private static void Write(Stream stream, ReportText report)
     {
         var suites = report.Tests.GroupBy(test => test.Part).Select(part => Suite(report, part.Key, [.. part]));
         var root = new XElement("testsuites", new XAttribute("name", report.Lab), Counts(report, report.Tests), suites);
@@ -30,10 +32,10 @@ public static class JUnitFile
         stream.WriteByte((byte)'\n');
     }
 
-    private static XElement Suite(StudentReport report, string part, TestResult[] tests)
+    private static XElement Suite(ReportText report, string part, TestResult[] tests)
     {
         string name = $"{report.Lab}.{PlainText.Line(part)}";
-        var properties = report.Receipt
+        var properties = report.Receipt()
             .Append((Name: "score", Value: $"{tests.Sum(StudentReport.ScoreOf)}"))
             .Append((Name: "points", Value: $"{tests.Sum(StudentReport.PointsOf)}"))
             .Select(one => new XElement("property", new XAttribute("name", one.Name), new XAttribute("value", PlainText.Line(one.Value))));
@@ -46,24 +48,26 @@ public static class JUnitFile
             tests.Select(test => Case(report, test, name)));
     }
 
-    private static XAttribute[] Counts(StudentReport report, IReadOnlyList<TestResult> tests) =>
+    private static XAttribute[] Counts(ReportText report, IReadOnlyList<TestResult> tests) =>
     [
         new("tests", tests.Count),
-        new("failures", report.Refusal is null ? tests.Count(test => !report.IsPassed(test)) : 0),
-        new("errors", report.Refusal is null ? 0 : tests.Count),
-        new("time", Seconds(TimeSpan.FromTicks(tests.Sum(test => test.VirtualTime.Ticks)))),
+        new("failures", report.IsRefused ? 0 : tests.Count(test => !report.IsPassed(test))),
+        new("errors", report.IsRefused ? tests.Count : 0),
+        new("time", InSeconds(TimeSpan.FromTicks(tests.Sum(test => test.VirtualTime.Ticks)))),
     ];
 
-    private static XElement Case(StudentReport report, TestResult test, string suite)
+    private static XElement Case(ReportText report, TestResult test, string suite)
     {
-        var failure = report.Refusal is not null ? Failure("error", "the submission was not run", "refused", report.RefusalText)
-            : report.IsPassed(test) ? null
-            : Failure("failure", Message(report, test), Kind(test), string.Join('\n', report.FailureLines(test)));
+        XElement? failure = null;
+        if (report.IsRefused)
+            failure = Failure("error", "the submission was not run", "refused", report.RefusalText);
+        else if (!report.IsPassed(test))
+            failure = Failure("failure", Message(report, test), Kind(test), string.Join('\n', report.FailureLines(test)));
         return new XElement(
             "testcase",
-            new XAttribute("name", StudentReport.TitleOf(test)),
+            new XAttribute("name", ReportText.TitleOf(test)),
             new XAttribute("classname", suite),
-            new XAttribute("time", Seconds(test.VirtualTime)),
+            new XAttribute("time", InSeconds(test.VirtualTime)),
             failure,
             new XElement("system-out", $"{StudentReport.ScoreOf(test)} of {StudentReport.PointsOf(test)} points; {report.Outcome(test)}"));
     }
@@ -71,11 +75,10 @@ public static class JUnitFile
     private static XElement Failure(string element, string message, string kind, string text) =>
         new(element, new XAttribute("message", message), new XAttribute("type", kind), text);
 
-    private static string Message(StudentReport report, TestResult test) =>
+    private static string Message(ReportText report, TestResult test) =>
         test.Failures is [var first, ..] ? report.ReasonLine(test, first) : report.Outcome(test);
 
     private static string Kind(TestResult test) => test.Failures is [var first, ..] ? PlainText.Line(first.Kind) : "failed";
 
-    private static string Seconds(TimeSpan time) =>
-        (time.Ticks / (decimal)TimeSpan.TicksPerSecond).ToString("0.###", CultureInfo.InvariantCulture);
+    private static string InSeconds(TimeSpan time) => Seconds.Of(time).ToString("0.###", CultureInfo.InvariantCulture);
 }

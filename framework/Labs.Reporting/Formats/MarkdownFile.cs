@@ -15,7 +15,9 @@ public static class MarkdownFile
     private const int Width = 100;
 
     /// <summary>Writes the file.</summary>
-    public static void Write(Stream stream, StudentReport report)
+    public static void Write(Stream stream, StudentReport report) => Write(stream, new ReportText(report));
+
+    private static void Write(Stream stream, ReportText report)
     {
         string head = Head(report);
         string notes = string.Concat(report.Notes.Select(note => $"Note: {Inline(note)}\n\n"));
@@ -24,11 +26,11 @@ public static class MarkdownFile
         stream.Write(Encoding.UTF8.GetBytes(head + Bugs(report, left) + end));
     }
 
-    private static string Head(StudentReport report)
+    private static string Head(ReportText report)
     {
-        var text = new StringBuilder($"# {Inline(report.Lab)}: {Inline(report.HeadlinePoints)}\n\n");
+        var text = new StringBuilder($"# {Inline(report.Lab)}: {Inline(report.FinalPoints)}\n\n");
         foreach (string sentence in report.Sentences()) text.Append($"{Inline(sentence)}\n\n");
-        if (report.Refusal is not null)
+        if (report.IsRefused)
             return $"{text}The submission was not run.\n\n{Fence(report.RefusalText.TrimEnd('\n').Split('\n'))}";
 
         text.Append("| Part | Points | Outcome |\n|---|--:|---|\n");
@@ -37,7 +39,7 @@ public static class MarkdownFile
         return $"{text}\n";
     }
 
-    private static string Bugs(StudentReport report, int bytesLeft)
+    private static string Bugs(ReportText report, int bytesLeft)
     {
         var text = new StringBuilder();
         var bugs = report.BugTexts();
@@ -64,7 +66,7 @@ public static class MarkdownFile
         return $"#### {Inline(bug.Heading)}\n\n{Fence(bug.Brief())}{more}{picture}";
     }
 
-    private static string Advice(StudentReport report)
+    private static string Advice(ReportText report)
     {
         string blocks = string.Concat(report.AdviceTexts().Select(advice => Fence(advice.Lines) + Repeat(advice.Command)));
         return blocks.Length == 0 ? "" : $"## Advice\n\n{blocks}";
@@ -73,7 +75,7 @@ public static class MarkdownFile
     // Unlike a block, code in a paragraph wraps, and is still copied as one line.
     private static string Repeat(string? command) => command is null ? "" : $"To repeat it: {Code(command)}\n\n";
 
-    private static string Table(StudentReport report)
+    private static string Table(ReportText report)
     {
         var text = new StringBuilder("| Scenario | Points | Outcome |\n|---|--:|---|\n");
         foreach (var part in report.Parts)
@@ -82,7 +84,7 @@ public static class MarkdownFile
             text.Append($"| **{Inline(part.Name)}** | **{part.Score}/{part.MaxScore}** |{outcome} |\n");
             foreach (var test in part.IsUnwritten ? [] : part.Tests)
             {
-                text.Append($"| {Mark(report.IsPassed(test))} {Inline(StudentReport.TitleOf(test))} | {Points(test)} |");
+                text.Append($"| {Mark(report.IsPassed(test))} {Inline(ReportText.TitleOf(test))} | {Points(test)} |");
                 text.Append($" {Inline(report.Outcome(test))} |\n");
             }
         }
@@ -96,9 +98,9 @@ public static class MarkdownFile
 
     private static string Points(TestResult test) => $"{StudentReport.ScoreOf(test)}/{StudentReport.PointsOf(test)}";
 
-    private static string Receipt(StudentReport report)
+    private static string Receipt(ReportText report)
     {
-        var entries = report.Receipt.Where(entry => entry.Value.Length > 0).Select(entry => $"{entry.Name} {Inline(entry.Value)}");
+        var entries = report.Receipt().Where(entry => entry.Value.Length > 0).Select(entry => $"{entry.Name} {Inline(entry.Value)}");
         return string.Join(", ", entries) + ".\n";
     }
 

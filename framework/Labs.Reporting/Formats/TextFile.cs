@@ -7,18 +7,20 @@ namespace Labs.Reporting;
 public static class TextFile
 {
     /// <summary>Writes the file.</summary>
-    public static void Write(Stream stream, StudentReport report)
+    public static void Write(Stream stream, StudentReport report) => Write(stream, new ReportText(report));
+
+    private static void Write(Stream stream, ReportText report)
     {
-        List<string> lines = [$"{report.Lab}: {report.HeadlinePoints}", .. Paragraph(report.Sentences())];
-        if (report.Refusal is null) lines.AddRange([.. Overview(report), .. Paragraph(Scenarios(report))]);
-        else lines.AddRange(["", "The submission was not run.", "", report.RefusalText.TrimEnd('\n'), .. Notes(report)]);
-        lines.AddRange(Paragraph(report.Receipt.Where(entry => entry.Value.Length > 0).Select(entry => $"{entry.Name} {entry.Value}")));
+        List<string> lines = [$"{report.Lab}: {report.FinalPoints}", .. Paragraph(report.Sentences())];
+        if (report.IsRefused) lines.AddRange(["", "The submission was not run.", "", report.RefusalText.TrimEnd('\n'), .. Notes(report)]);
+        else lines.AddRange([.. Overview(report), .. Paragraph(Scenarios(report))]);
+        lines.AddRange(Paragraph(report.Receipt().Where(entry => entry.Value.Length > 0).Select(entry => $"{entry.Name} {entry.Value}")));
         stream.Write(Encoding.UTF8.GetBytes(string.Join('\n', lines) + "\n"));
     }
 
     /// <summary>Returns the parts, the bugs, the advice and the notes, each after an empty line.</summary>
     /// <remarks>Only the first bug has its timeline. The caller lists the scenarios afterwards, with the other timelines.</remarks>
-    internal static IEnumerable<string> Overview(StudentReport report) =>
+    internal static IEnumerable<string> Overview(ReportText report) =>
     [
         .. Paragraph(report.Parts.Select(part => $"{part.Heading}, {part.Points}: {part.Outcome}")),
         .. report.BugTexts().SelectMany(bug => Paragraph([bug.Heading, .. LinesOf(bug).Select(line => $"  {line}")])),
@@ -37,9 +39,9 @@ public static class TextFile
         return [.. bug.Brief(), .. pointer, .. bug.CommandLines()];
     }
 
-    private static IEnumerable<string> Notes(StudentReport report) => Paragraph(report.Notes.Select(note => $"Note: {note}"));
+    private static IEnumerable<string> Notes(ReportText report) => Paragraph(report.Notes.Select(note => $"Note: {note}"));
 
-    private static IEnumerable<string> Scenarios(StudentReport report)
+    private static IEnumerable<string> Scenarios(ReportText report)
     {
         var timelines = report.BugTexts().Where(bug => !bug.IsFirst).ToLookup(bug => bug.Scenario, bug => bug.Timeline);
         foreach (var part in report.Parts)
@@ -49,7 +51,7 @@ public static class TextFile
             foreach (var test in part.IsUnwritten ? [] : part.Tests)
             {
                 string points = $"{StudentReport.ScoreOf(test),2}/{StudentReport.PointsOf(test),-2}";
-                yield return $"  {points}  {StudentReport.TitleOf(test)}: {report.Outcome(test)}";
+                yield return $"  {points}  {ReportText.TitleOf(test)}: {report.Outcome(test)}";
                 foreach (string line in timelines[test.Name].SelectMany(timeline => timeline)) yield return $"       {line}";
             }
         }

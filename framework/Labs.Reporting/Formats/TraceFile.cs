@@ -20,7 +20,7 @@ public static class TraceFile
         foreach (var (at, node, kind, text, fields) in events)
         {
             json.WriteStartObject();
-            json.WriteNumber("at", at.Ticks / (decimal)TimeSpan.TicksPerSecond);
+            json.WriteNumber("at", Seconds.Of(at));
             json.WriteString("node", node);
             json.WriteString("kind", kind);
             json.WriteString("text", text);

@@ -13,7 +13,7 @@ internal static class StudentReports
     /// <summary>Makes the report of a result that needs no words, such as that of a submission that was not run.</summary>
     public static StudentReport Of(LabResult result, Lab lab) => new(result)
     {
-        Order = BugOrder.Of(result),
+        Bugs = BugOrder.Of(result),
         ShowsHidden = lab.ReportsHidden,
         PartTitles = lab.Parts.ToDictionary(part => part.Name, part => part.Title),
     };
