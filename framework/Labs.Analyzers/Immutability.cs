@@ -9,11 +9,20 @@ internal static class Immutability
 
     public static bool Holds(ITypeSymbol type) => Holds(type, depth: 0);
 
+    /// <summary>Whether a type is a single value, such as a number, a string, an enum or a time.</summary>
+    public static bool IsScalar(ITypeSymbol type) =>
+        type.TypeKind == TypeKind.Enum
+        || type.SpecialType is (>= SpecialType.System_Boolean and <= SpecialType.System_String) or SpecialType.System_DateTime
+        || (IsInSystem(type) && type.Name is
+            "TimeSpan" or "DateTimeOffset" or "DateOnly" or "TimeOnly" or "Guid" or "Int128" or "UInt128" or "Half" or "Version");
+
+    private static bool IsInSystem(ITypeSymbol type) => type.ContainingNamespace?.ToDisplayString() == "System";
+
     private static bool Holds(ITypeSymbol type, int depth)
     {
         if (depth > DepthMax)
             return false;
-        if (type.TypeKind == TypeKind.Enum || IsSimple(type))
+        if (IsScalar(type) || (IsInSystem(type) && type.Name is "Index" or "Range" or "Type"))
             return true;
         if (type is not INamedTypeSymbol named)
             return false;
@@ -21,12 +30,6 @@ internal static class Immutability
             return named.TypeArguments.All(argument => Holds(argument, depth + 1));
         return named.Locations.Any(location => location.IsInSource) ? IsOwnAndFrozen(named, depth) : IsPlainRecord(named, depth);
     }
-
-    private static bool IsSimple(ITypeSymbol type) =>
-        type.SpecialType is >= SpecialType.System_Boolean and <= SpecialType.System_String or SpecialType.System_DateTime
-        || (type.ContainingNamespace?.ToDisplayString() == "System" && type.Name is
-            "TimeSpan" or "DateTimeOffset" or "DateOnly" or "TimeOnly" or "Guid" or "Int128" or "UInt128" or "Half" or "Index"
-            or "Range" or "Version" or "Type");
 
     /// <summary>Whether a library type is as immutable as its type arguments.</summary>
     private static bool IsTransparent(INamedTypeSymbol type) => type.ContainingNamespace?.ToDisplayString() switch

@@ -26,8 +26,8 @@ public sealed class JsonLossAnalyzer : DiagnosticAnalyzer
         var uses = new Uses(compilation, cancel);
         var found =
             from call in uses.OfGenericMethods("System.Text.Json.JsonSerializer")
-            let isRead = call.Method.Name.StartsWith("Deserialize", StringComparison.Ordinal)
-            from loss in Losses(call.Method.TypeArguments[0], call.Name, uses, type => JsonLosses.Of(type, isRead, declared))
+            let isDeserialized = call.Method.Name.StartsWith("Deserialize", StringComparison.Ordinal)
+            from loss in Losses(call.Method.TypeArguments[0], call.Name, uses, type => JsonLosses.Of(type, isDeserialized, declared))
             select loss;
         return found.Distinct().Select(loss => Diagnostic.Create(Rules.LostInJson, loss.Place, loss.Message));
     }

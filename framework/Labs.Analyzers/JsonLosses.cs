@@ -20,15 +20,13 @@ internal sealed class JsonLosses
     private readonly DeclaredTypes _declared;
     private readonly bool _isDeserialized;
 
-    private JsonLosses(bool isRead, DeclaredTypes declared) => (_isDeserialized, _declared) = (isRead, declared);
+    private JsonLosses(bool isDeserialized, DeclaredTypes declared) => (_isDeserialized, _declared) = (isDeserialized, declared);
 
     /// <summary>Returns a message for each loss.</summary>
-    /// <param name="type">The type that is serialized or deserialized.</param>
-    /// <param name="isRead">Whether it is deserialized. Some data are written, and lost only then.</param>
-    /// <param name="declared">The types of the assemblies.</param>
-    public static IEnumerable<string> Of(ITypeSymbol type, bool isRead, DeclaredTypes declared)
+    /// <param name="isDeserialized">Whether the type is read. Some data is written correctly, and lost only when it is read.</param>
+    public static IEnumerable<string> Of(ITypeSymbol type, bool isDeserialized, DeclaredTypes declared)
     {
-        var search = new JsonLosses(isRead, declared);
+        var search = new JsonLosses(isDeserialized, declared);
         search.CheckValue(type, new Holder("The value"), depth: 0);
         return search._losses;
     }
@@ -71,99 +69,55 @@ internal sealed class JsonLosses
             CheckValue(argument, type.Name == "Nullable" ? holder : holder.OfItems, depth + 1);
     }
 
+    // JSON has only the members of the declared type, unless that type lists those that derive from it.
+    private void CheckDerivedTypes(INamedTypeSymbol type, int depth)
+    {
+        var listed = ListedDerivedTypes(type).ToList();
+        string name = JsonTypes.Name(type);
+        string fix = type is { IsRecord: true, IsAbstract: true } ? UseLabCodec : $"make {name} an abstract record, and {UseLabCodec}";
+        if (listed.Count == 0 && _declared.DerivedFrom(type).OrderBy(derived => derived.IsAbstract).FirstOrDefault() is { } example)
+            _losses.Add($"{example.Name} derives from {name}, but JsonSerializer keeps only the members of {name}; {fix}.");
+        foreach (var (derived, hasDiscriminator) in listed)
+        {
+            if (derived is null || SymbolEqualityComparer.Default.Equals(derived, type))
+                continue;
+            if (_isDeserialized && !hasDiscriminator)
+                _losses.Add($"JsonSerializer doesn't write which {name} is a {derived.Name}; {fix}.");
+            CheckMembers(derived, depth + 1);
+        }
+    }
+
+    // Reads each attribute such as [JsonDerivedType(typeof(Put), "put")]. By the optional discriminator, a reader tells the types apart.
+    private static IEnumerable<(INamedTypeSymbol? Type, bool HasDiscriminator)> ListedDerivedTypes(INamedTypeSymbol type) =>
+        from attribute in type.GetAttributes()
+        let arguments = attribute.ConstructorArguments
+        where attribute.AttributeClass?.Name == "JsonDerivedTypeAttribute" && arguments.Length > 0
+        select (arguments[0].Value as INamedTypeSymbol, arguments.Length > 1);
+
     private void CheckMembers(INamedTypeSymbol type, int depth)
     {
-        var members = JsonTypes.WithBaseTypes(type).Concat(type.TypeKind == TypeKind.Interface ? type.AllInterfaces : [])
-            .SelectMany(level => level.GetMembers())
-            .Where(member => !member.IsStatic && member is IFieldSymbol or IPropertySymbol { IsIndexer: false })
-            .ToList();
-        var written = members.Where(IsWritten).ToList();
-        foreach (var field in members.OfType<IFieldSymbol>())
-            CheckField(field, isNothingWritten: written.Count == 0);
-        foreach (var member in written)
+        var members = new JsonMembers(type);
+        _losses.AddRange(members.LeftOutFields().Select(DescribeLeftOut));
+        foreach (var member in members.Written)
         {
-            if (_isDeserialized && member is IPropertySymbol property && IsLostOnReading(property, type, members))
+            if (_isDeserialized && member is IPropertySymbol property && members.IsLostOnReading(property))
             {
                 string fix = SuggestedFix.ForSetter(property.SetMethod is not null);
                 _losses.Add($"{NameOf(member)} has no public setter, so JsonSerializer doesn't read it back; {fix}.");
             }
 
-            CheckValue((member as IPropertySymbol)?.Type ?? ((IFieldSymbol)member).Type, new Holder(NameOf(member)), depth + 1);
+            var memberType = (member as IPropertySymbol)?.Type ?? ((IFieldSymbol)member).Type;
+            CheckValue(memberType, new Holder(NameOf(member)), depth + 1);
         }
     }
 
-    // JSON has only the members of the declared type, unless that type lists those that derive from it.
-    private void CheckDerivedTypes(INamedTypeSymbol type, int depth)
+    private static string DescribeLeftOut(IFieldSymbol field)
     {
-        // The arguments of each [JsonDerivedType]: the derived type, and perhaps the name by which JSON tells it from the others.
-        var listed = type.GetAttributes().Where(one => one.AttributeClass?.Name == "JsonDerivedTypeAttribute")
-            .Select(one => one.ConstructorArguments).Where(arguments => arguments.Length > 0).ToList();
-        string name = JsonTypes.Name(type);
-        string fix = type is { IsRecord: true, IsAbstract: true } ? UseLabCodec : $"make {name} an abstract record, and {UseLabCodec}";
-        if (listed.Count == 0 && _declared.DerivedFrom(type).OrderBy(kind => kind.IsAbstract).FirstOrDefault() is { } derived)
-            _losses.Add($"{derived.Name} derives from {name}, but JsonSerializer keeps only the members of {name}; {fix}.");
-        foreach (var arguments in listed)
-        {
-            if (arguments[0].Value is not INamedTypeSymbol kind || SymbolEqualityComparer.Default.Equals(kind, type))
-                continue;
-            if (_isDeserialized && arguments.Length == 1)
-                _losses.Add($"JsonSerializer doesn't write which {name} is a {kind.Name}; {fix}.");
-            CheckMembers(kind, depth + 1);
-        }
-    }
-
-    // A private field beside public properties usually holds the value of one, or something computed from them.
-    private void CheckField(IFieldSymbol field, bool isNothingWritten)
-    {
-        // A struct of another assembly shows the fields of its properties, but not to which one each belongs.
-        string sourceName = FieldView.SourceNameOf(field.Name);
-        var sourceMember = field.AssociatedSymbol ?? field.ContainingType.GetMembers(sourceName).FirstOrDefault() ?? field;
-        bool isPublicOrInternal = sourceMember.DeclaredAccessibility is Accessibility.Public or Accessibility.Internal;
-        if (IsWritten(sourceMember) || JsonTypes.IsIgnored(sourceMember) || !(isPublicOrInternal || isNothingWritten))
-            return;
-        string name = $"{JsonTypes.Name(field.ContainingType)}.{sourceName}";
-        _losses.Add(sourceMember is IFieldSymbol { DeclaredAccessibility: Accessibility.Public }
+        string name = $"{JsonTypes.Name(field.ContainingType)}.{FieldView.SourceNameOf(field.Name)}";
+        return JsonMembers.DeclarationOf(field) is IFieldSymbol { DeclaredAccessibility: Accessibility.Public }
             ? $"{name} is a field, but JsonSerializer keeps only properties; {SuggestedFix.ForField(field.IsReadOnly)}."
-            : $"{name} is not public, so JsonSerializer leaves it out; make it a public property, or mark it [JsonInclude] or [JsonIgnore].");
+            : $"{name} is not public, so JsonSerializer leaves it out; make it a public property, or mark it [JsonInclude] or [JsonIgnore].";
     }
-
-    private static bool IsWritten(ISymbol member) => !JsonTypes.IsIgnored(member)
-        && (Has(member, "JsonIncludeAttribute") || member is IPropertySymbol { GetMethod.DeclaredAccessibility: Accessibility.Public });
-
-    private static bool IsLostOnReading(IPropertySymbol property, INamedTypeSymbol type, List<ISymbol> members) =>
-        !type.IsAbstract && !IsReadBack(property, type) && CanVary(property, type, members);
-
-    private static bool IsReadBack(IPropertySymbol property, INamedTypeSymbol type)
-    {
-        bool hasUsableSetter = property.SetMethod is { } setter
-            && (setter.DeclaredAccessibility == Accessibility.Public || Has(property, "JsonIncludeAttribute"));
-        return hasUsableSetter || (ConstructorForJson(type) is { } constructor && Takes(constructor, property));
-    }
-
-    // A property that is computed, or always the same, has no value to lose. Without a setter, a stored one can vary if it is a collection,
-    // or if a constructor takes it.
-    private static bool CanVary(IPropertySymbol property, INamedTypeSymbol type, List<ISymbol> members)
-    {
-        if (property.SetMethod is not null)
-            return true;
-        bool isStored =
-            members.OfType<IFieldSymbol>().Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
-        bool isCollection = property.Type is IArrayTypeSymbol || property.Type.AllInterfaces.Any(one => one.Name == "ICollection");
-        return isStored && (isCollection || type.InstanceConstructors.Any(constructor => Takes(constructor, property)));
-    }
-
-    private static IMethodSymbol? ConstructorForJson(INamedTypeSymbol type)
-    {
-        var visible = type.InstanceConstructors.Where(one => one.DeclaredAccessibility == Accessibility.Public).ToList();
-        return type.InstanceConstructors.FirstOrDefault(one => Has(one, "JsonConstructorAttribute"))
-            ?? visible.Find(one => one.Parameters.Length == 0)
-            ?? visible.FirstOrDefault();
-    }
-
-    private static bool Takes(IMethodSymbol constructor, IPropertySymbol property) =>
-        constructor.Parameters.Any(parameter => string.Equals(parameter.Name, property.Name, StringComparison.OrdinalIgnoreCase));
-
-    private static bool Has(ISymbol member, string attribute) => member.GetAttributes().Any(one => one.AttributeClass?.Name == attribute);
 
     private static string NameOf(ISymbol member) =>
         $"{(member.ContainingType.IsAnonymousType ? "The value" : JsonTypes.Name(member.ContainingType))}.{member.Name}";

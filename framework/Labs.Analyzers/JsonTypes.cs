@@ -35,9 +35,7 @@ internal static class JsonTypes
 
     private static string? ProblemOfMember(INamedTypeSymbol type, HashSet<ITypeSymbol> seen)
     {
-        var shown = WithBaseTypes(type).Concat(type.TypeKind == TypeKind.Interface ? type.AllInterfaces : [])
-            .SelectMany(level => level.GetMembers())
-            .OfType<IPropertySymbol>()
+        var shown = MembersOf(type).OfType<IPropertySymbol>()
             .Where(property => property is { IsStatic: false, IsIndexer: false, DeclaredAccessibility: Accessibility.Public })
             .Where(property => !IsIgnored(property));
         foreach (var property in shown)
@@ -53,11 +51,8 @@ internal static class JsonTypes
         attribute is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.Length: 0 });
 
     private static bool IsLeaf(ITypeSymbol type) =>
-        type.TypeKind == TypeKind.Enum
-        || type.SpecialType is (>= SpecialType.System_Boolean and <= SpecialType.System_String) or SpecialType.System_DateTime
-        || (NamespaceOf(type), type.Name) is
-            ("System", "DateTimeOffset" or "DateOnly" or "TimeOnly" or "TimeSpan" or "Guid" or "Version" or "Half" or "Int128" or "UInt128")
-            or ("System.Text.Json", "JsonElement" or "JsonDocument")
+        Immutability.IsScalar(type)
+        || (NamespaceOf(type), type.Name) is ("System.Text.Json", "JsonElement" or "JsonDocument")
             or ("System.Text.Json.Nodes", "JsonNode" or "JsonObject" or "JsonArray" or "JsonValue");
 
     // Collections, tuples and the like of the base library, which are plain data if their type arguments are.
@@ -78,7 +73,11 @@ internal static class JsonTypes
         && type.ContainingAssembly is { Name: var name }
         && (name.StartsWith("System", StringComparison.Ordinal) || name is "mscorlib" or "netstandard");
 
-    public static IEnumerable<INamedTypeSymbol> WithBaseTypes(INamedTypeSymbol? type)
+    /// <summary>Lists the members that a type declares or inherits.</summary>
+    public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol type) =>
+        WithBaseTypes(type).Concat(type.TypeKind == TypeKind.Interface ? type.AllInterfaces : []).SelectMany(level => level.GetMembers());
+
+    private static IEnumerable<INamedTypeSymbol> WithBaseTypes(INamedTypeSymbol? type)
     {
         for (; type is { SpecialType: not (SpecialType.System_Object or SpecialType.System_ValueType) }; type = type.BaseType)
             yield return type;

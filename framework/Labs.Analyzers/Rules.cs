@@ -87,7 +87,7 @@ public static class Rules
         + "write the full name where you mean the other one, or rename yours");
 
     /// <summary>A name in a scenario that an editor takes for a class of the student.</summary>
-    internal static readonly DiagnosticDescriptor HiddenInEditor = new(
+    internal static readonly DiagnosticDescriptor ShadowedInEditor = new(
         "LABS011",
         "An editor misreads a name",
         "Your editor shows false errors, because it takes '{0}' for your {2}. In a scenario it means {1}. "
@@ -97,7 +97,7 @@ public static class Rules
         isEnabledByDefault: true);
 
     /// <summary>Such a name in a file that a build must compile as it is written.</summary>
-    internal static readonly DiagnosticDescriptor HiddenBesideGenerator = Rule(
+    internal static readonly DiagnosticDescriptor ShadowedBesideGenerator = Rule(
         "LABS013",
         "A name has two meanings in a file for a source generator",
         "In a file with [GeneratedRegex] or [JsonSerializable], '{0}' would mean your {2}, not {1}: write the full name");

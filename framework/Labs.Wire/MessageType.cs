@@ -58,7 +58,7 @@ public abstract class MessageType
     private static MessageType Make(Type request)
     {
         // A strict check throws instead of returning null.
-        var reply = ReflectedType.StrictCheck().ReplyOf(ReflectedType.Of(request))!;
+        var reply = ReflectedType.StrictCheck().CheckRequest(ReflectedType.Of(request))!;
         var type = typeof(Typed<,>).MakeGenericType(request, (Type)reply.Source);
         try
         {

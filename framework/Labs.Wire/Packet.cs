@@ -1,8 +1,4 @@
-using System.Runtime.CompilerServices;
 using Labs.Framework;
-
-[assembly: InternalsVisibleTo("Labs.Simulation")]
-[assembly: InternalsVisibleTo("Labs.Testing")]
 
 namespace Labs.Wire;
 

@@ -11,11 +11,11 @@ public static class Shape
 
     /// <summary>Gets the shape of a message or a saved state, a record; it is checked and built at first use.</summary>
     /// <exception cref="MessageException">The type isn't a record, or a member can't be serialized.</exception>
-    public static Shape<T> Of<T>() => Found<T>.Record ??= Build<T>((check, type) => check.Message(type));
+    public static Shape<T> Of<T>() => Found<T>.Record ??= Build<T>((check, type) => check.CheckMessage(type));
 
     /// <summary>Gets the shape of any type that a message can contain, such as a number, bytes, a list or a record.</summary>
     /// <exception cref="MessageException">The type can't be serialized.</exception>
-    public static Shape<T> OfPart<T>() => Found<T>.Part ??= Build<T>((check, type) => check.Part(type));
+    public static Shape<T> OfPart<T>() => Found<T>.Part ??= Build<T>((check, type) => check.CheckPart(type));
 
     private static Shape<T> Build<T>(Action<TypeCheck, TypeView> apply)
     {

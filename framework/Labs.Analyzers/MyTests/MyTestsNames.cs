@@ -17,15 +17,15 @@ internal sealed class MyTestsNames
     private readonly Compilation _asWritten;
     private readonly CancellationToken _cancel;
 
-    // All uses of names at which the student's type hides the lab's.
-    private readonly List<HiddenName> _clashes;
+    // All uses of names at which the student's type shadows the lab's.
+    private readonly List<ShadowedName> _clashes;
     private readonly Reading _chosen;
 
     public MyTestsNames(MyTestsCode code, CancellationToken cancel)
     {
         _asWritten = code.Compilation;
         _cancel = cancel;
-        _clashes = [.. HiddenName.In(code, cancel)];
+        _clashes = [.. ShadowedName.In(code, cancel)];
         _chosen = _clashes.Count == 0 ? new Reading(qualified: [], errors: []) : ChooseReading(code);
     }
 
@@ -36,7 +36,7 @@ internal sealed class MyTestsNames
     public SourceText TextOf(SyntaxTree file) => TextOf(file, _chosen.Qualified);
 
     /// <summary>Returns the names of a file that have their meaning only if they are written in full.</summary>
-    public IEnumerable<HiddenName> QualifiedIn(SyntaxTree file) => _chosen.Qualified.Where(name => name.Syntax.SyntaxTree == file);
+    public IEnumerable<ShadowedName> QualifiedIn(SyntaxTree file) => _chosen.Qualified.Where(name => name.Syntax.SyntaxTree == file);
 
     /// <summary>Returns an explanation for each name with two meanings that a compile error may be about.</summary>
     public IEnumerable<Diagnostic> Conflicts() =>
@@ -54,7 +54,7 @@ internal sealed class MyTestsNames
     }
 
     // Another reading is better only if it removes an error, and adds none.
-    private Reading KeepBetter(Reading best, List<HiddenName> otherQualified)
+    private Reading KeepBetter(Reading best, List<ShadowedName> otherQualified)
     {
         if (best.Errors.Count == 0)
             return best;
@@ -62,7 +62,7 @@ internal sealed class MyTestsNames
         return PlacesOf(other.Errors).IsProperSubsetOf(PlacesOf(best.Errors)) ? other : best;
     }
 
-    private Reading Compile(List<HiddenName> qualified) => new(qualified, ErrorsWith(qualified));
+    private Reading Compile(List<ShadowedName> qualified) => new(qualified, ErrorsWith(qualified));
 
     private static bool Mentions(Diagnostic error, string name) =>
         Regex.IsMatch(error.GetMessage(CultureInfo.InvariantCulture), $@"\b{name}\b", RegexOptions.None, Regex.InfiniteMatchTimeout);
@@ -81,13 +81,13 @@ internal sealed class MyTestsNames
            select (error.Id, place.Path, place.StartLinePosition.Line),
     ];
 
-    private List<Diagnostic> ErrorsWith(List<HiddenName> qualified) =>
+    private List<Diagnostic> ErrorsWith(List<ShadowedName> qualified) =>
     [
         .. With(qualified).GetDiagnostics(_cancel)
             .Where(found => found is { DefaultSeverity: DiagnosticSeverity.Error, Location.IsInSource: true }),
     ];
 
-    private Compilation With(List<HiddenName> qualified)
+    private Compilation With(List<ShadowedName> qualified)
     {
         var compilation = _asWritten;
         foreach (var file in qualified.Select(name => name.Syntax.SyntaxTree).Distinct())
@@ -97,15 +97,15 @@ internal sealed class MyTestsNames
 
     // In a chain of extension methods, the last call becomes the outermost one: x.A().B() turns into B(A(x)). Both insert text at the same
     // place, so the last name must come first.
-    private SourceText TextOf(SyntaxTree file, List<HiddenName> qualified)
+    private SourceText TextOf(SyntaxTree file, List<ShadowedName> qualified)
     {
         var lastFirst = qualified.Where(name => name.Syntax.SyntaxTree == file).Reverse();
         return file.GetText(_cancel).WithChanges(lastFirst.SelectMany(name => name.Qualify()).OrderBy(change => change.Span));
     }
 
-    private sealed class Reading(List<HiddenName> qualified, List<Diagnostic> errors)
+    private sealed class Reading(List<ShadowedName> qualified, List<Diagnostic> errors)
     {
-        public List<HiddenName> Qualified => qualified;
+        public List<ShadowedName> Qualified => qualified;
 
         /// <summary>The compile errors of the sources in this reading.</summary>
         public List<Diagnostic> Errors => errors;

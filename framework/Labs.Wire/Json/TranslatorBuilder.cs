@@ -19,7 +19,7 @@ internal sealed class TranslatorBuilder
     public static Translator Build(Type type)
     {
         var builder = new TranslatorBuilder();
-        builder._check.Part(ReflectedType.Of(type));
+        builder._check.CheckPart(ReflectedType.Of(type));
         return builder.Find(type);
     }
 

@@ -56,7 +56,7 @@ internal static class SourceName
             return $"{Arguments()}?";
         if (type.IsTuple)
             return $"({Arguments()})";
-        if (type.MetadataName.StartsWith("<>f__AnonymousType", StringComparison.Ordinal))
+        if (type.IsAnonymous)
             return "anonymous type";
         string[] parts = Declared(type).Split('`');
         return parts.Length == 1 ? parts[0] : $"{parts[0]}<{Arguments()}>";

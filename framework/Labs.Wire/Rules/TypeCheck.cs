@@ -27,8 +27,8 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     /// <summary>The kinds of each abstract record that was checked.</summary>
     public Dictionary<TypeView, List<RecordKind>> Kinds { get; } = [];
 
-    /// <summary>Checks what only a request must fulfil, and returns the type of its reply; null if it isn't a request.</summary>
-    public TypeView? ReplyOf(TypeView request)
+    /// <summary>Checks the rules for requests, and returns the type of the reply; null if one of these rules is broken.</summary>
+    public TypeView? CheckRequest(TypeView request)
     {
         var contracts = request.Interfaces.Where(type => type.Id == RequestId).ToList();
         if (contracts.Count != 1)
@@ -43,7 +43,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     }
 
     /// <summary>Checks a request, a reply or a saved state.</summary>
-    public void Message(TypeView type)
+    public void CheckMessage(TypeView type)
     {
         string what = type.IsRecord ? "a record struct" : "not a record";
         if (type.IsRecord && type.Sort == TypeSort.Class)
@@ -57,7 +57,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     }
 
     /// <summary>Checks any type that a member can have.</summary>
-    public void Part(TypeView type) => Part(type, () => "The value", "is");
+    public void CheckPart(TypeView type) => Part(type, () => "The value", "is");
 
     private void Part(TypeView type, Func<string> member, string verb)
     {

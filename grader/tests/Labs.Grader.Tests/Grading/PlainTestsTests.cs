@@ -191,7 +191,7 @@ public sealed class PlainTestsTests
     {
         var asWritten = Empty().AddSyntaxTrees(Parse(Head + Mine("") + TestOfOwn, "0.cs"));
 
-        var notes = asWritten.WithAnalyzers([new HiddenNameAnalyzer()]).GetAnalyzerDiagnosticsAsync().GetAwaiter().GetResult();
+        var notes = asWritten.WithAnalyzers([new ShadowedNameAnalyzer()]).GetAnalyzerDiagnosticsAsync().GetAwaiter().GetResult();
 
         Assert.That(notes.Select(note => note.ToString()), Has.One.Items.And.All.Contain("means Labs.KeeperLab.Tests.KeeperCluster"));
     }

@@ -6,10 +6,10 @@ namespace Labs.Analyzers;
 
 /// <summary>Marks the names that an editor misreads, because it works on the files as they are written.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class HiddenNameAnalyzer : DiagnosticAnalyzer
+internal sealed class ShadowedNameAnalyzer : DiagnosticAnalyzer
 {
     /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => ImmutableArray.Create(Rules.HiddenInEditor);
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => ImmutableArray.Create(Rules.ShadowedInEditor);
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -26,8 +26,8 @@ internal sealed class HiddenNameAnalyzer : DiagnosticAnalyzer
     private static IEnumerable<Diagnostic> Check(Compilation compilation, CancellationToken cancel)
     {
         var code = new MyTestsCode(compilation, cancel);
-        return HiddenName.In(code, cancel)
+        return ShadowedName.In(code, cancel)
             .Where(name => !code.IsOnlyForPlainTests(name.Syntax))
-            .Select(name => name.Report(Rules.HiddenInEditor, name.Syntax.GetLocation()));
+            .Select(name => name.Report(Rules.ShadowedInEditor, name.Syntax.GetLocation()));
     }
 }

@@ -5,18 +5,18 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Analyzers;
 
-/// <summary>A use of a name in <c>my-tests</c>, at which a type or an extension method of the student hides another one.</summary>
+/// <summary>A use of a name in <c>my-tests</c>, at which a type or an extension method of the student shadows another one.</summary>
 /// <param name="syntax">The name.</param>
-/// <param name="hidden">What the name means without the student's classes.</param>
-/// <param name="own">What it means with them.</param>
-internal sealed class HiddenName(SimpleNameSyntax syntax, ISymbol hidden, ISymbol own)
+/// <param name="shadowed">What the name means without the student's classes.</param>
+/// <param name="shadowing">What it means with them.</param>
+internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, ISymbol shadowing)
 {
     public SimpleNameSyntax Syntax => syntax;
 
     public string Text => syntax.Identifier.ValueText;
 
     /// <summary>Finds all such names.</summary>
-    public static IEnumerable<HiddenName> In(MyTestsCode code, CancellationToken cancel)
+    public static IEnumerable<ShadowedName> In(MyTestsCode code, CancellationToken cancel)
     {
         if (code.Submission is not { } submission)
             return [];
@@ -29,17 +29,17 @@ internal sealed class HiddenName(SimpleNameSyntax syntax, ISymbol hidden, ISymbo
             let withoutClasses = code.WithoutSubmission.GetSemanticModel(tree)
             from name in tree.GetRoot(cancel).DescendantNodes().OfType<SimpleNameSyntax>()
             where declared.Contains(name.Identifier.ValueText)
-            let hidden = withoutClasses.GetSymbolInfo(name, cancel).Symbol
-            where CanBeHidden(name, hidden)
-            let own = OtherMeaning(withClasses.GetSymbolInfo(name, cancel), hidden)
-            where own is not null
-            select new HiddenName(name, hidden, own);
+            let shadowed = withoutClasses.GetSymbolInfo(name, cancel).Symbol
+            where CanBeShadowed(name, shadowed)
+            let shadowing = OtherMeaning(withClasses.GetSymbolInfo(name, cancel), shadowed)
+            where shadowing is not null
+            select new ShadowedName(name, shadowed, shadowing);
     }
 
-    /// <summary>Returns the changes that make the name mean what is hidden. They move no code to another line.</summary>
+    /// <summary>Returns the changes that make the name mean what is shadowed. They move no code to another line.</summary>
     public IEnumerable<TextChange> Qualify()
     {
-        if (hidden is INamedTypeSymbol type)
+        if (shadowed is INamedTypeSymbol type)
             return [new TextChange(syntax.Identifier.Span, FullName(type))];
 
         // list.Pick(random) becomes Labs.Extensions.Pick(list, random).
@@ -47,7 +47,7 @@ internal sealed class HiddenName(SimpleNameSyntax syntax, ISymbol hidden, ISymbo
         var arguments = ((InvocationExpressionSyntax)access.Parent!).ArgumentList;
         return
         [
-            new TextChange(new TextSpan(access.SpanStart, 0), $"{FullName(hidden.ContainingType)}.{syntax}("),
+            new TextChange(new TextSpan(access.SpanStart, 0), $"{FullName(shadowed.ContainingType)}.{syntax}("),
             new TextChange(access.OperatorToken.Span, ""),
             new TextChange(syntax.Span, ""),
             new TextChange(arguments.OpenParenToken.Span, arguments.Arguments.Count == 0 ? "" : ", "),
@@ -56,9 +56,9 @@ internal sealed class HiddenName(SimpleNameSyntax syntax, ISymbol hidden, ISymbo
 
     /// <summary>Creates a report that names both meanings.</summary>
     public Diagnostic Report(DiagnosticDescriptor rule, Location place) =>
-        Diagnostic.Create(rule, place, Text, NameOf(hidden), NameOf(own));
+        Diagnostic.Create(rule, place, Text, NameOf(shadowed), NameOf(shadowing));
 
-    private static bool CanBeHidden(SimpleNameSyntax name, ISymbol? meaning) => meaning switch
+    private static bool CanBeShadowed(SimpleNameSyntax name, ISymbol? meaning) => meaning switch
     {
         INamedTypeSymbol => !IsQualified(name),
         IMethodSymbol { ReducedFrom: not null } => IsPlainCall(name),
@@ -78,8 +78,8 @@ internal sealed class HiddenName(SimpleNameSyntax syntax, ISymbol hidden, ISymbo
     };
 
     // An ambiguous name has only candidates.
-    private static ISymbol? OtherMeaning(SymbolInfo found, ISymbol hidden) =>
-        found.CandidateSymbols.Prepend(found.Symbol).FirstOrDefault(symbol => symbol is not null && NameOf(symbol) != NameOf(hidden));
+    private static ISymbol? OtherMeaning(SymbolInfo found, ISymbol shadowed) =>
+        found.CandidateSymbols.Prepend(found.Symbol).FirstOrDefault(symbol => symbol is not null && NameOf(symbol) != NameOf(shadowed));
 
     private static string NameOf(ISymbol symbol) =>
         symbol is IMethodSymbol ? $"{NameOf(symbol.ContainingType)}.{symbol.Name}" : symbol.OriginalDefinition.ToDisplayString();

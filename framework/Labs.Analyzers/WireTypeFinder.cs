@@ -1,0 +1,80 @@
+using Labs.Wire;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Labs.Analyzers;
+
+/// <summary>Finds the types that a compilation will hand to the codec, also through its own generic helpers.</summary>
+internal sealed class WireTypeFinder(Compilation compilation, CancellationToken cancel)
+{
+    // This only bounds the walk through nested type arguments.
+    private const int DepthMax = 8;
+
+    private readonly DeclaredTypes _declared = new();
+    private readonly Uses _uses = new(compilation, cancel);
+
+    /// <summary>Finds the requests that are declared, sent or handled, in this order.</summary>
+    public IEnumerable<TypeUse> Requests()
+    {
+        // A call sends the object's actual type. So a base type says nothing about what is sent, unless a handler is registered for it.
+        var declaredOrSent = DeclaredRequests().Concat(SentRequests()).Where(request => IsExactType(request.Type));
+        return WithoutUnknown(declaredOrSent).Concat(TypesPassedTo("Labs.Framework.INode", "Handle"));
+    }
+
+    public IEnumerable<TypeUse> SavedStates() => TypesPassedTo("Labs.Framework.IPersister");
+
+    public IEnumerable<TypeUse> LinkMessages() => TypesPassedTo("Labs.Framework.IFifoLinks").SelectMany(WithKinds);
+
+    public IEnumerable<TypeUse> CodecValues() => TypesPassedTo("Labs.Framework.LabCodec");
+
+    /// <summary>Whether a type contains a name that the compiler doesn't know, and so has already reported.</summary>
+    public static bool IsUnknown(ITypeSymbol type, int depth = 0) =>
+        type.TypeKind == TypeKind.Error || (depth < DepthMax && TypeArguments.Of(type).Any(argument => IsUnknown(argument, depth + 1)));
+
+    private IEnumerable<(ITypeSymbol Type, Location Place)> DeclaredRequests() =>
+        from type in _declared.In(compilation.Assembly)
+        where !type.IsGenericType && new SymbolType(type, _declared).As(TypeCheck.RequestId) is not null
+        select ((ITypeSymbol)type, type.Locations[0]);
+
+    private IEnumerable<(ITypeSymbol Type, Location Place)> SentRequests() =>
+        from call in _uses.OfGenericMethods("Labs.Framework.IPeer")
+        let request = RequestTypeIn(call.Name)
+        where request is not null
+        from instantiation in _uses.Instantiations(request, call.Name)
+        select instantiation;
+
+    // Returns the type of the request in a call such as peer.CallAsync(request, timeout); null if that argument is not a request.
+    private ITypeSymbol? RequestTypeIn(SimpleNameSyntax method)
+    {
+        var call = method.Parent as InvocationExpressionSyntax ?? method.Parent?.Parent as InvocationExpressionSyntax;
+        var request = call?.ArgumentList.Arguments
+            .FirstOrDefault(argument => argument.NameColon is null or { Name.Identifier.ValueText: "request" });
+        var type = request is null ? null : _uses.ModelOf(method).GetTypeInfo(request.Expression, cancel).Type;
+        return type is ITypeParameterSymbol || type?.AllInterfaces.Any(contract => contract.Name == "IRequest") == true ? type : null;
+    }
+
+    private bool IsExactType(ITypeSymbol type) => type is INamedTypeSymbol { IsAbstract: false } && !_declared.DerivedFrom(type).Any();
+
+    // Finds the first type argument of each call of the owner's generic methods, such as State in persister.Save<State>(...).
+    private IEnumerable<TypeUse> TypesPassedTo(string owner, string? method = null) => WithoutUnknown(
+        from call in _uses.OfGenericMethods(owner)
+        where method is null || call.Method.Name == method
+        from instantiation in _uses.Instantiations(call.Method.TypeArguments[0], call.Name)
+        select instantiation);
+
+    private IEnumerable<TypeUse> WithoutUnknown(IEnumerable<(ITypeSymbol Type, Location Place)> uses) =>
+        uses.Where(use => !IsUnknown(use.Type)).Select(use => new TypeUse(new SymbolType(use.Type, _declared), use.Place));
+
+    // A link sends each kind of an abstract record as a separate type of message.
+    private static IEnumerable<TypeUse> WithKinds(TypeUse message) => message.Type is { IsRecord: true, IsAbstract: true }
+        ? RecordKind.Of(message.Type, (_, _) => { }).Select(kind => new TypeUse(kind.Type, message.Place)).Prepend(message)
+        : [message];
+}
+
+/// <summary>A type in the form that the codec's rules take, with a place where the source declares or uses it.</summary>
+internal sealed class TypeUse(TypeView type, Location place)
+{
+    public TypeView Type => type;
+
+    public Location Place => place;
+}
