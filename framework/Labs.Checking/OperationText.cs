@@ -30,7 +30,7 @@ internal static class OperationText
     public static string? Observed(Operation operation) => operation.IsRead ? operation.Value : operation.Expected;
 
     /// <summary>Writes the call of an operation that a <see cref="Model{TState}"/> defines, as in <c>transfer("a", "b", 5)</c>.</summary>
-    public static string Call(Operation operation) => $"{operation.Name}({ContentText.Short(operation.Input ?? "")})";
+    public static string Call(Operation operation) => $"{operation.Name}({Shortening.InMiddle(operation.Input ?? "")})";
 
     /// <summary>Quotes a value in one line, and shortens a long one in the middle.</summary>
     /// <param name="beside">The value with which the message contrasts it, if any. Their first difference stays visible.</param>
@@ -38,11 +38,11 @@ internal static class OperationText
     {
         if (value is null) return "null";
         if (value.Length <= WholeMax) return $"\"{Escape(value)}\"";
-        return $"\"{Escape(TextContrast.Shorten(value, beside, Shorten))}\" ({value.Length:N0} characters)";
+        return $"\"{Escape(TextContrast.Shorten(value, beside, CutMiddle))}\" ({value.Length:N0} characters)";
     }
 
     // The end is more useful than the middle, because it shows the latest appends.
-    private static string Shorten(string value) =>
+    private static string CutMiddle(string value) =>
         value.Length <= WholeMax ? value : $"{value[..(CharsMax / 3)]} ... {value[^(CharsMax / 2)..]}";
 
     private static string DescribeAction(Operation operation, string? beside)
@@ -50,7 +50,7 @@ internal static class OperationText
         string key = Quote(operation.Key);
         return operation.Kind switch
         {
-            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {ContentText.Short(operation.Value!, beside)}")}",
+            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {Shortening.Beside(operation.Value!, beside)}")}",
             OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation, beside)} from {key}",
             OperationKind.Put when operation is { Result: OperationResult.Ok, Version: 0 } => $"put {Quote(operation.Value)} in {key}",
             OperationKind.Append => $"appended {Quote(operation.Value)} to {key}",

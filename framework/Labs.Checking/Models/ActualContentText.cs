@@ -48,7 +48,7 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
     public void Write(object? value, Type? declared, int depth = 0)
     {
-        if (value is not null) RefuseIrregular(value, depth);
+        if (value is not null) RefuseDelegateOrCycle(value, depth);
         switch (value)
         {
             case null: text.Append("null"); break;
@@ -65,7 +65,7 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
         }
     }
 
-    private static void RefuseIrregular(object value, int depth)
+    private static void RefuseDelegateOrCycle(object value, int depth)
     {
         if (depth > ContentText.DepthMax)
             throw new InvalidOperationException($"a value of the type {NameOf(value)} contains itself, or is nested more than {ContentText.DepthMax} deep; use a collection, or define its equality with CompareBy");

@@ -83,12 +83,12 @@ internal sealed class ContentEquality
         if (IsLibraryRecord(shape)) return type.IsClass && type != typeof(object);
 
         // An interface without properties or known implementations says nothing about its values.
-        return shape is { IsOpen: true, Type.IsInterface: true, Cases: [] };
+        return shape is { IsOpen: true, Type.IsInterface: true, Family.Cases: [] };
     }
 
     private static bool IsLibraryRecord(ContentShape shape) =>
-        shape.Kind == ContentKind.Record && ContentShape.IsLibrary(shape.Type) && !shape.IsException;
+        shape.Kind == ContentKind.Record && TypeOrigin.IsLibrary(shape.Type) && !shape.Family.IsException;
 
     private static IEnumerable<Type> PartsOf(ContentShape shape) =>
-        shape.Members.Select(member => member.Type).Append(shape.Item).Concat(shape.IsOpen ? shape.Cases : []).OfType<Type>();
+        shape.Members.Select(member => member.Type).Append(shape.Item).Concat(shape.IsOpen ? shape.Family.Cases : []).OfType<Type>();
 }

@@ -8,15 +8,13 @@ namespace Labs.Checking.Models;
 /// <summary>Writes the content of any value as one line. Two values of a type have the same content if they have the same text.</summary>
 /// <remarks>Collections compare by reference, and so do the records that contain them. So models can't rely on <c>Equals</c>. For example,
 /// a record with a list and a set is written as <c>Cart([2, 1], {"a", "b"})</c>. <see cref="ContentShape"/> says which parts count. Stored
-/// histories contain these texts, so they must not change; only those of <c>Short</c> are just for display.</remarks>
+/// histories contain these texts, so they must not change.</remarks>
 /// <param name="text">The text to append to.</param>
 /// <param name="writeString">Appends a string.</param>
 internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
 {
     /// <summary>The largest number of values that a value can be a part of.</summary>
     public const int DepthMax = 200;
-
-    private const int ShownMax = 100;
 
     // A long tuple keeps its further items in this field.
     private const int RestOfTuple = 7;
@@ -34,15 +32,6 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     /// <summary>Returns the text of an input, as it stands between the parentheses of a call.</summary>
     public static string OfArguments<T>(T input) =>
         input is ITuple all ? string.Join(", ", Enumerable.Range(0, all.Length).Select(i => Of(all[i]))) : Of(input);
-
-    /// <summary>Shortens a long text in the middle.</summary>
-    public static string Short(string text) => text.Length <= ShownMax ? text : Short(text, ShownMax / 3, ShownMax / 2);
-
-    /// <summary>Shortens a long text, but keeps the part in which it begins to differ from another text, if there is one.</summary>
-    public static string Short(string text, string? beside) => TextContrast.Shorten(text, beside, Short);
-
-    /// <inheritdoc cref="Wire.Ellipsis.InMiddle"/>
-    public static string Short(string text, int head, int tail) => Wire.Ellipsis.InMiddle(text, head, tail);
 
     /// <summary>Appends a string in quotation marks, with escapes for what can't be printed.</summary>
     public static void Quote(StringBuilder text, string value)

@@ -59,7 +59,7 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
     private static string AnyOf(IEnumerable<string> values, string? beside)
     {
         string[] texts = [.. values.Distinct()];
-        var shown = texts.Take(ShownMax).Select(text => ContentText.Short(text, beside));
+        var shown = texts.Take(ShownMax).Select(text => Shortening.Beside(text, beside));
         return string.Join(" or ", shown) + (texts.Length > ShownMax ? " or the like" : "");
     }
 

@@ -178,7 +178,7 @@ public sealed class ServiceDeployment : Deployment
     {
         ArgumentNullException.ThrowIfNull(encoded);
         var operation = _service.Operations.FirstOrDefault(declared => declared.Name == encoded.Name) ?? throw new FormatException(
-            $"{Model.Name} has no op '{ContentText.Short(encoded.Name ?? "")}'; write one of {string.Join(", ", _service.Operations.Select(one => one.Name))}");
+            $"{Model.Name} has no op '{Shortening.InMiddle(encoded.Name ?? "")}'; write one of {string.Join(", ", _service.Operations.Select(one => one.Name))}");
         try
         {
             var values = JsonSerializer.Deserialize<JsonElement[]>($"[{encoded.Input}]")!;

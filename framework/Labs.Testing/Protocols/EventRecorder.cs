@@ -29,7 +29,7 @@ internal sealed class EventRecorder(World world)
     /// <summary>Takes the upcalls of a real process, which has no logs; null in a simulation.</summary>
     public Action<string>? Print { get; set; }
 
-    public static string Show<T>(T value) => ContentText.Short(ContentText.Of(value));
+    public static string Show<T>(T value) => Shortening.InMiddle(ContentText.Of(value));
 
     public EventLog<T> AddUpcall<T>(string name)
     {

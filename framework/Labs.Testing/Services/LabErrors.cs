@@ -14,10 +14,10 @@ internal static class LabErrors
     public static bool Has(Exception error, params Assembly[] lab)
     {
         var types = new StackTrace(error).GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>().ToList();
-        if (types.Exists(type => ContentShape.IsSubmission(type.Assembly)))
+        if (types.Exists(type => TypeOrigin.IsSubmission(type.Assembly)))
             return false;
         // An exception that begins at an await was put into the task by whoever returned it.
-        var origin = types.Find(type => !ContentShape.IsLibrary(type) || type == typeof(TaskAwaiter));
+        var origin = types.Find(type => !TypeOrigin.IsLibrary(type) || type == typeof(TaskAwaiter));
         bool isComparison = origin == typeof(ContentText) || origin == typeof(ActualContentText);
         return origin is not null && (lab.Contains(origin.Assembly) || isComparison);
     }

@@ -125,7 +125,7 @@ internal sealed class ServiceHistory
         }
         catch (Exception error)
         {
-            SuiteErrors.NotePlace(error, $"ResultOf, after the operation '{call.Operation.Name}' returned {ContentText.Short(answer.Text)}");
+            SuiteErrors.NotePlace(error, $"ResultOf, after the operation '{call.Operation.Name}' returned {Shortening.InMiddle(answer.Text)}");
             throw;
         }
     }
@@ -144,7 +144,7 @@ internal sealed class ServiceHistory
     {
         if (!_world.Tester.IsLogging)
             return 0;
-        string told = call.Answer is null ? "" : ContentText.Short(call.Answer.Text);
+        string told = call.Answer is null ? "" : Shortening.InMiddle(call.Answer.Text);
         string text = $"{finding}{call}{(call.Answer is null ? "" : $", and is told {told}")}";
         return _world.NoteOperation(TraceEvent.Of(_world.Now, call.Client.Node.Address, kind, text) with
         {

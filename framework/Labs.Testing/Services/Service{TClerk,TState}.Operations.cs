@@ -246,7 +246,7 @@ public abstract partial class Service<TClerk, TState>
             catch (Exception error)
             {
                 // An input may be an earlier result of the submission.
-                SuiteErrors.NotePlace(error, $"the model of '{name}', with the inputs {ContentText.Short(ContentText.Of(input))}");
+                SuiteErrors.NotePlace(error, $"the model of '{name}', with the inputs {Shortening.InMiddle(ContentText.Of(input))}");
                 throw;
             }
         }

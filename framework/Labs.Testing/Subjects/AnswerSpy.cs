@@ -84,7 +84,7 @@ internal sealed class AnswerSpy
             object? result = Value is Task { IsCompletedSuccessfully: true } task ? ContractNulls.ResultOf(task) : Value;
             try
             {
-                return ContentText.Short(ContentText.Of(result));
+                return Shortening.InMiddle(ContentText.Of(result));
             }
             catch (Exception)
             {

@@ -17,7 +17,7 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
     private readonly Assembly?[] _loaded;
 
     public SubjectLoadContext(IReadOnlyList<SubmissionAssembly> images, bool weave)
-        : base(ContentShape.SubmissionContext)
+        : base(TypeOrigin.SubmissionContext)
     {
         _loaded = new Assembly?[images.Count];
         _names = [.. images.Select(image => NameOf(image.Assembly))];

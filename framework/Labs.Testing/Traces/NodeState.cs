@@ -98,7 +98,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         return text switch
         {
             _ when text.Length <= length + Tolerance => text,
-            ['{', .., '}'] or ['[', .., ']'] => ContentText.Short(text, length / 3, length / 2),
+            ['{', .., '}'] or ['[', .., ']'] => Shortening.InMiddle(text, length / 3, length / 2),
             _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",
         };
     }

@@ -30,7 +30,7 @@ internal static partial class ShortText
         if (full.Length <= GoalLength + Tolerance)
             return full;
         string shorter = WithShorterValues(MemberType().Replace(full, KeepQuoted));
-        return shorter.Length <= LengthMax ? shorter : ContentText.Short(shorter, LengthMax - TailLength, TailLength);
+        return shorter.Length <= LengthMax ? shorter : Shortening.InMiddle(shorter, LengthMax - TailLength, TailLength);
     }
 
     /// <summary>Gives a record, and any JSON in it, the notation of reports. Records in lists lose their types, but no field is left out.
@@ -109,7 +109,7 @@ internal static partial class ShortText
 
         // Anything else loses its middle.
         int tail = room / 3;
-        return ContentText.Short(value, room - tail - "...".Length, tail);
+        return Shortening.InMiddle(value, room - tail - "...".Length, tail);
     }
 
     // Returns "[first, ... 19 more]" if that fits, and otherwise "[20 items]". A single item is cut instead.

@@ -22,7 +22,7 @@ internal sealed class ValueTrail
         bool isNumber = value.All(char.IsAsciiDigit);
         if (value.Length >= DigitsMin && (isNumber || value.StartsWith('"')))
             _forms.Add(value);
-        string shown = value.Length <= 2 * ShownMax ? value : ContentText.Short(value, ShownMax, tail: ShownMax / 2);
+        string shown = value.Length <= 2 * ShownMax ? value : Shortening.InMiddle(value, ShownMax, tail: ShownMax / 2);
         Name = _forms.Contains(value) ? shown : FieldText.Quote(shown);
 
         var changes = fields.Steps.SelectMany(step => step.Changes).Where(change => _forms.Contains(change.Value));

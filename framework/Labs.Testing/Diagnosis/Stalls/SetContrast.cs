@@ -39,6 +39,6 @@ internal sealed class SetContrast
     private static string Quoted(string element)
     {
         bool isLong = element.Length > HeadLength + "...".Length + TailLength;
-        return TraceText.Excerpt(isLong ? ContentText.Short(element, HeadLength, TailLength) : element, 0);
+        return TraceText.Excerpt(isLong ? Shortening.InMiddle(element, HeadLength, TailLength) : element, 0);
     }
 }

@@ -36,7 +36,7 @@ internal static class ShownValueText
         string[] entries = value.Text.Split(' ');
         bool isLongLog = value.Role == StateRole.Log && entries.Length > LogEntriesMax;
         string text = isLongLog ? $"... {string.Join(' ', entries[^LogEntriesMax..])}" : value.Text;
-        string shown = text.Length > LengthMax ? ContentText.Short(text, LengthMax / 2, LengthMax / 3) : text;
+        string shown = text.Length > LengthMax ? Shortening.InMiddle(text, LengthMax / 2, LengthMax / 3) : text;
 
         // Without quotes, a text would look like a part of the sentence. A suite that combines several values quotes them itself.
         bool isNumber = text.All(letter => char.IsDigit(letter) || letter == '-');
