@@ -113,7 +113,7 @@ internal sealed class SessionReplay
             ? Dishonest("the stamp of a put is not higher than one that its session had seen", seen.Operation, put)
             : null;
 
-    // If the get shows a put and is no anomaly, that put is in _stamped afterwards, which Replay relies on.
+    // If the get shows a put and breaks no guarantee, that put is in _stamped afterwards, which Replay relies on.
     private SessionAnomaly? CheckGet(Operation get)
     {
         var session = _sessions[get.Client];

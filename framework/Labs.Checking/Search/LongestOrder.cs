@@ -7,10 +7,10 @@ internal sealed class LongestOrder(TrailEntry[] trail)
     private readonly TrailEntry[] _entries = new TrailEntry[trail.Length];
     private int _length;
 
-    // This many first entries still equal those of the trail, so they need not be copied again.
+    // The number of entries at the start that still equal those of the trail, and so need not be copied again.
     private int _sharedLength;
 
-    /// <summary>The order's <see cref="Frame.Frontier"/>, by which orders are compared.</summary>
+    /// <summary>The order's <see cref="Position.Frontier"/>, by which orders are compared.</summary>
     public int Frontier { get; private set; }
 
     /// <summary>The numbers of its operations, without the dropped ones.</summary>
