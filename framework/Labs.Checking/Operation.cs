@@ -36,7 +36,7 @@ public sealed record Operation(long Client, OperationKind Kind, string Key, long
     public int Line { get; init; }
 
     /// <summary>Whether the operation changes nothing.</summary>
-    public bool IsRead => Kind is OperationKind.Get or OperationKind.Read || Meaning is { IsRead: true };
+    public bool IsRead => Kind.IsRead() || Meaning is { IsRead: true };
 
     /// <summary>Whether the client can't know if the operation was done.</summary>
     public bool IsUncertain => Return is null || Result == OperationResult.Maybe;

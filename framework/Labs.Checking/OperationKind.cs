@@ -25,3 +25,9 @@ public enum OperationKind
     /// <summary>An operation that a <see cref="Model{TState}"/> defines. <see cref="Operation.Name"/> says which.</summary>
     Defined,
 }
+
+internal static class OperationKindExtensions
+{
+    /// <summary>Whether a kind is the read of a built-in model.</summary>
+    public static bool IsRead(this OperationKind kind) => kind is OperationKind.Get or OperationKind.Read;
+}

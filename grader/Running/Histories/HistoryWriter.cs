@@ -17,7 +17,7 @@ internal sealed class HistoryWriter(Stream stream, ServiceModel model) : IDispos
         _json.WriteStartObject();
         _json.WriteNumber("client", operation.Client);
         if (operation.Name is null) _json.WriteString("key", operation.Key);
-        _json.WriteString("op", operation.Name ?? OperationReader.Name(operation.Kind));
+        _json.WriteString("op", operation.Name ?? OperationText.Name(operation.Kind));
         if (operation.Input is not null) _json.WriteString("input", operation.Input);
         if (!operation.IsRead || operation.Return is not null) _json.WriteString("value", operation.Value);
         if (operation.Kind == OperationKind.Cas) _json.WriteString("expected", operation.Expected);
@@ -30,7 +30,7 @@ internal sealed class HistoryWriter(Stream stream, ServiceModel model) : IDispos
         {
             _json.WriteNumber("return", returned);
             if (operation.Kind == OperationKind.Cas) _json.WriteBoolean("ok", operation.Result == OperationResult.Ok);
-            else if (operation.Result != OperationResult.Ok) _json.WriteString("result", OperationReader.Name(operation.Result));
+            else if (operation.Result != OperationResult.Ok) _json.WriteString("result", OperationText.Name(operation.Result));
         }
 
         _json.WriteEndObject();

@@ -17,13 +17,8 @@ namespace Labs.Grader.Running;
 /// </remarks>
 internal sealed class OperationReader(ServiceModel model, HistoryLine line)
 {
-    private static readonly Dictionary<string, OperationResult> Results = new()
-    {
-        ["ok"] = OperationResult.Ok,
-        ["version"] = OperationResult.Version,
-        ["no-key"] = OperationResult.NoKey,
-        ["maybe"] = OperationResult.Maybe,
-    };
+    private static readonly Dictionary<string, OperationResult> Results =
+        new[] { OperationResult.Ok, OperationResult.Version, OperationResult.NoKey, OperationResult.Maybe }.ToDictionary(OperationText.Name);
 
     private bool HasVersions => model == SequentialModel.VersionedKv;
 
@@ -54,25 +49,19 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         string name = line.Text("op") ?? throw new FormatException("op is missing");
         foreach (var kind in model.Kinds)
         {
-            if (Name(kind) == name) return kind;
+            if (OperationText.Name(kind) == name) return kind;
         }
 
         string shown = PlainText.Line(name, HistoryLine.ShownMax);
-        throw new FormatException($"{model.Name} has no op '{shown}'; {Nearest.Hint(shown, model.Kinds.Select(Name))}");
+        throw new FormatException($"{model.Name} has no op '{shown}'; {Nearest.Hint(shown, model.Kinds.Select(OperationText.Name))}");
     }
-
-    /// <summary>Returns the name of a kind of operation in history files.</summary>
-    public static string Name(OperationKind kind) => kind.ToString().ToLowerInvariant();
-
-    /// <summary>Returns the name of a result in history files.</summary>
-    public static string Name(OperationResult result) => Results.First(named => named.Value == result).Key;
 
     private string Key() =>
         line.Text("key") ?? (model == SequentialModel.Register ? "" : throw new FormatException("key is missing"));
 
     private string? Value(OperationKind kind, OperationResult result)
     {
-        bool isRead = kind is OperationKind.Get or OperationKind.Read;
+        bool isRead = kind.IsRead();
         if (isRead && (!HasReturned || result == OperationResult.NoKey)) return null;
         if (!line.Has("value")) throw new FormatException(isRead ? "value is missing, although the operation returned" : "value is missing");
         if (line.Text("value") is { } value) return value;
@@ -102,8 +91,8 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         if (named is { } result) return result;
         if (!HasReturned) return OperationResult.Ok;
         throw new FormatException(HasVersions
-            ? $"ok is false; add the result of the {Name(kind)}: no-key, version or maybe"
-            : $"ok can't be false for a {Name(kind)}; remove the line if the operation certainly did not happen, or remove return if that is unknown");
+            ? $"ok is false; add the result of the {OperationText.Name(kind)}: no-key, version or maybe"
+            : $"ok can't be false for a {OperationText.Name(kind)}; remove the line if the operation certainly did not happen, or remove return if that is unknown");
     }
 
     private OperationResult? ResultField()

@@ -85,8 +85,7 @@ internal sealed class LoadRun(
     {
         var declared = request.Deployment as ServiceDeployment;
         var first = declared?.FirstOperation()
-            ?? new Operation(
-                0, request.Deployment.Model.Kinds.First(kind => kind is OperationKind.Get or OperationKind.Read), "first", 0, null);
+            ?? new Operation(0, request.Deployment.Model.Kinds.First(kind => kind.IsRead()), "first", 0, null);
         try
         {
             var asked = service.AskAsync(first);

@@ -14,8 +14,8 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
     private const int KeysAtOnce = 5;
     private const int OperationsPerKey = 200;
 
-    private readonly OperationKind _read = model.Kinds.First(IsRead);
-    private readonly OperationKind[] _writes = [.. model.Kinds.Where(kind => !IsRead(kind))];
+    private readonly OperationKind _read = model.Kinds.First(kind => kind.IsRead());
+    private readonly OperationKind[] _writes = [.. model.Kinds.Where(kind => !kind.IsRead())];
     private int _begun;
     private long _written;
     private int _readAgain;
@@ -30,7 +30,7 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
         while (!isEnding())
         {
             var next = Next(client.Node.Random, known);
-            if (!IsRead(next.Kind)) _written++;
+            if (!next.Kind.IsRead()) _written++;
             var result = await client.DoAsync(next);
             if (StateAfter(result) is { } state) known[result.Key] = state;
             else known.Remove(result.Key);
@@ -39,8 +39,6 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
         while (_readAgain <= NewestKey)
             await client.DoAsync(Ask(_read, _readAgain++));
     }
-
-    private static bool IsRead(OperationKind kind) => kind is OperationKind.Get or OperationKind.Read;
 
     private static Operation Ask(OperationKind kind, string key) => new(0, kind, key, 0, null);
 
@@ -53,7 +51,7 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
         // A write that has to be replaced by a read is made up for, so that the percentage holds.
         bool isRead = load.Gets is { } gets ? _written * 100 >= (100L - gets) * number : random.Next(2) == 0;
         var kind = isRead ? _read : _writes[random.Next(_writes.Length)];
-        var operation = Ask(kind, key) with { Value = IsRead(kind) ? null : $"{number}" };
+        var operation = Ask(kind, key) with { Value = kind.IsRead() ? null : $"{number}" };
         if (kind != OperationKind.Cas && (kind != OperationKind.Put || model != SequentialModel.VersionedKv)) return operation;
         // A conditional write must name the value or version that it replaces.
         return known.TryGetValue(operation.Key, out var state)
@@ -64,7 +62,7 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
     /// <summary>Returns a key's value and version after an operation; null if the client can't know them.</summary>
     private static Operation? StateAfter(Operation operation) => operation switch
     {
-        _ when IsRead(operation.Kind) => operation,
+        _ when operation.Kind.IsRead() => operation,
         { Result: OperationResult.Ok, Kind: not OperationKind.Append } => operation with { Version = operation.Version + 1 },
         _ => null,
     };

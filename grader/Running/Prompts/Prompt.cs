@@ -81,8 +81,8 @@ internal sealed partial class Prompt : IDisposable
 
     private PromptCommand ForClient(OperationKind kind)
     {
-        string name = kind.ToString().ToLowerInvariant();
-        return kind is OperationKind.Get or OperationKind.Read
+        string name = OperationText.Name(kind);
+        return kind.IsRead()
             ? new($"{name} KEY", "shows a key's value", words => Ask(new Operation(0, kind, One(words, $"{name} KEY"), 0, null)))
             : new($"{name} KEY VALUE", kind == OperationKind.Append ? "appends to a key's value" : "sets a key's value", words =>
             {

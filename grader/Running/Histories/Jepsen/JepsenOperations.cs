@@ -15,7 +15,7 @@ internal sealed class JepsenOperations(ServiceModel model)
 
     /// <summary>Finds the kind of operation that a function stands for; null if the model has none.</summary>
     public static OperationKind? KindOf(ServiceModel model, string? function) =>
-        model.Kinds.Cast<OperationKind?>().FirstOrDefault(kind => OperationReader.Name(kind.GetValueOrDefault()) == function);
+        model.Kinds.Cast<OperationKind?>().FirstOrDefault(kind => OperationText.Name(kind.GetValueOrDefault()) == function);
 
     /// <summary>Returns the operation; null if it certainly had no effect.</summary>
     /// <exception cref="FormatException">The call doesn't fit the model.</exception>
@@ -25,8 +25,8 @@ internal sealed class JepsenOperations(ServiceModel model)
             throw new FormatException($"a history from Jepsen can't be checked as {model.Name}; choose from register, kv, {ListAppendHistory.ModelName}");
         var kind = KindOf(model, call.Function) ?? throw new FormatException(
             $"{model.Name} has no function '{PlainText.Line(call.Function ?? "nil", HistoryLine.ShownMax)}'; "
-            + $"it has {string.Join(", ", model.Kinds.Select(OperationReader.Name))}");
-        bool isRead = kind is OperationKind.Get or OperationKind.Read;
+            + $"it has {string.Join(", ", model.Kinds.Select(OperationText.Name))}");
+        bool isRead = kind.IsRead();
         if (call.HasFailed || (isRead && call.Return is null)) return null;
 
         var (key, value) = Split(call, kind, isRead ? call.Result.GetValueOrDefault() : call.Argument);

@@ -114,7 +114,7 @@ public sealed class HistoryReaderTests
             ? $"{{:process {one.Client}, :type :{one.Type}, :f :{one.F}, :value {one.Value}, :time {one.Time}}}"
             : $$"""{"process":{{one.Client}},"type":"{{one.Type}}","f":"{{one.F}}","value":{{one.Value}},"time":{{one.Time}}}"""));
 
-        string Name(Operation operation) => OperationReader.Name(operation.Kind);
+        string Name(Operation operation) => operation.Kind.ToString().ToLowerInvariant();
 
         string Value(Operation operation) => operation.Kind == OperationKind.Cas
             ? $"[{Quote(operation.Key)},[{Quote(operation.Expected)},{Quote(operation.Value)}]]"
