@@ -12,7 +12,7 @@ return args switch
     [CompilerClient.Verb, var orders, var reports] => ChildSide.Run(orders, reports, CompilerJson.Default, CompilerSide.Run),
     [UnpackerSide.Verb, var orders, var reports] => ChildSide.Run(orders, reports, UnpackerJson.Default, UnpackerSide.Run),
     [CompilerServer.Verb, var socket] => CompilerServer.Run(socket),
-    [NodeSide.Verb, var orders, var reports] => ChildSide.Run(orders, reports, NodeJson.Default, NodeSide.Run),
+    [NodeMain.Verb, var orders, var reports] => ChildSide.Run(orders, reports, NodeJson.Default, NodeMain.Run),
     [GraderBuildStamp.Verb] => GraderBuildStamp.Run(),
     _ => RunCommand(args),
 };

@@ -48,7 +48,7 @@ internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFo
     {
         owner.CheckCaller();
         var done = new TaskCompletionSource<T>();
-        owner.Release(() =>
+        owner.WhenDurable(() =>
         {
             try
             {

@@ -27,7 +27,7 @@ internal sealed class Peer(RealNode owner, string address) : IPeer
         Frame.CheckSize(type.Name, payload);
         var call = new Call<TReply>(owner, address, type);
         call.Expiry = owner.PostAfter(timeLimit, _ => call.End(null));
-        owner.Release(() => owner.Host.Network.Send(call, type.Request.ToString(), payload));
+        owner.WhenDurable(() => owner.Host.Network.Send(call, type.Request.ToString(), payload));
         return call.Task;
     }
 

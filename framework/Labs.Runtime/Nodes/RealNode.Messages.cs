@@ -63,7 +63,7 @@ public sealed partial class RealNode
                 $"The handler of {type.Name} returned null; return a reply. To the caller, null means that no reply came.");
         var payload = type.EncodeReply(reply, out _);
         Frame.CheckSize(reply.GetType().Name, payload);
-        Release(() => request.Reply(payload));
+        WhenDurable(() => request.Reply(payload));
     }
 
     private async void ReplyLater<TReply>(Request request, MessageType type, Task<TReply> reply)

@@ -96,7 +96,7 @@ public sealed partial class RealNode : INode
     {
         CheckCaller();
         if (Host.Options.Log is { } log)
-            Release(() => log(Address, message));
+            WhenDurable(() => log(Address, message));
     }
 
     /// <inheritdoc/>
@@ -133,7 +133,7 @@ public sealed partial class RealNode : INode
     internal CancelableEvent PostAfter(TimeSpan time, SendOrPostCallback run) => Host.Loop.PostAfter(time, new Work(this, run, null));
 
     /// <summary>Runs an effect that others can observe, as soon as all earlier saves are on the disk.</summary>
-    internal void Release(Action effect) => _outbox.Enqueue((_persister.LastSave, effect));
+    internal void WhenDurable(Action effect) => _outbox.Enqueue((_persister.LastSave, effect));
 
     /// <summary>Starts to write the latest save, and runs the effects that waited for confirmed saves.</summary>
     /// <remarks>Called after each round of turns.</remarks>
@@ -207,7 +207,7 @@ public sealed partial class RealNode : INode
         try
         {
             var value = await code();
-            Release(() => result.TrySetResult(value));
+            WhenDurable(() => result.TrySetResult(value));
         }
         catch (Exception error)
         {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Runtime;
@@ -23,7 +22,7 @@ internal sealed class JobRun : IDisposable
     private readonly Lock _gate = new();
     private readonly Random _random = new();
     private readonly Action<string> _print;
-    private readonly NodeJob _job;
+    private readonly NodeConfig _config;
     private readonly string[] _addresses;
     private readonly NodeProcess[] _processes;
     private readonly List<(int Worker, NodeProcess Process)> _killed = [];
@@ -43,7 +42,7 @@ internal sealed class JobRun : IDisposable
         _print = print;
         _addresses = [.. Enumerable.Range(0, workers).Select(JobDeployment.WorkerAddress), JobDeployment.CoordinatorAddress];
         var ports = _addresses.Zip(LoopbackPorts.Find(_addresses.Length)).ToDictionary();
-        _job = new NodeJob(suite, submission.Job.Images, ports, RandomNumberGenerator.GetBytes(NodeJob.KeyLength))
+        _config = new NodeConfig(suite, submission.Job.Images, ports, NodeConfig.NewKey())
         {
             Disk = folder.Path,
             Inputs = [.. folder.Inputs.Keys],
@@ -141,8 +140,8 @@ internal sealed class JobRun : IDisposable
         _print($"the job is still running {Patience.TotalSeconds} s after the last kill; the coordinator may have lost a killed worker's task (press Ctrl-C to stop)");
     }
 
-    private void Start(int node) =>
-        _processes[node] = new NodeProcess(_job with { Address = _addresses[node] }, (process, report) => Received(node, process, report));
+    private void Start(int node) => _processes[node] =
+        new NodeProcess(_config with { Address = _addresses[node] }, (process, report) => Received(node, process, report));
 
     private void Received(int node, NodeProcess process, NodeReport? report)
     {
@@ -150,16 +149,9 @@ internal sealed class JobRun : IDisposable
         {
             // The process was killed, or the job is over.
             if (_processes[node] != process) return;
-            if (report is null)
-            {
-                _failure ??= process.Explain(_addresses[node].Replace('/', ' '));
-                return;
-            }
-
-            if (report.Printed is { } text) _print($"{_addresses[node].Replace('/', ' ')} prints: {PrintedLines.Safe(text)}");
-            process.Failure = report.Failure ?? process.Failure;
-            process.IsReady |= report.IsReady;
-            process.HasEndedJob |= report.HasEndedJob;
+            string name = _addresses[node].Replace('/', ' ');
+            if (report is null) _failure ??= process.Explain(name);
+            else process.Take(report, name, _print);
         }
     }
 }

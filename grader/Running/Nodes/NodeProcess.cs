@@ -16,20 +16,19 @@ internal sealed class NodeProcess : IDisposable
 
     // Idle threads normally spin for a while before they sleep. With several processes per core, that only takes time from the others.
     private static readonly ChildKind Kind =
-        new(NodeSide.Verb, NodeJson.Default) { Settings = [("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", 0)] };
+        new(NodeMain.Verb, NodeJson.Default) { Settings = [("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", 0)] };
 
     private readonly ChildProcess<NodeReport> _process;
 
     /// <summary>Starts the process.</summary>
-    /// <param name="job">The process's job.</param>
     /// <param name="received">Called for each report, and with null when the process has ended, on a separate thread.</param>
-    public NodeProcess(NodeJob job, Action<NodeProcess, NodeReport?> received)
+    public NodeProcess(NodeConfig config, Action<NodeProcess, NodeReport?> received)
     {
-        CutOff = job.CutOff;
-        var access = SandboxAccess.Reading(job.Suite.All()) with { Folder = job.Disk, Ports = [.. job.Ports.Values.Distinct()] };
+        CutOff = config.CutOff;
+        var access = SandboxAccess.Reading(config.Suite.All()) with { Folder = config.Disk, Ports = [.. config.Ports.Values.Distinct()] };
         var kind = Kind with { Access = access };
         _process = ProcessStarter.Run(() => new ChildProcess<NodeReport>(kind, Memory));
-        _process.Send(job);
+        _process.Send(config);
         new Thread(() =>
         {
             while (_process.TryTake(out var report, Timeout.InfiniteTimeSpan, CancellationToken.None)) received(this, report);
@@ -42,25 +41,35 @@ internal sealed class NodeProcess : IDisposable
     public bool HasStarted => _process.HasStarted;
 
     /// <summary>Whether the student's constructors have returned.</summary>
-    public bool IsReady { get; set; }
+    public bool IsReady { get; private set; }
 
     /// <summary>Whether its part of the job is finished.</summary>
-    public bool HasEndedJob { get; set; }
+    public bool HasEndedJob { get; private set; }
 
     /// <summary>Whether it is paused.</summary>
     public bool IsPaused { get; private set; }
 
     /// <summary>The servers from which it has cut itself off.</summary>
-    public IReadOnlyList<string> CutOff { get; set; }
+    public IReadOnlyList<string> CutOff { get; private set; }
 
     /// <summary>The server's last known state.</summary>
     public ServerStatus? Status { get; set; }
 
     /// <summary>The error that the process reported before it ended itself; null if there is none.</summary>
-    public NodeFailure? Failure { get; set; }
+    public NodeFailure? Failure { get; private set; }
 
     /// <summary>Sends an order to the process.</summary>
     public void Send(NodeOrder order) => _process.Send(order);
+
+    /// <summary>Applies the parts of a report that are about the process itself, and prints the output of the student's code.</summary>
+    public void Take(NodeReport report, string name, Action<string> print)
+    {
+        if (report.Printed is { } text) print($"{name} prints: {PrintedLines.Safe(text)}");
+        Failure = report.Failure ?? Failure;
+        CutOff = report.CutOff ?? CutOff;
+        IsReady |= report.IsReady;
+        HasEndedJob |= report.HasEndedJob;
+    }
 
     /// <summary>Explains why the process ended by itself, with the student's lines of the stack trace.</summary>
     /// <param name="name">The process's name for the user.</param>

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Security.Cryptography;
 using Labs.Checking;
 using Labs.Reporting;
 using Labs.Runtime;
@@ -12,8 +10,7 @@ namespace Labs.Grader.Running;
 /// <remarks>
 /// <para><c>labs run</c> runs a submission outside the simulator. Each server is a real process with a real disk and real connections, and
 /// all clients share one more process. This class starts those processes, and injects faults such as crashes, pauses and network cuts.
-/// Servers are numbered from 0. Then come the <i>spares</i>, which can become members later, and then the <i>coordinators</i>, which some
-/// labs need beside their servers.</para>
+/// <see cref="ServerNumbers"/> says how servers, spares and coordinators are numbered.</para>
 /// <para>In <c>Running</c>, <c>Nodes</c> has the code inside those processes, and <c>Services</c> controls them. There are three ways to
 /// run: <c>Loads</c> generates operations and faults, <c>Prompts</c> lets a user type them, and <c>Jobs</c> runs a batch job to its end.
 /// <c>Histories</c> reads and checks recorded operations, also for <c>labs history</c>.</para>
@@ -22,20 +19,11 @@ namespace Labs.Grader.Running;
 /// </remarks>
 internal sealed class RunningService : IRealServers, IDisposable
 {
-    private readonly ServiceMonitor _monitor;
-    private readonly ServiceNetwork _network;
     private readonly RunRequest _request;
-    private readonly DiskFolder _disks;
-    private readonly Action<string> _printLeader;
-    private readonly NodeJob _job;
-    private readonly string[] _addresses;
-
-    // Each server's process; null while it is down. The ServiceNetwork reads this same array.
-    private readonly NodeProcess?[] _processes;
-    private readonly SortedSet<int> _everStarted = [];
-
-    // The last status of the leader with the highest term. It stays when that leader goes down.
-    private ServerStatus? _lastLeader;
+    private readonly ServerNumbers _numbers;
+    private readonly ServiceMonitor _monitor;
+    private readonly ServiceServers _servers;
+    private readonly ServiceNetwork _network;
 
     /// <summary>Starts all processes and waits until they are ready.</summary>
     /// <param name="request">The service to run.</param>
@@ -52,28 +40,16 @@ internal sealed class RunningService : IRealServers, IDisposable
         Action<IReadOnlyList<Operation>, bool> ended,
         CancellationToken cancel)
     {
-        (_request, _disks, _monitor, _printLeader) = (request, disks, new ServiceMonitor(print), printLeader);
-        var deployment = request.Deployment;
-        _addresses = [.. Enumerable.Range(0, request.ServersAndSpares).Select(Deployment.ServerAddress)];
-        _addresses = [.. _addresses, .. deployment.Coordinators.Select(name => $"{name}/0")];
-        _processes = new NodeProcess?[_addresses.Length];
-        _network = new ServiceNetwork(_addresses, _processes, _monitor);
-        // Each server has its own port, and all clients share the last one.
-        var ports = LoopbackPorts.Find(_addresses.Length + 1);
-        // During a load, one more client changes the members.
-        var clients = Enumerable.Range(0, request.Clients + (request.Spares > 0 ? 1 : 0)).Select(ClientSide.Address);
-        _job = new NodeJob(
-            request.Submission.Job.Suite,
-            request.Submission.Job.Images,
-            _addresses.Zip(ports).Concat(clients.Select(client => (client, ports[^1]))).ToDictionary(),
-            RandomNumberGenerator.GetBytes(NodeJob.KeyLength))
-        {
-            Options = new ServiceOptions(request.Servers, request.Reads),
-        };
-        Clients = new ServiceClients(_job, request.Clients, _monitor, ended);
+        _request = request;
+        _numbers = new ServerNumbers(request);
+        _monitor = new ServiceMonitor(print);
+        var config = SharedConfig(request, _numbers.Addresses);
+        _servers = new ServiceServers(config, _numbers, disks, _monitor, printLeader);
+        _network = new ServiceNetwork(_numbers.Addresses, _servers.Processes, _monitor);
+        Clients = new ServiceClients(config, request.Clients, _monitor, ended);
         try
         {
-            StartAll(cancel);
+            StartAll(disks, cancel);
             foreach (string mode in request.Required) Clients.Require(mode);
         }
         catch
@@ -95,7 +71,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         get
         {
             lock (_monitor.Gate)
-                return _lastLeader is { Members: [_, ..] members } ? members : [.. Enumerable.Range(0, _request.Servers)];
+                return _servers.LastLeader is { Members: [_, ..] members } ? members : [.. Enumerable.Range(0, _request.Servers)];
         }
     }
 
@@ -121,7 +97,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <inheritdoc/>
     public ServerStatus? StatusOf(int server)
     {
-        lock (_monitor.Gate) return _processes[server]?.Status;
+        lock (_monitor.Gate) return _servers.Processes[server]?.Status;
     }
 
     /// <summary>Checks that the machine has ended no process, because the run would then have no verdict.</summary>
@@ -137,51 +113,31 @@ internal sealed class RunningService : IRealServers, IDisposable
         lock (_monitor.Gate)
         {
             string[] members = UsableServerCount > _request.Servers ? [$"the members are {string.Join(", ", Members)}"] : [];
-            return [.. _everStarted.Select(Describe), .. members];
+            return [.. _servers.EverStarted.Select(Describe), .. members];
         }
     }
 
     /// <summary>Whether a server has a process, even one that is starting or paused.</summary>
     public bool IsUp(int server)
     {
-        lock (_monitor.Gate) return _processes[server] is not null;
+        lock (_monitor.Gate) return _servers.Processes[server] is not null;
     }
-
-    /// <summary>Returns a server's name for messages.</summary>
-    public string Name(int server) =>
-        IsCoordinator(server) ? _request.Deployment.Coordinators[server - FirstCoordinator] : $"server {server}";
 
     /// <summary>Finds a server by its number, or the coordinator by its name.</summary>
     /// <exception cref="InputException">There is no such server.</exception>
-    public int Find(string name)
-    {
-        List<string> coordinators = [.. _request.Deployment.Coordinators];
-        if (coordinators.Contains(name)) return FirstCoordinator + coordinators.IndexOf(name);
-        bool isNumber = int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out int server);
-        if (isNumber && server < UsableServerCount) return server;
-        string all = UsableServerCount == 1 ? "there is only server 0" : $"servers are 0 to {UsableServerCount - 1}";
-        string coordinator = string.Concat(coordinators.Select(other => $", and there is {other}"));
-        throw new InputException($"there is no server '{PlainText.Line(name)}'; {all}{coordinator}");
-    }
+    public int Find(string name) => _numbers.Find(name, UsableServerCount);
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
-    /// <summary>Kills servers.</summary>
-    /// <remarks>Their disks are kept.</remarks>
+    /// <summary>Kills servers, but keeps their disks.</summary>
     /// <exception cref="InputException">A server is already down.</exception>
     public void Kill(params IReadOnlyList<int> servers)
     {
+        // Coordinators have the highest numbers, so Max finds one.
+        if (servers.Any(_numbers.IsCoordinator))
+            throw new InputException($"{_numbers.Name(servers.Max())} can't be killed, because the service depends on it; pause it or cut its connections");
         NodeProcess[] killed;
-        lock (_monitor.Gate)
-        {
-            // Coordinators have the highest numbers, so Max finds one.
-            if (servers.Any(IsCoordinator))
-                throw new InputException($"{Name(servers.Max())} can't be killed, because the service depends on it; pause it or cut its connections");
-            killed = [.. servers.Select(ProcessOf)];
-            foreach (int server in servers) _processes[server] = null;
-            foreach (var process in killed) process.Kill();
-        }
-
+        lock (_monitor.Gate) killed = _servers.Kill(servers);
         foreach (var process in killed) process.Dispose();
     }
 
@@ -193,7 +149,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         {
             foreach (int server in servers)
             {
-                if (_processes[server] is not null) throw new InputException($"{Name(server)} is already running");
+                if (_servers.Processes[server] is not null) throw new InputException($"{_numbers.Name(server)} is already running");
                 StartProcess(server);
             }
         }
@@ -202,7 +158,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>Starts the spares that have never run.</summary>
     public void StartSpares()
     {
-        lock (_monitor.Gate) Start([.. Enumerable.Range(0, UsableServerCount).Except(_everStarted)]);
+        lock (_monitor.Gate) Start([.. Enumerable.Range(0, UsableServerCount).Except(_servers.EverStarted)]);
     }
 
     /// <summary>Pauses servers, which don't notice it.</summary>
@@ -213,10 +169,10 @@ internal sealed class RunningService : IRealServers, IDisposable
         {
             foreach (int server in servers)
             {
-                if (ProcessOf(server).IsPaused) throw new InputException($"{Name(server)} is already paused");
+                if (_servers.ProcessOf(server).IsPaused) throw new InputException($"{_numbers.Name(server)} is already paused");
             }
 
-            foreach (int server in servers) ProcessOf(server).Pause();
+            foreach (int server in servers) _servers.ProcessOf(server).Pause();
         }
     }
 
@@ -228,8 +184,8 @@ internal sealed class RunningService : IRealServers, IDisposable
         {
             foreach (int server in servers)
             {
-                if (!ProcessOf(server).IsPaused) throw new InputException($"{Name(server)} is not paused");
-                ProcessOf(server).Resume();
+                if (!_servers.ProcessOf(server).IsPaused) throw new InputException($"{_numbers.Name(server)} is not paused");
+                _servers.ProcessOf(server).Resume();
             }
         }
     }
@@ -243,8 +199,8 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>Drops all messages between these servers and all others, and among themselves.</summary>
     public void Isolate(params IReadOnlyList<int> servers) => _network.Cut(
         from server in servers
-        from other in Enumerable.Range(0, _processes.Length)
-        where other != server && (other < UsableServerCount || IsCoordinator(other))
+        from other in _numbers.All
+        where other != server && (other < UsableServerCount || _numbers.IsCoordinator(other))
         select (server, other));
 
     /// <summary>Ends all network faults.</summary>
@@ -257,7 +213,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         {
             foreach (int server in servers)
             {
-                if (_processes[server] is not { } process) StartProcess(server);
+                if (_servers.Processes[server] is not { } process) StartProcess(server);
                 else if (process.IsPaused) process.Resume();
             }
         }
@@ -267,7 +223,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     public void EndFaults()
     {
         Heal();
-        lock (_monitor.Gate) Restore([.. _everStarted]);
+        lock (_monitor.Gate) Restore([.. _servers.EverStarted]);
     }
 
     /// <inheritdoc/>
@@ -280,103 +236,76 @@ internal sealed class RunningService : IRealServers, IDisposable
         lock (_monitor.Gate)
         {
             _monitor.IsOver = true;
-            all = [.. _processes.Append(Clients.Process).OfType<NodeProcess>()];
+            all = [.. _servers.Processes.Append(Clients.Process).OfType<NodeProcess>()];
             foreach (var process in all) process.Kill();
         }
 
         foreach (var process in all) process.Dispose();
     }
 
-    // ---- Processes -----------------------------------------------------------------------------------------------------------
+    // ---- Starting ------------------------------------------------------------------------------------------------------------
 
-    private void StartAll(CancellationToken cancel)
+    // Returns the settings that all processes have in common.
+    private static NodeConfig SharedConfig(RunRequest request, string[] servers)
+    {
+        // During a load, one more client changes the members.
+        var clients = Enumerable.Range(0, request.Clients + (request.Spares > 0 ? 1 : 0)).Select(ClientMain.Address);
+        // Each server gets a port, and all clients share the last one.
+        var free = LoopbackPorts.Find(servers.Length + 1);
+        var ports = servers.Zip(free).Concat(clients.Select(client => (client, free[^1]))).ToDictionary();
+        return new NodeConfig(request.Submission.Job.Suite, request.Submission.Job.Images, ports, NodeConfig.NewKey())
+        {
+            Options = new ServiceOptions(request.Servers, request.Reads),
+        };
+    }
+
+    private void StartAll(DiskFolder disks, CancellationToken cancel)
     {
         lock (_monitor.Gate)
         {
-            // A spare with a disk may have become a member in an earlier run.
-            for (int i = 0; i < _processes.Length; i++)
+            foreach (int server in _numbers.All)
             {
-                if (!IsSpare(i) || _disks.Has(_addresses[i])) StartProcess(i);
+                // A spare with a disk may have become a member in an earlier run.
+                if (!_numbers.IsSpare(server) || disks.Has(_numbers.Addresses[server])) StartProcess(server);
             }
 
             Clients.Start();
-            if (!_monitor.WaitUntil(() => Failure is not null || AllProcesses(process => process.IsReady), TimeLimits.ServerStart, cancel))
-            {
-                string late = $"the servers did not start within {TimeLimits.ServerStart.TotalSeconds} s";
-                throw AllProcesses(process => process.HasStarted)
-                    ? new InputException(late)
-                    : new GraderException($"{late}. This is not the submission's fault; the machine may be overloaded");
-            }
-
+            WaitUntilReady(cancel);
             CheckMachine();
             if (Failure is { } failure) throw new InputException(failure);
             _monitor.HasStarted = true;
         }
-
-        bool AllProcesses(Func<NodeProcess, bool> state) =>
-            _everStarted.Select(server => _processes[server]).Append(Clients.Process).All(process => process is not null && state(process));
     }
 
-    private void StartProcess(int server)
+    // The wait also ends when a process fails. A timeout is the submission's fault only if the machine has started all processes.
+    private void WaitUntilReady(CancellationToken cancel)
     {
-        _everStarted.Add(server);
-        string address = _addresses[server];
-        var job = _job with { Address = address, Disk = _disks.Of(address), CutOff = _network.AddressesCutOff(server) };
-        _processes[server] = new NodeProcess(job, (process, report) => Received(server, process, report));
+        var limit = TimeLimits.ServerStart;
+        bool isInTime = _monitor.WaitUntil(() => Failure is not null || AllProcesses(process => process.IsReady), limit, cancel);
+        if (isInTime) return;
+        string late = $"the servers did not start within {limit.TotalSeconds} s";
+        throw AllProcesses(process => process.HasStarted)
+            ? new InputException(late)
+            : new GraderException($"{late}. This is not the submission's fault; the machine may be overloaded");
     }
 
-    // Runs on the process's own thread of reports. A null report means that the process has ended.
-    private void Received(int server, NodeProcess process, NodeReport? report)
-    {
-        lock (_monitor.Gate)
-        {
-            // Reports of a killed process are ignored.
-            if (_monitor.IsOver || _processes[server] != process) return;
-            if (report is null)
-            {
-                _processes[server] = null;
-                _monitor.NoteFailure(Name(server), process);
-            }
-            else if (report.Status is { } status)
-            {
-                TakeStatus(server, process, status);
-            }
-            else
-            {
-                _monitor.Take(Name(server), process, report);
-            }
-        }
-    }
+    private bool AllProcesses(Func<NodeProcess, bool> state) => _servers.EverStarted
+        .Select(server => _servers.Processes[server]).Append(Clients.Process)
+        .All(process => process is not null && state(process));
 
-    private void TakeStatus(int server, NodeProcess process, ServerStatus status)
-    {
-        // A leader's status also changes with its members, which is not worth a line unless its text changes.
-        bool isNewLeaderText = status.IsLeader && (status.Text != process.Status?.Text || !process.Status.IsLeader);
-        if (isNewLeaderText)
-            _printLeader($"{Name(server)} {PlainText.Line(status.Text)}");
-        // A deposed leader may not know it yet, so only the highest term counts.
-        if (status.IsLeader && status.Term >= (_lastLeader?.Term ?? 0)) _lastLeader = status;
-        process.Status = status;
-    }
+    private void StartProcess(int server) => _servers.Start(server, _network.AddressesCutOff(server));
 
     // ---- States --------------------------------------------------------------------------------------------------------------
 
-    private int FirstCoordinator => _request.ServersAndSpares;
-
-    private bool IsCoordinator(int server) => server >= FirstCoordinator;
-
-    private bool IsSpare(int server) => server >= _request.Servers && !IsCoordinator(server);
-
     private int[] ServersWith(Func<NodeProcess?, bool> state)
     {
-        lock (_monitor.Gate) return [.. _everStarted.Where(server => !IsCoordinator(server) && state(_processes[server]))];
+        lock (_monitor.Gate)
+            return [.. _servers.EverStarted.Where(server => !_numbers.IsCoordinator(server) && state(_servers.Processes[server]))];
     }
-
-    private NodeProcess ProcessOf(int server) => _processes[server] ?? throw new InputException($"{Name(server)} is down");
 
     private string Describe(int server)
     {
-        string state = _processes[server] switch
+        string state = _servers.Processes[server] switch
         {
             null => "is down",
             { IsPaused: true } => "is paused",
@@ -385,8 +314,8 @@ internal sealed class RunningService : IRealServers, IDisposable
             _ => "is up",
         };
         // A removed server may never learn of its removal.
-        if (!IsCoordinator(server) && !Members.Contains(server)) state += "; it is not a member";
-        var others = _everStarted.Intersect(_network.CutOff(server)).Select(Name).ToList();
-        return $"{Name(server)} {state}{(others.Count == 0 ? "" : $"; it is cut off from {string.Join(", ", others)}")}";
+        if (!_numbers.IsCoordinator(server) && !Members.Contains(server)) state += "; it is not a member";
+        var others = _servers.EverStarted.Intersect(_network.CutOff(server)).Select(_numbers.Name).ToList();
+        return $"{_numbers.Name(server)} {state}{(others.Count == 0 ? "" : $"; it is cut off from {string.Join(", ", others)}")}";
     }
 }

@@ -4,11 +4,10 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The process with the clients of a running service, and the answers that callers wait for.</summary>
-/// <param name="job">The process's job.</param>
 /// <param name="count">The number of clients.</param>
 /// <param name="monitor">The service's monitor.</param>
 /// <param name="ended">Called for finished operations, one call at a time. The second argument is whether the load has ended.</param>
-internal sealed class ServiceClients(NodeJob job, int count, ServiceMonitor monitor, Action<IReadOnlyList<Operation>, bool> ended)
+internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonitor monitor, Action<IReadOnlyList<Operation>, bool> ended)
 {
     private readonly Dictionary<long, TaskCompletionSource<Operation>> _pending = [];
     private readonly Dictionary<long, TaskCompletionSource<CommandReply>> _calls = [];
@@ -20,7 +19,7 @@ internal sealed class ServiceClients(NodeJob job, int count, ServiceMonitor moni
     public IReadOnlyDictionary<string, string> Missing { get; private set; } = new Dictionary<string, string>();
 
     /// <summary>Starts the process. The caller holds the monitor's lock.</summary>
-    public void Start() => Process = new NodeProcess(job, Received);
+    public void Start() => Process = new NodeProcess(config, Received);
 
     /// <summary>Refuses a command or a read mode that the submission lacks.</summary>
     /// <exception cref="InputException">The submission lacks it.</exception>

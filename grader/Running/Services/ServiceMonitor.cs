@@ -27,10 +27,7 @@ internal sealed class ServiceMonitor(Action<string> print)
     /// <summary>Applies a report to its process.</summary>
     public void Take(string name, NodeProcess process, NodeReport report)
     {
-        if (report.Printed is { } text) print($"{name} prints: {PrintedLines.Safe(text)}");
-        process.Failure = report.Failure ?? process.Failure;
-        process.CutOff = report.CutOff ?? process.CutOff;
-        process.IsReady |= report.IsReady;
+        process.Take(report, name, print);
         Monitor.PulseAll(Gate);
     }
 

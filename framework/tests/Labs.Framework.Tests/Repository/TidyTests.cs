@@ -101,7 +101,7 @@ internal sealed class TidyTests
     {
         var word = new Regex(@"(?<![\w.])(Ansi)?Console\.(?!Create)[A-Z]|CurrentDirectory|[GS]etEnvironmentVariable|AppContext\.SetData");
         // These files belong to the start of a process.
-        string[] entryPoints = ["Program.cs", "Terminal/CommandContext.cs", "Terminal/ConsoleEncoding.cs", "Running/Nodes/NodeSide.cs"];
+        string[] entryPoints = ["Program.cs", "Terminal/CommandContext.cs", "Terminal/ConsoleEncoding.cs", "Running/Nodes/NodeMain.cs"];
 
         var files = WorkingTree.Code.Where(file => file.IsIn("grader") && !file.IsIn("grader/tests") && !file.IsIn("grader/Processes")
             && !entryPoints.Contains(file.Path["grader/".Length..]));

@@ -176,7 +176,7 @@ public sealed class SandboxTests
         var suite = new LabCatalog(LabsProcess.Root).Open("echo");
         var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, [new("A.cs", Encoding.UTF8.GetBytes(source))], suite.Files.Contracts);
         string server = Deployment.ServerAddress(0);
-        var job = new NodeJob(suite.Files, [compiled.Image], new Dictionary<string, int> { [server] = FreePort() }, new byte[32])
+        var config = new NodeConfig(suite.Files, [compiled.Image], new Dictionary<string, int> { [server] = FreePort() }, new byte[32])
         {
             Address = server,
             Disk = $"{folder.Path}/own",
@@ -184,7 +184,7 @@ public sealed class SandboxTests
         };
         var failure = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        using var process = new NodeProcess(job, (_, report) =>
+        using var process = new NodeProcess(config, (_, report) =>
         {
             if (report is null or { Failure: not null }) failure.TrySetResult(report?.Failure?.Message);
         });

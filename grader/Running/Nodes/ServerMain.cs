@@ -6,13 +6,13 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The process that runs one of the student's servers.</summary>
-internal static class ServerSide
+internal static class ServerMain
 {
     private static readonly TimeSpan StatusPeriod = 20.Milliseconds();
 
     /// <summary>Runs the server, and executes orders until the process ends.</summary>
     public static void Run(
-        NodeJob job,
+        NodeConfig config,
         string address,
         Deployment deployment,
         Subject subject,
@@ -21,14 +21,14 @@ internal static class ServerSide
         ReportOutbox outbox)
     {
         _ = ReportFailureAsync(host, outbox);
-        host.AddNode(address, job.Disk, node =>
+        host.AddNode(address, config.Disk, node =>
         {
             string group = address.Split('/')[0];
-            if (deployment.Coordinators.Contains(group)) deployment.StartCoordinator(subject, node, group, job.Options!);
-            else ReportStatus(node, deployment.StartServer(subject, node, job.Options!), outbox);
+            if (deployment.Coordinators.Contains(group)) deployment.StartCoordinator(subject, node, group, config.Options!);
+            else ReportStatus(node, deployment.StartServer(subject, node, config.Options!), outbox);
             outbox.Send(new NodeReport(IsReady: true));
         });
-        var cutOff = job.CutOff;
+        var cutOff = config.CutOff;
         while (true)
         {
             if (inbox.Take().CutOff is not { } wanted) continue;

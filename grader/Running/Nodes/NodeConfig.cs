@@ -1,18 +1,18 @@
+using System.Security.Cryptography;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The job of a process in a run: one server, all clients, or one node of a job.</summary>
+/// <summary>What a process of a run must do. It runs one server, all clients, or one node of a job.</summary>
 /// <param name="Suite">The lab's suite, which contains the deployment.</param>
 /// <param name="Images">The compiled submission.</param>
 /// <param name="Ports">The port of each process, by the node's address.</param>
 /// <param name="Key">The run's secret key, without which no process can connect.</param>
-internal sealed record NodeJob(
+internal sealed record NodeConfig(
     SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyDictionary<string, int> Ports, byte[] Key)
 {
-    /// <summary>The number of bytes in the key that the processes of a run share.</summary>
-    public const int KeyLength = 32;
+    private const int KeyLength = 32;
 
     /// <summary>The server's address; null for the clients' process.</summary>
     public string? Address { get; init; }
@@ -29,8 +29,10 @@ internal sealed record NodeJob(
     /// <summary>The settings of a service; null for a job.</summary>
     public ServiceOptions? Options { get; init; }
 
-    /// <summary>Returns the job without the spare servers.</summary>
-    public NodeJob WithoutSpares()
+    public static byte[] NewKey() => RandomNumberGenerator.GetBytes(KeyLength);
+
+    /// <summary>Returns the configuration without the spare servers.</summary>
+    public NodeConfig WithoutSpares()
     {
         string[] spares = [.. Addresses(Deployment.ServerAddress).Skip(Options!.Servers)];
         return this with { Ports = Ports.Where(port => !spares.Contains(port.Key)).ToDictionary() };

@@ -6,19 +6,19 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The process that runs one node of a job, which is the coordinator or a worker.</summary>
-internal sealed class JobSide(NodeJob job, JobDeployment deployment, Subject subject, ReportOutbox outbox)
+internal sealed class JobMain(NodeConfig config, JobDeployment deployment, Subject subject, ReportOutbox outbox)
 {
     private static readonly TimeSpan PollPeriod = 20.Milliseconds();
 
     /// <summary>Runs the node until the process ends.</summary>
     public void Run(NodeHost host, OrderInbox<NodeOrder> inbox)
     {
-        _ = ServerSide.ReportFailureAsync(host, outbox);
-        host.AddNode(job.Address!, null, node =>
+        _ = ServerMain.ReportFailureAsync(host, outbox);
+        host.AddNode(config.Address!, null, node =>
         {
-            var working = job.Address == JobDeployment.CoordinatorAddress
-                ? Coordinate(node, deployment.StartCoordinator(subject, node, job.Inputs!))
-                : deployment.RunWorkerAsync(subject, node, ((RealNode)node).OpenFolder(job.Disk!));
+            var working = config.Address == JobDeployment.CoordinatorAddress
+                ? Coordinate(node, deployment.StartCoordinator(subject, node, config.Inputs!))
+                : deployment.RunWorkerAsync(subject, node, ((RealNode)node).OpenFolder(config.Disk!));
             node.Start(async () =>
             {
                 await working;

@@ -9,7 +9,7 @@ namespace Labs.Grader.Running;
 /// <summary>The process that runs all clients, so that a single clock measures all operations.</summary>
 /// <remarks>A load ends in steps. An order asks the clients to stop drawing operations. When the last client has finished, or the
 /// order's timeout has passed, all operations are reported, including the unfinished ones. After that, no operation is reported.</remarks>
-internal sealed class ClientSide
+internal sealed class ClientMain
 {
     private static readonly TimeSpan ReportPeriod = 50.Milliseconds();
 
@@ -27,11 +27,11 @@ internal sealed class ClientSide
     private bool _hasReportedEnd;
 
     /// <summary>Starts the clients.</summary>
-    public ClientSide(NodeJob job, Deployment deployment, Subject subject, NodeHost host, ReportOutbox outbox)
+    public ClientMain(NodeConfig config, Deployment deployment, Subject subject, NodeHost host, ReportOutbox outbox)
     {
         (_deployment, _outbox) = (deployment, outbox);
-        string[] servers = [.. job.Addresses(Deployment.ServerAddress)];
-        string[] clients = [.. job.Addresses(Address)];
+        string[] servers = [.. config.Addresses(Deployment.ServerAddress)];
+        string[] clients = [.. config.Addresses(Address)];
         _clients = new Client[clients.Length];
         _commands = new Func<CommandCall, Task<CommandReply>>[clients.Length];
         _nodes = [.. clients.Select((address, id) => host.AddNode(address, null, node =>

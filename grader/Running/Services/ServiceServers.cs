@@ -1,0 +1,79 @@
+using Labs.Reporting;
+using Labs.Testing;
+
+namespace Labs.Grader.Running;
+
+/// <summary>The processes of a service's servers and coordinators, with what they have reported.</summary>
+/// <remarks>Callers hold <see cref="ServiceMonitor.Gate"/>.</remarks>
+/// <param name="printLeader">Called for each new leader.</param>
+internal sealed class ServiceServers(
+    NodeConfig config, ServerNumbers numbers, DiskFolder disks, ServiceMonitor monitor, Action<string> printLeader)
+{
+    private readonly NodeProcess?[] _processes = new NodeProcess?[numbers.Addresses.Length];
+    private readonly SortedSet<int> _everStarted = [];
+
+    /// <summary>Each server's process; null while it is down.</summary>
+    public IReadOnlyList<NodeProcess?> Processes => _processes;
+
+    /// <summary>The servers that have had a process in this run, in ascending order.</summary>
+    public IReadOnlySet<int> EverStarted => _everStarted;
+
+    /// <summary>The last status of the leader with the highest term. It stays when that leader goes down.</summary>
+    public ServerStatus? LastLeader { get; private set; }
+
+    /// <summary>Returns the process of a server that must be up.</summary>
+    /// <exception cref="InputException">The server is down.</exception>
+    public NodeProcess ProcessOf(int server) => _processes[server] ?? throw new InputException($"{numbers.Name(server)} is down");
+
+    /// <summary>Starts a server from its disk, and doesn't wait until it is ready.</summary>
+    public void Start(int server, string[] cutOff)
+    {
+        _everStarted.Add(server);
+        string address = numbers.Addresses[server];
+        var serverConfig = config with { Address = address, Disk = disks.Of(address), CutOff = cutOff };
+        _processes[server] = new NodeProcess(serverConfig, (process, report) => Received(server, process, report));
+    }
+
+    /// <summary>Kills servers, and returns their processes, which the caller must dispose of.</summary>
+    /// <exception cref="InputException">A server is already down. Then none is killed.</exception>
+    public NodeProcess[] Kill(IReadOnlyList<int> servers)
+    {
+        NodeProcess[] killed = [.. servers.Select(ProcessOf)];
+        foreach (int server in servers) _processes[server] = null;
+        foreach (var process in killed) process.Kill();
+        return killed;
+    }
+
+    // Runs on the thread that reads the process's reports. A null report means that the process has ended.
+    private void Received(int server, NodeProcess process, NodeReport? report)
+    {
+        lock (monitor.Gate)
+        {
+            // Reports of a killed process are ignored.
+            if (monitor.IsOver || _processes[server] != process) return;
+            if (report is null)
+            {
+                _processes[server] = null;
+                monitor.NoteFailure(numbers.Name(server), process);
+            }
+            else if (report.Status is { } status)
+            {
+                TakeStatus(server, process, status);
+            }
+            else
+            {
+                monitor.Take(numbers.Name(server), process, report);
+            }
+        }
+    }
+
+    private void TakeStatus(int server, NodeProcess process, ServerStatus status)
+    {
+        // A leader's status also changes with its members, which is not worth a line unless its text changes.
+        bool isNewLeaderText = status.IsLeader && (status.Text != process.Status?.Text || !process.Status.IsLeader);
+        if (isNewLeaderText) printLeader($"{numbers.Name(server)} {PlainText.Line(status.Text)}");
+        // A deposed leader may not know it yet, so only the highest term counts.
+        if (status.IsLeader && status.Term >= (LastLeader?.Term ?? 0)) LastLeader = status;
+        process.Status = status;
+    }
+}
