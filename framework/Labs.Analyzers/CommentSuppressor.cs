@@ -10,10 +10,8 @@ internal sealed class CommentSuppressor : DiagnosticSuppressor
 {
     private static readonly SuppressionDescriptor InComment = new("LABS017", "RS0030", "A comment doesn't run.");
 
-    /// <inheritdoc/>
     public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions => ImmutableArray.Create(InComment);
 
-    /// <inheritdoc/>
     public override void ReportSuppressions(SuppressionAnalysisContext context)
     {
         foreach (var ban in context.ReportedDiagnostics)

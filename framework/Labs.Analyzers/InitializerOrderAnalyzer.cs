@@ -8,10 +8,8 @@ namespace Labs.Analyzers;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer
 {
-    /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => ImmutableArray.Create(Rules.InitializerOrder);
 
-    /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
     {
         context.ConfigureGeneratedCodeAnalysis(Rules.AllCode);

@@ -3,7 +3,8 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Says which fields and properties of a type System.Text.Json writes, and which it reads back, with its default options.</summary>
+/// <summary>Says which fields and properties of a type System.Text.Json writes, and which it reads back, with its default
+/// options.</summary>
 internal sealed class JsonMembers
 {
     private readonly INamedTypeSymbol _type;

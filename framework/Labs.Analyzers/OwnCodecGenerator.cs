@@ -9,7 +9,6 @@ namespace Labs.Analyzers;
 [Generator(LanguageNames.CSharp)]
 internal sealed class OwnCodecGenerator : IIncrementalGenerator
 {
-    /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context) =>
         context.RegisterSourceOutput(context.CompilationProvider, Write);
 

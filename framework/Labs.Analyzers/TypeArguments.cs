@@ -13,7 +13,6 @@ internal static class TypeArguments
         _ => [],
     };
 
-    /// <summary>Returns the type parameters that occur in a type.</summary>
     public static IEnumerable<ITypeParameterSymbol> ParametersIn(ITypeSymbol type) =>
         type is ITypeParameterSymbol parameter ? [parameter] : Of(type).SelectMany(ParametersIn);
 

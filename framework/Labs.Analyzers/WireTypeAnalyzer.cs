@@ -47,7 +47,7 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
         return warnings.Diagnostics;
     }
 
-    private static IEnumerable<TypeUse> FirstUses(IEnumerable<TypeUse> uses) => uses.GroupBy(use => use.Type, (_, ofType) => ofType.First());
+    private static IEnumerable<TypeUse> FirstUses(IEnumerable<TypeUse> uses) => uses.GroupBy(use => use.Type, (_, all) => all.First());
 
     /// <summary>Collects the warnings. Each problem is reported once: at the member that has it, or else at the use of the type.</summary>
     private sealed class Warnings

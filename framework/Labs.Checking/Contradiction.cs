@@ -39,7 +39,6 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     /// <param name="stepsMax">The largest number of operations to show; the last ones are shown.</param>
     /// <param name="place">Returns a text to write before an operation, such as its line in a file; by default, there is none.</param>
     /// <param name="time">Formats a time; by default, as a number.</param>
-    /// <returns>The lines.</returns>
     public IEnumerable<string> Tell(int stepsMax = 10, Func<Operation, string>? place = null, Func<long, string>? time = null)
     {
         time ??= static number => $"{number}";

@@ -5,7 +5,6 @@ namespace Labs.Checking;
 public sealed class HistoryException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">The problem.</param>
     /// <param name="operation">The operation's place in the history.</param>
     /// <param name="other">The place of another operation that contradicts it, if there is one.</param>
     public HistoryException(string message, int operation, int? other = null)

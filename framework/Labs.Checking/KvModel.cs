@@ -5,16 +5,12 @@ namespace Labs.Checking;
 /// <summary>A key with get, put and append.</summary>
 internal sealed class KvModel : SequentialModel
 {
-    /// <inheritdoc/>
     public override string Name => "kv";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Get, OperationKind.Put, OperationKind.Append];
 
-    /// <inheritdoc/>
     public override KeyState Initial => new("", 0);
 
-    /// <inheritdoc/>
     public override KeyState? Apply(KeyState state, Operation operation) => operation.Kind switch
     {
         OperationKind.Put => new KeyState(operation.Value, 0),

@@ -15,15 +15,12 @@ public sealed class ModelOperation<TInput, TResult>
         (_name, _bind, _equality) = (name, bind, equality);
 
     /// <summary>Creates the entry for a call that has returned.</summary>
-    /// <param name="client">The client's number.</param>
     /// <param name="result">The result that the client got.</param>
     /// <param name="called">The time of the call, in any unit.</param>
-    /// <param name="returned">The time of the return.</param>
     public Operation Returned(long client, TInput input, TResult result, long called, long returned) =>
         Pending(client, input, called) with { Return = returned, Value = _equality.TextOfResult(result, typeof(TResult)) };
 
     /// <summary>Creates the entry for a call that has never returned. It may take effect at any later time, or not at all.</summary>
-    /// <param name="client">The client's number.</param>
     /// <param name="called">The time of the call, in any unit.</param>
     public Operation Pending(long client, TInput input, long called)
     {

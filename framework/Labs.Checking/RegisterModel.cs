@@ -5,16 +5,12 @@ namespace Labs.Checking;
 /// <summary>A register with compare-and-set.</summary>
 internal sealed class RegisterModel : SequentialModel
 {
-    /// <inheritdoc/>
     public override string Name => "register";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Read, OperationKind.Write, OperationKind.Cas];
 
-    /// <inheritdoc/>
     public override KeyState Initial => default;
 
-    /// <inheritdoc/>
     public override KeyState? Apply(KeyState state, Operation operation) => operation.Kind switch
     {
         OperationKind.Write => new KeyState(operation.Value, 0),

@@ -9,7 +9,6 @@ internal static class TextContrast
     private const int WholeMax = ShownMax + 8;
 
     /// <summary>Shortens a text in the usual way, unless that would hide where it begins to differ from the other text.</summary>
-    /// <param name="text">The text to show.</param>
     /// <param name="other">The text with which it is contrasted; null if there is none.</param>
     /// <param name="shorten">Shortens a text in the usual way, by leaving out its middle.</param>
     public static string Shorten(string text, string? other, Func<string, string> shorten)
@@ -31,7 +30,6 @@ internal static class TextContrast
     public static string AroundDifference(string text, string other) =>
         Around(text, FirstDifference(text, other), Math.Max(text.Length, other.Length));
 
-    /// <summary>Cuts a long text to the part around a position.</summary>
     public static string Around(string text, int at) => Around(text, at, text.Length);
 
     private static string Around(string text, int at, int longest)

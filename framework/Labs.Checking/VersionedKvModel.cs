@@ -10,16 +10,12 @@ namespace Labs.Checking;
 /// </remarks>
 internal sealed class VersionedKvModel : SequentialModel
 {
-    /// <inheritdoc/>
     public override string Name => "versioned-kv";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Get, OperationKind.Put];
 
-    /// <inheritdoc/>
     public override KeyState Initial => default;
 
-    /// <inheritdoc/>
     public override KeyState? Apply(KeyState state, Operation operation)
     {
         bool exists = state.Version > 0;

@@ -59,7 +59,6 @@ public interface INode
     /// this node can run first: the handler of a request, a call of one of your public methods, or an activity that was started later. This
     /// also holds for an activity that a constructor starts. If the activity throws, the trial fails with your stack trace. An exception in
     /// a task that is never awaited would be lost.</remarks>
-    /// <param name="activity">The activity to run.</param>
     void Start(Func<Task> activity);
 
     /// <summary>Registers the handler for one type of request. Call it in the constructor, once for each type.</summary>
@@ -86,7 +85,6 @@ public interface INode
     bool IsLogging { get; }
 
     /// <summary>Writes a line to the log. A replay shows it at its virtual time.</summary>
-    /// <param name="message">The line.</param>
     void Log(string message);
 
     /// <summary>Writes an interpolated string to the log. In a run that keeps no log, this costs nothing.</summary>

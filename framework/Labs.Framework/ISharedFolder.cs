@@ -27,13 +27,11 @@ public interface ISharedFolder
     Task<string?> ReadAsync(string name);
 
     /// <summary>Writes a file, and replaces the one that has this name. Not atomic.</summary>
-    /// <param name="name">The file's name.</param>
     /// <param name="text">The whole new text.</param>
     Task WriteAsync(string name, string text);
 
     /// <summary>Renames a file, and replaces the one that has the new name. Atomic.</summary>
     /// <param name="name">The current name.</param>
-    /// <param name="newName">The new name.</param>
     /// <exception cref="ArgumentException">There is no file with the current name.</exception>
     Task RenameAsync(string name, string newName);
 }

@@ -4,9 +4,7 @@ namespace Labs.Framework;
 public static class NodeExtensions
 {
     /// <summary>Runs an action repeatedly: first after one period, then one period after each run.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="period">The time between two runs, by the node's clock. Must be positive.</param>
-    /// <param name="action">The action to run.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="period"/> is zero or negative.</exception>
     public static void Every(this INode node, TimeSpan period, Action action)
     {
@@ -19,7 +17,6 @@ public static class NodeExtensions
     }
 
     /// <summary>Runs an asynchronous action repeatedly: first after one period, then one period after each run has ended.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="period">The time between two runs, by the node's clock. Must be positive.</param>
     /// <param name="action">The action to run. The next period begins when its task has completed.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="period"/> is zero or negative.</exception>

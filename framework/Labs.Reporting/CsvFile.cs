@@ -28,6 +28,5 @@ public static class CsvFile
     /// <summary>Whether a cell can be read again only if it is quoted.</summary>
     internal static bool NeedsQuotes(string cell, char separator) => cell.AsSpan().ContainsAny([separator, '"', '\r', '\n']);
 
-    /// <summary>Puts a cell in quotation marks.</summary>
     internal static string Quote(string cell) => $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }

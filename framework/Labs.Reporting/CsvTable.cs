@@ -33,13 +33,11 @@ public sealed class CsvTable
     }
 
     /// <summary>Reads a table. Cells may be quoted; lines end with LF, CR LF or CR.</summary>
-    /// <param name="text">The table.</param>
     /// <param name="separator">The character between two cells.</param>
     /// <exception cref="FormatException">A quotation mark is never closed.</exception>
     public static CsvTable Read(string text, char separator = ',') => Read(text, separator, firstLine: 1);
 
     /// <summary>Reads a table that begins in a later line of its file.</summary>
-    /// <param name="text">The table.</param>
     /// <param name="separator">The character between two cells.</param>
     /// <param name="firstLine">The number of the text's first line, for <see cref="Line"/> and for messages.</param>
     /// <exception cref="FormatException">A quotation mark is never closed.</exception>

@@ -3,7 +3,6 @@ namespace Labs.Reporting;
 /// <summary>The scenarios that one bug fails. A report shows the first, and only names the others.</summary>
 /// <param name="Test">The scenario to show.</param>
 /// <param name="Failure">The trial to show.</param>
-/// <param name="Others">The other scenarios.</param>
 internal sealed record FailureGroup(TestResult Test, TrialFailure Failure, IReadOnlyList<TestResult> Others)
 {
     /// <summary>The number of bugs that are explained. That leaves half of a step's annotations for a second lab.</summary>

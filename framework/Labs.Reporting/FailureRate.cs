@@ -54,7 +54,6 @@ public static class FailureRate
 
     /// <summary>Returns the chance that at most the given number of trials fail, if each fails at this rate.</summary>
     /// <param name="failures">The largest number of failures.</param>
-    /// <param name="trials">The number of trials.</param>
     /// <param name="rate">The chance that one fails, from 0 to 1.</param>
     /// <remarks>The binomial distribution, summed by logarithms so that no term underflows before it counts.</remarks>
     public static double ChanceOfAtMost(int failures, int trials, double rate)

@@ -22,7 +22,6 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     /// <summary>The file beside the report that shows the run; null if there is none.</summary>
     public string? Picture => report.PictureOf(bug.Test);
 
-    /// <summary>The name of the scenario that is shown.</summary>
     public string Scenario => bug.Test.Name;
 
     /// <inheritdoc cref="FailureWords.Model"/>

@@ -1,12 +1,10 @@
 namespace Labs.Reporting;
 
-/// <summary>The source of a report's words. The grader takes them from the code that words a failure for a terminal.</summary>
+/// <summary>The source of a report's words. The grader takes them from the code that describes a failure for a terminal.</summary>
 internal interface IReportWords
 {
-    /// <summary>Words a failure.</summary>
     FailureWords Of(TestResult test, TrialFailure failure);
 
-    /// <summary>Words the advice of some scenarios.</summary>
     IEnumerable<AdviceWords> AdviceIn(IReadOnlyList<TestResult> tests);
 }
 
@@ -29,6 +27,4 @@ internal sealed record FailureWords(string Reason)
 
 /// <summary>The words of a finding that costs no points.</summary>
 /// <param name="Lines">The finding, its rule, and the page to read.</param>
-/// <param name="Scenario">The scenario that has shown it.</param>
-/// <param name="Seed">The trial's seed.</param>
 internal sealed record AdviceWords(IReadOnlyList<string> Lines, string Scenario, ulong Seed);

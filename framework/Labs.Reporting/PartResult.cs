@@ -2,13 +2,11 @@ namespace Labs.Reporting;
 
 /// <summary>The scenarios of one part, summed up for a line of a report.</summary>
 /// <param name="Name">The part's letter.</param>
-/// <param name="Tests">Its scenarios.</param>
 internal sealed record PartResult(string Name, IReadOnlyList<TestResult> Tests)
 {
     /// <summary>The part's title; empty if it is unknown.</summary>
     public string Title { get; init; } = "";
 
-    /// <summary>The letter with the title.</summary>
     public string Heading => PlainText.Line(Title.Length == 0 ? Name : $"{Name}: {Title}");
 
     public int Score => Tests.Sum(StudentReport.ScoreOf);
@@ -20,10 +18,8 @@ internal sealed record PartResult(string Name, IReadOnlyList<TestResult> Tests)
 
     public bool IsPassed => Lost.Count == 0;
 
-    /// <summary>Whether all scenarios lack their code.</summary>
     public bool IsUnwritten => Lost.Count == Tests.Count && LosesOnlyUnwritten;
 
-    /// <summary>The outcome in a few words.</summary>
     public string Outcome
     {
         get

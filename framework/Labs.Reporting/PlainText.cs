@@ -7,14 +7,12 @@ namespace Labs.Reporting;
 public static class PlainText
 {
     /// <summary>Returns the text as one line. The middle of a long text is left out, because its end often says what to do.</summary>
-    /// <param name="text">Any text.</param>
     /// <param name="most">The maximum number of characters.</param>
     public static string Line(string text, int most = 500) => text.Length <= most
         ? Clean(text, most, keepLines: false)
         : $"{Clean(text[..(most - (most / 3))], most, keepLines: false)} ... {Clean(text[^(most / 3)..], most, keepLines: false)}";
 
     /// <summary>Returns the text with its lines, separated by line feeds.</summary>
-    /// <param name="text">Any text.</param>
     /// <param name="most">The maximum number of characters.</param>
     public static string Lines(string text, int most = 8000) => Clean(text, most, keepLines: true);
 

@@ -7,24 +7,17 @@ public static class ReplayCommand
 {
     /// <summary>Writes the command for the submission in the repository.</summary>
     /// <param name="verb">The command's verb, such as <c>replay</c>.</param>
-    /// <param name="lab">The lab's name.</param>
-    /// <param name="scenario">The scenario's name.</param>
     /// <param name="seed">The trial's seed; null for all trials of a grade.</param>
     public static string For(string verb, string lab, string scenario, ulong? seed) => $"./lab {Arguments(verb, lab, scenario, seed)}";
 
     /// <summary>Writes the command for one trial, with the release that ran it.</summary>
     /// <param name="verb">The command's verb, such as <c>replay</c>.</param>
-    /// <param name="lab">The lab's name.</param>
-    /// <param name="scenario">The scenario's name.</param>
-    /// <param name="seed">The trial's seed.</param>
     /// <param name="release">The release's version.</param>
     public static string For(string verb, string lab, string scenario, ulong seed, string release) =>
         $"./lab {Arguments(verb, lab, scenario, seed, release)}";
 
     /// <summary>Writes a command without its first word, which differs between shells.</summary>
     /// <param name="verb">The command's verb, such as <c>replay</c>.</param>
-    /// <param name="lab">The lab's name.</param>
-    /// <param name="scenario">The scenario's name.</param>
     /// <param name="seed">The trial's seed; null for all trials of a grade.</param>
     /// <param name="release">The version of the release that ran the trial; null to leave it out.</param>
     public static string Arguments(string verb, string lab, string scenario, ulong? seed, string? release = null) =>

@@ -10,7 +10,6 @@ internal sealed class AbstractShape<T> : Shape<T>
     private readonly Dictionary<Type, Shape<T>> _byType = [];
     private readonly Dictionary<string, Shape<T>> _byName = new(StringComparer.Ordinal);
 
-    /// <summary>The types of the kinds.</summary>
     public IEnumerable<Type> Kinds => _byType.Keys;
 
     /// <summary>Adds a kind. The constructor can't do this, because a kind may contain the abstract record.</summary>

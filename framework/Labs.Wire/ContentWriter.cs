@@ -6,7 +6,6 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>Writes a value as MessagePack, and counts its size.</summary>
-/// <param name="buffer">The buffer to write to.</param>
 internal ref struct ContentWriter(IBufferWriter<byte> buffer)
 {
     /// <summary>The largest depth of nested records. A deeper value is assumed to contain itself.</summary>

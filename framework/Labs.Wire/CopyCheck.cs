@@ -6,8 +6,6 @@ using System.Reflection;
 namespace Labs.Wire;
 
 /// <summary>Refuses a set or a dictionary whose copy would behave differently. Its class and its comparer are not sent.</summary>
-/// <param name="declared">The type that the member declares.</param>
-/// <param name="copy">The class of the copy.</param>
 internal sealed class CopyCheck(Type declared, WireForm copy)
 {
     // The classes whose order is the same in each process, each with the class of a copy that behaves like it.

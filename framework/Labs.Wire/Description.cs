@@ -83,7 +83,6 @@ internal sealed class Description(StringBuilder text)
         text.Append(" }");
     }
 
-    /// <summary>Cuts the text to its maximum length.</summary>
     public void Finish()
     {
         if (IsFull)

@@ -6,8 +6,6 @@ namespace Labs.Wire;
 /// <summary>The shape of any dictionary: its entries, in the order in which it lists them.</summary>
 /// <param name="form">The class of a copy, which a <typeparamref name="TDictionary"/> can hold.</param>
 /// <param name="check">Refuses a dictionary whose copy would behave differently; null if all are sent.</param>
-/// <param name="key">The shape of the keys.</param>
-/// <param name="item">The shape of the values.</param>
 internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, CopyCheck? check, Shape<TKey> key, Shape<TValue> item)
     : Shape<TDictionary?>
     where TDictionary : class, IEnumerable<KeyValuePair<TKey, TValue>>

@@ -13,7 +13,6 @@ internal sealed class RecordShape<T> : Shape<T>
     private RecordReader<T>? _read;
 
     /// <summary>Completes the shape. The constructor can't do this, because a record may contain itself.</summary>
-    /// <param name="members">The members, in their order.</param>
     /// <param name="makeReader">Compiles the code that reads such a record; called when the first one arrives.</param>
     public void SetMembers(RecordMember<T>[] members, Func<RecordReader<T>> makeReader) =>
         (_members, _makeReader) = (members, makeReader);

@@ -60,7 +60,6 @@ internal sealed class ReflectedType(Type type) : TypeView
     /// <summary>Creates a check that throws a <see cref="MessageException"/> at the first problem.</summary>
     public static TypeCheck StrictCheck() => new((problem, _) => throw new MessageException(problem));
 
-    /// <summary>Returns a type without its type arguments.</summary>
     public static Type Definition(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     public override bool HasSameDefinition(TypeView other) =>

@@ -10,7 +10,6 @@ namespace Labs.Wire;
 /// <summary>The shape of any array, list, queue or set: its items, in the order in which it lists them.</summary>
 /// <param name="form">The class of a copy, which a <typeparamref name="TSequence"/> can hold.</param>
 /// <param name="check">Refuses a collection whose copy would behave differently; null if all are sent.</param>
-/// <param name="item">The shape of the items.</param>
 internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? check, Shape<T> item) : Shape<TSequence>
     where TSequence : IEnumerable<T>
 {

@@ -4,11 +4,9 @@ using System.Reflection;
 namespace Labs.Wire;
 
 /// <summary>Builds the shape of a type that has passed the check, and of all types that it contains.</summary>
-/// <param name="known">Shapes that were built earlier.</param>
 /// <param name="check">The check that the type has passed.</param>
 internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, TypeCheck check)
 {
-    /// <summary>The records that were built.</summary>
     public Dictionary<Type, object> Built { get; } = [];
 
     public object Find(Type type) => Find(new DeclaredType(type, []));

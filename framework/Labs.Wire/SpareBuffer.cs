@@ -11,7 +11,6 @@ internal static class SpareBuffer
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _spare;
 
-    /// <summary>Returns an empty buffer.</summary>
     public static ArrayBufferWriter<byte> Take()
     {
         var buffer = _spare ?? new ArrayBufferWriter<byte>(1024);

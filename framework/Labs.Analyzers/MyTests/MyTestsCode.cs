@@ -46,7 +46,6 @@ internal sealed class MyTestsCode
     /// <summary>The student's classes; null if the compilation doesn't refer to them.</summary>
     public IAssemblySymbol? Submission { get; }
 
-    /// <summary>The same sources without the student's classes.</summary>
     public Compilation WithoutSubmission { get; }
 
     /// <summary>Whether a method is not a scenario, and has an attribute of NUnit, such as <c>[TestCase]</c> or <c>[SetUp]</c>.</summary>

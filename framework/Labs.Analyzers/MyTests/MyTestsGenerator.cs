@@ -13,7 +13,6 @@ namespace Labs.Analyzers;
 [Generator(LanguageNames.CSharp)]
 internal sealed class MyTestsGenerator : IIncrementalGenerator
 {
-    /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
         var texts = context.AdditionalTextsProvider.Where(text => text.Path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)).Collect();

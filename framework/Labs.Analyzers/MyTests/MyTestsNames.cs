@@ -107,7 +107,6 @@ internal sealed class MyTestsNames
     {
         public List<ShadowedName> Qualified => qualified;
 
-        /// <summary>The compile errors of the sources in this reading.</summary>
         public List<Diagnostic> Errors => errors;
     }
 }

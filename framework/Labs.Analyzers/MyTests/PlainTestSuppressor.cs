@@ -10,10 +10,8 @@ internal sealed class PlainTestSuppressor : DiagnosticSuppressor
 {
     private static readonly SuppressionDescriptor NotSimulated = new("LABS012", "RS0030", "A plain test runs in no simulation.");
 
-    /// <inheritdoc/>
     public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions => ImmutableArray.Create(NotSimulated);
 
-    /// <inheritdoc/>
     public override void ReportSuppressions(SuppressionAnalysisContext context)
     {
         if (!MyTestsCode.IsIn(context.Compilation))

@@ -6,7 +6,6 @@ using Microsoft.CodeAnalysis.Text;
 namespace Labs.Analyzers;
 
 /// <summary>A use of a name in <c>my-tests</c>, at which a type or an extension method of the student shadows another one.</summary>
-/// <param name="syntax">The name.</param>
 /// <param name="shadowed">What the name means without the student's classes.</param>
 /// <param name="shadowing">What it means with them.</param>
 internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, ISymbol shadowing)
@@ -15,7 +14,6 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
 
     public string Text => syntax.Identifier.ValueText;
 
-    /// <summary>Finds all such names.</summary>
     public static IEnumerable<ShadowedName> In(MyTestsCode code, CancellationToken cancel)
     {
         if (code.Submission is not { } submission)
@@ -54,7 +52,6 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
         ];
     }
 
-    /// <summary>Creates a report that names both meanings.</summary>
     public Diagnostic Report(DiagnosticDescriptor rule, Location place) =>
         Diagnostic.Create(rule, place, Text, NameOf(shadowed), NameOf(shadowing));
 

@@ -8,7 +8,6 @@ namespace Labs.Analyzers;
 /// <param name="whole">The same with all files of <c>my-tests</c>.</param>
 internal sealed class UnseenNames(Compilation seen, Compilation whole, CancellationToken cancel)
 {
-    /// <summary>Returns an error for each such name.</summary>
     public IEnumerable<Diagnostic> Errors() =>
         from file in seen.SyntaxTrees
         from attribute in file.GetRoot(cancel).DescendantNodes().OfType<AttributeSyntax>()

@@ -9,8 +9,6 @@ namespace Labs.Checking.Models;
 
 /// <summary>Writes the content of a value by its actual classes, where <see cref="ContentText"/> can't go by the declared types.</summary>
 /// <remarks>The histories of release 1.4.0 have these texts for all results, so the texts must never change.</remarks>
-/// <param name="text">The text to append to.</param>
-/// <param name="writeString">Appends a string.</param>
 internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder, string> writeString)
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;

@@ -9,8 +9,6 @@ namespace Labs.Checking.Models;
 /// <remarks>Collections compare by reference, and so do the records that contain them. So models can't rely on <c>Equals</c>. For example,
 /// a record with a list and a set is written as <c>Cart([2, 1], {"a", "b"})</c>. <see cref="ContentShape"/> says which parts count. Stored
 /// histories contain these texts, so they must not change.</remarks>
-/// <param name="text">The text to append to.</param>
-/// <param name="writeString">Appends a string.</param>
 internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
 {
     /// <summary>The largest number of values that a value can be a part of.</summary>

@@ -3,16 +3,12 @@ using Labs.Checking.Search;
 namespace Labs.Checking.Models;
 
 /// <summary>Prepares the operations of a <see cref="Model{TState}"/> for the search, and explains where no order goes on.</summary>
-/// <param name="initial">The state before the first operation.</param>
-/// <param name="stateType">The declared type of the states.</param>
 internal sealed class CustomSearchModel(object? initial, Type stateType) : ISearchModel
 {
     private const int ShownMax = 3;
 
-    /// <summary>The state before the first operation.</summary>
     public object? Initial => initial;
 
-    /// <summary>The way in which states and results are compared.</summary>
     public ContentEquality Equality { get; } = new();
 
     /// <summary>Creates the hash function of the states, for one thread.</summary>
@@ -35,10 +31,8 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
             .Select(group => group.ToArray())];
     }
 
-    /// <inheritdoc/>
     public Automaton Compile(IReadOnlyList<Operation> operations, SearchLimit limit) => new ModelAutomaton(this, operations, limit);
 
-    /// <inheritdoc/>
     public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
     {
         var automaton = new ModelAutomaton(this, order, new SearchLimit(CheckLimit.None));

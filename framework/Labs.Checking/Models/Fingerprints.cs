@@ -24,7 +24,6 @@ internal sealed class Fingerprints
     /// <summary>The number of letters that have been read, as a measure of the work and the memory that the states have cost.</summary>
     public long Letters { get; private set; }
 
-    /// <summary>Returns the fingerprint of a state.</summary>
     public UInt128 Of(object? state)
     {
         _text.Clear();

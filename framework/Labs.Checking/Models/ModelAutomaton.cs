@@ -39,7 +39,6 @@ internal sealed class ModelAutomaton : Automaton
     /// <summary>Lists the model's states for which a state of the automaton stands.</summary>
     public IEnumerable<object?> StatesOf(int set) => _sets[set].Select(state => _states[state]);
 
-    /// <inheritdoc/>
     protected override int Compute(int state, int detail)
     {
         var (call, wanted) = (_kinds[detail].Meaning!, ResultOf(_kinds[detail]));

@@ -1,8 +1,6 @@
 namespace Labs.Checking.Models;
 
 /// <summary>An operation of a <see cref="Model{TState}"/> with its input.</summary>
-/// <param name="Name">The operation's name.</param>
-/// <param name="IsRead">Whether it never changes the state.</param>
 /// <param name="Keys">The keys that it touches; none if it touches the whole state.</param>
 /// <param name="Outcomes">Lists the texts of its possible results in a state, each with the next state.</param>
 internal sealed record ModelCall(

@@ -2,7 +2,6 @@ namespace Labs.Checking.Replicas;
 
 /// <summary>The operations of one client so far, and the puts that it has seen.</summary>
 /// <param name="index">The session's place among all sessions.</param>
-/// <param name="sessions">The number of sessions.</param>
 internal sealed class Session(int index, int sessions)
 {
     private readonly Dictionary<string, List<(int Count, Operation Operation)>> _peaks = [];

@@ -3,13 +3,10 @@ namespace Labs.Checking.Replicas;
 /// <summary>Keys with get and put, whose puts have stamps.</summary>
 internal sealed class SessionModel : ServiceModel
 {
-    /// <inheritdoc/>
     public override string Name => "sessions";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Get, OperationKind.Put];
 
-    /// <inheritdoc/>
     private protected override string? Misuse(Operation operation) => operation switch
     {
         { IsUncertain: true } => null,

@@ -32,7 +32,6 @@ internal sealed class SessionReplay
     /// <summary>The number of gets that could have shown a violation.</summary>
     public int Tested { get; private set; }
 
-    /// <summary>Looks for the first violation.</summary>
     public SessionAnomaly? Run()
     {
         foreach (var put in _puts.Values)

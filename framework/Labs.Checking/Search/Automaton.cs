@@ -27,7 +27,6 @@ internal abstract class Automaton
     private readonly Dictionary<long, int> _computed = [];
     private int[] _table = [];
 
-    /// <summary>The state before any operation.</summary>
     public int Initial { get; protected init; }
 
     /// <summary>The state that allows only what every other state allows, too; -1 if there is none.</summary>
@@ -40,7 +39,6 @@ internal abstract class Automaton
     /// <summary>The number of each operation's class.</summary>
     public int[] ClassOf { get; protected init; } = [];
 
-    /// <summary>The classes, by their numbers.</summary>
     public IReadOnlyList<StepClass> Classes => _classes;
 
     /// <summary>The number of demands, which are numbered from 0. With none, the search doesn't look ahead.</summary>
@@ -110,7 +108,6 @@ internal abstract class Automaton
 }
 
 /// <summary>The common properties of operations that do the same and had the same result.</summary>
-/// <param name="Rule">The rule for when the operations are legal.</param>
 /// <param name="Needs">The state that the rules <see cref="StepRule.If"/> and <see cref="StepRule.Unless"/> name.</param>
 /// <param name="Next">The state that <see cref="StepRule.If"/> and <see cref="StepRule.Always"/> lead to.</param>
 /// <param name="Detail">The automaton's number for an operation whose rule is <see cref="StepRule.Computed"/>.</param>
@@ -140,6 +137,5 @@ internal enum StepRule
     /// <summary>The step is legal in all states except one, and doesn't change the state.</summary>
     Unless,
 
-    /// <summary>The automaton computes the step.</summary>
     Computed,
 }

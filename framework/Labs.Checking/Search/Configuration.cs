@@ -40,7 +40,6 @@ internal struct Configuration
 
     public int UnobservedHead { get; }
 
-    /// <summary>The look-ahead for the remaining operations.</summary>
     public LookAhead LookAhead { get; }
 
     /// <summary>The longest order that was taken back so far.</summary>

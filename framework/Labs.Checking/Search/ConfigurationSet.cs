@@ -13,7 +13,6 @@ internal sealed class ConfigurationSet(int words, SearchLimit limit) : IDisposab
     private ulong[] _table = new ulong[CapacityMin * words];
     private int _mask = CapacityMin - 1;
 
-    /// <summary>The number of configurations.</summary>
     public int Count { get; private set; }
 
     /// <summary>Adds a configuration.</summary>
@@ -27,7 +26,6 @@ internal sealed class ConfigurationSet(int words, SearchLimit limit) : IDisposab
         return true;
     }
 
-    /// <inheritdoc/>
     public void Dispose() => limit.Release((_table.Length - (CapacityMin * words)) * (long)sizeof(ulong));
 
     private static ulong Hash(ReadOnlySpan<ulong> configuration)

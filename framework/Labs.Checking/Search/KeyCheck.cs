@@ -9,7 +9,6 @@ internal sealed class KeyCheck(ISearchModel model, IReadOnlyList<Operation> oper
     private readonly string _key = operations[0].Key;
     private long _states;
 
-    /// <summary>Checks the history.</summary>
     public KeyFinding Run()
     {
         var problem = new Problem(model, operations, limit);
@@ -74,6 +73,5 @@ internal sealed class KeyCheck(ISearchModel model, IReadOnlyList<Operation> oper
 
 /// <summary>The result for one key.</summary>
 /// <param name="Contradiction">The evidence, if the history is illegal.</param>
-/// <param name="States">The number of visited configurations.</param>
 /// <param name="OutOf">The limit that ended the check; null if none did.</param>
 internal sealed record KeyFinding(string Key, Contradiction? Contradiction, long States, string? OutOf);

@@ -57,11 +57,9 @@ internal sealed class KvAutomaton : Automaton
 
     private Prefix EmptyPrefix => new(0, _values.Length, 0);
 
-    /// <inheritdoc/>
     public override bool IsUnobservedWrite(int classId) =>
         Classes[classId].Rule == StepRule.Computed ? _isUnobservedAppend[Classes[classId].Detail] : base.IsUnobservedWrite(classId);
 
-    /// <inheritdoc/>
     public override bool CanLeadTo(int state, int demand)
     {
         var (first, end, length) = _states[state];
@@ -69,14 +67,11 @@ internal sealed class KvAutomaton : Automaton
         return wanted >= first && wanted < end && (HasAppends || _values[wanted].Length == length);
     }
 
-    /// <inheritdoc/>
     protected override int Demand(int classId) => Classes[classId].IsRead ? _demandOfValue[classId] : NoDemand;
 
-    /// <inheritdoc/>
     protected override ArraySegment<int> Produces(int classId) =>
         Classes[classId].Rule == StepRule.Always ? DemandsAfter(Classes[classId].Next) : [];
 
-    /// <inheritdoc/>
     protected override int Compute(int state, int detail) => state == OtherText ? OtherText : After(_states[state], _appends[detail]);
 
     private static int StateOfValue(int value) => value + 1;

@@ -9,7 +9,6 @@ internal readonly struct Links
 
     /// <summary>Creates empty rings.</summary>
     /// <param name="count">The number of operations. Ring r begins and ends with the number count + r.</param>
-    /// <param name="rings">The number of rings.</param>
     public Links(int count, int rings)
     {
         _next = new int[count + rings];
@@ -17,7 +16,6 @@ internal readonly struct Links
         for (int ring = count; ring < count + rings; ring++) _next[ring] = _previous[ring] = ring;
     }
 
-    /// <summary>Adds an operation to the end of a ring.</summary>
     public void Add(int operation, int ring)
     {
         (_previous[operation], _next[operation]) = (_previous[ring], ring);
@@ -27,14 +25,12 @@ internal readonly struct Links
     /// <summary>Returns the operation after another one, or after the beginning of a ring.</summary>
     public int Next(int operation) => _next[operation];
 
-    /// <summary>Removes an operation from its ring.</summary>
     public void Remove(int operation)
     {
         _next[_previous[operation]] = _next[operation];
         _previous[_next[operation]] = _previous[operation];
     }
 
-    /// <summary>Restores an operation that was removed.</summary>
     public void Restore(int operation)
     {
         _next[_previous[operation]] = operation;

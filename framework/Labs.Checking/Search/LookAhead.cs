@@ -44,7 +44,6 @@ internal sealed class LookAhead
     /// <summary>Removes an operation that was done, or can no longer be done.</summary>
     public void Remove(int classId, bool isOptional) => Change(classId, isOptional, -1);
 
-    /// <summary>Undoes <see cref="Remove"/>.</summary>
     public void Restore(int classId, bool isOptional) => Change(classId, isOptional, 1);
 
     /// <summary>Whether a step that has not been removed yet would lead to a dead end.</summary>

@@ -8,7 +8,6 @@ internal sealed class Problem
 
     /// <summary>Prepares one key's operations.</summary>
     /// <param name="operations">The operations, in any order.</param>
-    /// <param name="limit">The limits of the whole check.</param>
     public Problem(ISearchModel model, IEnumerable<Operation> operations, SearchLimit limit)
     {
         // A read that never returned has no result to check.
@@ -45,7 +44,6 @@ internal sealed class Problem
     /// <summary>The operations, in the order of their calls.</summary>
     public Operation[] Operations { get; }
 
-    /// <summary>The number of operations.</summary>
     public int Count { get; }
 
     /// <summary>The model, compiled for the operations.</summary>
@@ -54,7 +52,6 @@ internal sealed class Problem
     /// <summary>Each operation's class.</summary>
     public int[] Class => Automaton.ClassOf;
 
-    /// <summary>The time of each operation's call.</summary>
     public long[] Call { get; }
 
     /// <summary>The time of each operation's return, or <see cref="Never"/>.</summary>

@@ -24,13 +24,10 @@ internal sealed class RegisterAutomaton : Automaton
         ClassOf = [.. operations.Select(operation => Number(Class(operation)))];
     }
 
-    /// <inheritdoc/>
     public override bool CanLeadTo(int state, int demand) => state == demand;
 
-    /// <inheritdoc/>
     protected override int Demand(int classId) => Classes[classId].Rule == StepRule.If ? Classes[classId].Needs : -1;
 
-    /// <inheritdoc/>
     protected override ArraySegment<int> Produces(int classId) =>
         Classes[classId] is { IsRead: false } set && set.Next < DemandCount ? new ArraySegment<int>(_states, set.Next, 1) : [];
 

@@ -5,7 +5,6 @@ internal sealed class SearchLimit(CheckLimit limit)
 {
     private long _bytes = limit.BytesMax;
 
-    /// <summary>The largest number of configurations for one search.</summary>
     public long StatesMax => limit.StatesMax;
 
     /// <summary>Reserves memory, until <see cref="Release"/> is called.</summary>
@@ -17,7 +16,6 @@ internal sealed class SearchLimit(CheckLimit limit)
         throw new SearchLimitException("memory");
     }
 
-    /// <summary>Releases memory.</summary>
     public void Release(long bytes) => Interlocked.Add(ref _bytes, bytes);
 
     /// <summary>Ends the search if the caller has cancelled it.</summary>

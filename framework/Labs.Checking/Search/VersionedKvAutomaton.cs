@@ -31,17 +31,14 @@ internal sealed class VersionedKvAutomaton : Automaton
         DemandCount = _demands.Count;
     }
 
-    /// <inheritdoc/>
     public override bool CanLeadTo(int state, int demand)
     {
         var (version, wanted) = _demands[demand];
         return _versionOfState[state] < version || (_versionOfState[state] == version && (wanted == AnyStateOfVersion || wanted == state));
     }
 
-    /// <inheritdoc/>
     protected override int Demand(int classId) => _demandOf[classId];
 
-    /// <inheritdoc/>
     protected override int Compute(int state, int detail)
     {
         var put = _puts[detail];

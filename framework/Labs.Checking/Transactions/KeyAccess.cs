@@ -7,7 +7,6 @@ internal sealed class KeyAccess(int transaction)
     private readonly List<long> _appended = [];
     private int _ownInList;
 
-    /// <summary>The transaction's place in the history.</summary>
     public int Transaction => transaction;
 
     /// <summary>The values that it appended, in their order.</summary>

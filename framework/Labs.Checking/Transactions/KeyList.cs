@@ -1,14 +1,12 @@
 namespace Labs.Checking.Transactions;
 
 /// <summary>The steps of all transactions on one key, and the order of its values that follows from the reads.</summary>
-/// <param name="name">The key.</param>
 internal sealed class KeyList(string name)
 {
     private readonly List<KeyAccess> _accesses = [];
     private readonly Dictionary<long, KeyAccess> _writers = [];
     private readonly Dictionary<long, int> _positions = [];
 
-    /// <summary>The key.</summary>
     public string Name => name;
 
     /// <summary>The steps of each transaction on the key.</summary>

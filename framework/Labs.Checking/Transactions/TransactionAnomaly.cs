@@ -13,7 +13,6 @@ public sealed record TransactionAnomaly(
     /// <summary>Describes the problem in lines: the summary, the transactions, and the reasons.</summary>
     /// <param name="place">Returns a text to write before a transaction, such as its line in a file; by default, there is none.</param>
     /// <param name="time">Formats a time; by default, as a number.</param>
-    /// <returns>The lines.</returns>
     public IEnumerable<string> Tell(Func<Transaction, string>? place = null, Func<long, string>? time = null)
     {
         time ??= static number => $"{number}";

@@ -9,7 +9,6 @@ internal sealed class UnreadAppends
     private readonly int[] _up;
     private readonly int[] _down;
 
-    /// <summary>Creates the vertices of a key.</summary>
     public UnreadAppends(KeyList key, Func<int, bool> happened, Func<int> addVertex, Action<int, int> add)
     {
         int[] writers = [.. key.Accesses

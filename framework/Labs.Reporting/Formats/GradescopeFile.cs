@@ -11,7 +11,6 @@ public static class GradescopeFile
     public static void Write(Stream stream, StudentReport report) => Write(stream, report, withholdsHidden: false);
 
     /// <summary>Writes the file.</summary>
-    /// <param name="stream">The stream to write to.</param>
     /// <param name="withholdsHidden">Whether the results of hidden scenarios show only after the grades are published. Gradescope then
     /// withholds its total, too.</param>
     public static void Write(Stream stream, StudentReport report, bool withholdsHidden)

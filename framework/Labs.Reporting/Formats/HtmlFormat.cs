@@ -10,10 +10,8 @@ internal sealed class HtmlFormat : IFormatProvider, ICustomFormatter
 {
     private readonly StringBuilder _text = new();
 
-    /// <summary>Appends a line.</summary>
     public void Add(FormattableString markup) => _text.Append(markup.ToString(this)).Append('\n');
 
-    /// <inheritdoc/>
     public override string ToString() => _text.ToString();
 
     object? IFormatProvider.GetFormat(Type? formatType) => formatType == typeof(ICustomFormatter) ? this : null;

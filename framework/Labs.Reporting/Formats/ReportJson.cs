@@ -9,9 +9,7 @@ internal static class ReportJson
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 
-    /// <summary>Writes an indented file.</summary>
     public static void Write(Stream stream, JsonObject file) => stream.Write(Encoding.UTF8.GetBytes($"{file.ToJsonString(Indented)}\n"));
 
-    /// <summary>Returns a list.</summary>
     public static JsonArray List(IEnumerable<JsonNode?> items) => new([.. items]);
 }

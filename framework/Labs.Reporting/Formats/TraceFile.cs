@@ -11,7 +11,6 @@ public static class TraceFile
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Writes each event on a line.</summary>
-    /// <param name="stream">The stream to write to.</param>
     /// <param name="events">The events; a field that is empty or 0 is left out.</param>
     public static void Write(
         Stream stream, IEnumerable<(TimeSpan At, string Node, string Kind, string Text, (string Name, object? Value)[] Fields)> events)

@@ -13,8 +13,6 @@ internal sealed class DiskWriter
     private long _lastConfirmed;
     private bool _isStopped;
 
-    /// <param name="file">The file to write.</param>
-    /// <param name="confirmed">Called after each write.</param>
     /// <param name="failed">Called if a write fails. After that, nothing is written or confirmed.</param>
     public DiskWriter(StateFile file, Action confirmed, Action<Exception> failed)
     {

@@ -17,7 +17,6 @@ internal sealed class Persister : IPersister
     private byte[] _snapshot = [];
     private long _lastWritten;
 
-    /// <param name="owner">The node.</param>
     /// <param name="directory">The folder of its files; <see langword="null"/> to keep everything in memory.</param>
     /// <exception cref="HostException">The folder can't be used, or its files are damaged.</exception>
     public Persister(RealNode owner, string? directory)
@@ -50,7 +49,6 @@ internal sealed class Persister : IPersister
 
     public long Size => _state?.Size ?? 0;
 
-    /// <summary>The number of the last save.</summary>
     public long LastSave { get; private set; }
 
     /// <summary>The number of the last save that survives a crash.</summary>

@@ -7,7 +7,6 @@ internal static class StateHeader
 {
     private const int DigitsMax = 4;
 
-    /// <summary>The header that this release writes.</summary>
     public static ReadOnlySpan<byte> Current => "labs-state/1\n"u8;
 
     private static ReadOnlySpan<byte> Prefix => "labs-state/"u8;

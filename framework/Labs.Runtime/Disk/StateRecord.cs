@@ -12,7 +12,6 @@ internal static class StateRecord
 
     /// <summary>Makes a record.</summary>
     /// <param name="before">The arrays after the previous record.</param>
-    /// <param name="after">The new arrays.</param>
     /// <param name="checksum">The checksum of the previous record, which is replaced by that of the new record.</param>
     public static ReadOnlySpan<byte> Make(byte[][] before, byte[][] after, ref long checksum)
     {

@@ -30,7 +30,6 @@ internal sealed class Watchdog : IDisposable
     /// <summary>The token that is cancelled when a turn has taken too long.</summary>
     public CancellationToken Abort => _abort.Token;
 
-    /// <summary>Whether a turn has taken too long.</summary>
     public bool HasAborted => _abort.IsCancellationRequested;
 
     /// <summary>The stack of the thread when it was aborted.</summary>

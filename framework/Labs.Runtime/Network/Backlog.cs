@@ -20,7 +20,6 @@ internal sealed class Backlog
         return true;
     }
 
-    /// <summary>Removes all messages, and returns them in their order.</summary>
     public Frame[] TakeAll()
     {
         var frames = _frames.ToArray();

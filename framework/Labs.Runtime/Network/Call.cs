@@ -16,10 +16,8 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
 
     public bool IsDone { get; private set; }
 
-    /// <summary>The alarm for the call's timeout.</summary>
     public CancelableEvent? Expiry { get; set; }
 
-    /// <summary>The callback that runs when the call has ended.</summary>
     public Action? Ended { get; set; }
 
     /// <summary>Ends the call, in a turn of its node.</summary>
@@ -56,7 +54,4 @@ internal sealed class Call<TReply>(RealNode caller, string target, MessageType t
 }
 
 /// <summary>A request that has arrived.</summary>
-/// <param name="Type">The name of its type.</param>
-/// <param name="Payload">The encoded request.</param>
-/// <param name="Reply">Sends the encoded reply.</param>
 internal sealed record Request(string Type, byte[] Payload, Action<byte[]> Reply);

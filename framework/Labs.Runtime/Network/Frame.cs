@@ -9,8 +9,6 @@ namespace Labs.Runtime;
 /// <param name="Call">The call's number on this connection.</param>
 /// <param name="Source">The address of the node that calls; empty in a reply, like the next two.</param>
 /// <param name="Target">The address of the node that is called.</param>
-/// <param name="Type">The request's type.</param>
-/// <param name="Payload">The encoded message.</param>
 internal sealed record Frame(long Call, string Source, string Target, string Type, byte[] Payload)
 {
     private const int PayloadMax = 64 << 20;

@@ -5,7 +5,6 @@ namespace Labs.Runtime;
 /// <summary>The sending end of one channel of a connection.</summary>
 /// <remarks>Only the event loop's thread can use it.</remarks>
 /// <param name="host">The process at this end.</param>
-/// <param name="output">The channel.</param>
 /// <param name="broken">Runs when the channel can no longer be written.</param>
 internal sealed class Lane(NodeHost host, PipeWriter output, Action broken)
 {

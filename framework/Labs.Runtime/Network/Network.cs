@@ -64,7 +64,6 @@ internal sealed class Network : IDisposable
 
     public void Restore(string address) => _cutAddresses.Remove(address);
 
-    /// <summary>Sends a request.</summary>
     public void Send(Call call, string type, byte[] payload)
     {
         int port = _host.Options.Ports[call.Target];
@@ -110,7 +109,6 @@ internal sealed class Network : IDisposable
         connection.Close();
     }
 
-    /// <summary>Forgets a connection that has ended.</summary>
     public void Remove(Connection connection)
     {
         lock (_connections)

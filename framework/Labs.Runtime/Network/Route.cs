@@ -15,7 +15,6 @@ internal sealed class Route(NodeHost host, int port)
     private bool _isConnecting;
     private long _lastCall;
 
-    /// <summary>Sends a request.</summary>
     public void Send(Call call, string type, byte[] payload)
     {
         var frame = new Frame(++_lastCall, call.Caller.Address, call.Target, type, payload);

@@ -54,7 +54,6 @@ public sealed partial class RealNode : INode
 
     internal bool IsAlive => Host.IsRunning;
 
-    /// <summary>Whether the student's constructor has run.</summary>
     internal bool HasRun { get; private set; }
 
     internal bool IsOnLoop => Host.Loop.IsCurrent;

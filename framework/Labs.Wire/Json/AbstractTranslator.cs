@@ -5,7 +5,6 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>The translator of an abstract record. It only chooses the kind, which writes its own name.</summary>
-/// <param name="type">The abstract record.</param>
 internal sealed class AbstractTranslator(Type type) : Translator(type)
 {
     // The name in MessagePack depends on this abstract record, and that in JSON on the topmost one.

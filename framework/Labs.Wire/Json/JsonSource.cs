@@ -5,7 +5,6 @@ using System.Text.Unicode;
 namespace Labs.Wire;
 
 /// <summary>Reads the tokens of JSON from an unknown source. Each problem is a <see cref="ContentException"/>.</summary>
-/// <param name="bytes">The JSON.</param>
 internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
@@ -24,7 +23,6 @@ internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
     /// <summary>Whether the token may be a number. The name of an object's member may be one, too.</summary>
     public readonly bool MayBeNumber => Token is JsonTokenType.Number or JsonTokenType.PropertyName;
 
-    /// <summary>Moves to the next token.</summary>
     public void Next()
     {
         long before = _reader.BytesConsumed;
@@ -76,7 +74,6 @@ internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
     public readonly ContentException Found(string what, Type type, string? advice = null) =>
         new($"it found {what} in place of {TypeName.WithArticle(type)}{(Member is null ? "" : $" in {Member}")}") { Advice = advice };
 
-    /// <summary>Describes the current token.</summary>
     public readonly string Describe() => Token switch
     {
         JsonTokenType.StartObject => "a record or a dictionary",
@@ -86,6 +83,5 @@ internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
         _ => Encoding.UTF8.GetString(_reader.ValueSpan),
     };
 
-    /// <summary>Quotes a text for a message, cut to a short length.</summary>
     public static string Quote(ReadOnlySpan<byte> text) => JsonCodec.Shown(Encoding.UTF8.GetString(text));
 }

@@ -7,7 +7,6 @@ namespace Labs.Wire;
 
 /// <summary>Writes the pieces of JSON as UTF-8.</summary>
 /// <remarks>Utf8JsonWriter either escapes all letters outside ASCII, or its choice depends on the runtime's version of Unicode.</remarks>
-/// <param name="buffer">The buffer to write to.</param>
 internal readonly struct JsonTarget(ArrayBufferWriter<byte> buffer)
 {
     // This is enough for any number, time or Guid.
@@ -59,7 +58,6 @@ internal readonly struct JsonTarget(ArrayBufferWriter<byte> buffer)
         Append('"');
     }
 
-    /// <summary>Writes valid UTF-8 as a string.</summary>
     public void AppendString(ReadOnlySpan<byte> text)
     {
         Append('"');

@@ -7,12 +7,10 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>Writes MessagePack whose lengths are known only at the end of each collection, as they are in JSON.</summary>
-/// <param name="buffer">The buffer to write to.</param>
 internal ref struct PackTarget(ArrayBufferWriter<byte> buffer)
 {
     private ContentWriter _content = new(buffer);
 
-    /// <summary>The writer for shapes.</summary>
     [UnscopedRef]
     public ref ContentWriter Content => ref _content;
 

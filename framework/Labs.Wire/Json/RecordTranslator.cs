@@ -5,7 +5,6 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>The translator of a record that isn't abstract. It adds the names that MessagePack leaves out.</summary>
-/// <param name="type">The record.</param>
 /// <param name="kind">The name of its kind; empty if it derives from no abstract record.</param>
 internal sealed class RecordTranslator(Type type, string kind) : Translator(type)
 {
@@ -32,7 +31,6 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         return name;
     }
 
-    /// <summary>Describes the result of <see cref="ReadKind"/>.</summary>
     public static string DescribeKind(ReadOnlySpan<byte> name) =>
         name.IsEmpty ? "a record without a kind" : $"the kind {JsonSource.Quote(name)}";
 

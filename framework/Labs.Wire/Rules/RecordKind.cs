@@ -23,7 +23,6 @@ internal sealed class RecordKind
     public string ShownName { get; }
 
     /// <summary>Finds the kinds of an abstract record, sorted by name.</summary>
-    /// <param name="record">The abstract record.</param>
     /// <param name="report">Takes each problem, and the source of the type that has it.</param>
     public static List<RecordKind> Of(TypeView record, Action<string, object> report)
     {

@@ -21,7 +21,6 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     private TypeView? _outermost;
     private bool _isEndless;
 
-    /// <summary>The records that were checked.</summary>
     public Dictionary<TypeView, RecordRules> Records { get; } = [];
 
     /// <summary>The kinds of each abstract record that was checked.</summary>

@@ -19,7 +19,6 @@ internal abstract class TypeView
     /// <summary>The type arguments, those of an outer type first. An array has one: the type of its elements.</summary>
     public abstract IReadOnlyList<TypeView> Arguments { get; }
 
-    /// <summary>The number of an array's dimensions.</summary>
     public abstract int Rank { get; }
 
     /// <summary>Whether the compiler made the type from a <c>record</c> or a <c>record struct</c>.</summary>
@@ -62,7 +61,6 @@ internal abstract class TypeView
     /// <summary>Whether no source could spell it out. A generic record can contain itself with arguments that keep doubling.</summary>
     public bool IsHuge => CountNames(0) > NamesMax;
 
-    /// <summary>The type itself, and then its base types.</summary>
     public IEnumerable<TypeView> Hierarchy
     {
         get
@@ -81,7 +79,6 @@ internal abstract class TypeView
     /// <summary>Gives a generic type its <see cref="Arguments"/>, which must meet its constraints.</summary>
     public abstract TypeView With(IReadOnlyList<TypeView> arguments);
 
-    /// <summary>Returns the constraints of a type parameter.</summary>
     public abstract ConstraintView Constraints();
 
     public abstract override bool Equals(object? obj);
@@ -128,7 +125,6 @@ internal abstract class MemberView(object source, string name)
 }
 
 /// <summary>An instance field. If it holds the value of a property, it has that property's name.</summary>
-/// <param name="source">The object of reflection, or the symbol.</param>
 /// <param name="access">The keyword: public, internal, protected or private.</param>
 internal sealed class FieldView(object source, string name, string access) : MemberView(source, SourceNameOf(name))
 {
@@ -148,7 +144,6 @@ internal sealed class PropertyView(object source, string name, TypeView type, Ty
 {
     public TypeView Type => type;
 
-    /// <summary>The type that declares it.</summary>
     public TypeView Owner => owner;
 
     /// <summary>The type that declares the first property that it overrides; its owner if it overrides none.</summary>

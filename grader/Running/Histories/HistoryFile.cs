@@ -48,7 +48,6 @@ internal sealed class HistoryFile
             };
     }
 
-    /// <summary>Returns the line number of an operation.</summary>
     public int Line(Operation operation) => _lines[operation];
 
     private History Make(string path, List<Operation> operations)

@@ -59,7 +59,6 @@ internal sealed class HistoryLine
         }
     }
 
-    /// <summary>Whether the line has a field.</summary>
     public bool Has(string name) => _has[Index(name)];
 
     /// <summary>Returns a field's text, or the JSON of a list; null if the field is null or missing.</summary>

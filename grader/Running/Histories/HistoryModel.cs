@@ -7,23 +7,19 @@ namespace Labs.Grader.Running;
 /// <summary>A model to check recorded histories against.</summary>
 internal abstract class HistoryModel(string name)
 {
-    /// <summary>All models.</summary>
     public static IReadOnlyList<HistoryModel> All { get; } =
         [.. SequentialModel.All.Select(model => new LinearizableHistory(model)), new ListAppendHistory(), new SessionHistory()];
 
     /// <summary>The model's name on the command line.</summary>
     public string Name => name;
 
-    /// <summary>Finds the check for a service's model.</summary>
     public static HistoryModel Of(Deployment deployment) => deployment is ServiceDeployment declared
         ? new LinearizableHistory(declared.Model, declared)
         : All.First(history => history.Name == deployment.Model.Name);
 
     /// <summary>Checks a history, and prints the verdict with the evidence.</summary>
-    /// <param name="text">The file.</param>
     /// <param name="html">The HTML file for a picture of the history; null for none.</param>
     /// <param name="timeLimit">The time after which a search for a legal order gives up. The other checks ignore it.</param>
-    /// <param name="context">The command's context.</param>
     /// <returns>The exit status for the verdict.</returns>
     /// <exception cref="InputException">The file has an invalid line.</exception>
     public int Check(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)

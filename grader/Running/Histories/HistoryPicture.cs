@@ -5,8 +5,6 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>Draws a recorded history with a column for each client, and highlights the evidence against it.</summary>
-/// <param name="model">The model against which it was checked.</param>
-/// <param name="result">The result of the check.</param>
 internal sealed class HistoryPicture(History history, ServiceModel model, CheckResult result)
 {
     private const int PlacesMax = 50;

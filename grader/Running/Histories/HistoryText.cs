@@ -9,7 +9,6 @@ namespace Labs.Grader.Running;
 /// <param name="Content">The text in UTF-8, without a byte order mark.</param>
 internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
 {
-    /// <summary>The advice for a history that is too large.</summary>
     public const string TooLargeFix = "record a shorter history, or use a machine with more memory";
 
     /// <summary>The format that the grader writes. A file that names none has the first version.</summary>
@@ -62,7 +61,6 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
             if (At(call.Line, () => fromCall(call)) is { } item) yield return (call.Line, item);
     }
 
-    /// <summary>Creates the error for a line.</summary>
     public InputException Mistake(int line, string message) => new($"{Path}:{line}: {PlainText.Line(message)}");
 
     // Another program's history may use the field for something else.

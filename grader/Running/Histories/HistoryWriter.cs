@@ -39,7 +39,6 @@ internal sealed class HistoryWriter(Stream stream, ServiceModel model) : IDispos
         stream.WriteByte((byte)'\n');
     }
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         _json.Dispose();

@@ -8,13 +8,11 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Running;
 
 /// <summary>Operations that must be linearizable.</summary>
-/// <param name="model">The legal sequential behaviour.</param>
 /// <param name="declared">The service that has declared the model; null for a built-in one.</param>
 internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment? declared = null) : HistoryModel(model.Name)
 {
     private const int KeysMax = 5;
 
-    /// <inheritdoc/>
     protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
         var file = declared is null ? HistoryFile.Read(text, model, context.Cancel) : HistoryFile.Read(text, declared, context.Cancel);

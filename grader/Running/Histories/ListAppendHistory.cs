@@ -8,10 +8,8 @@ namespace Labs.Grader.Running;
 /// <summary>Transactions that append to lists and read them, which must be strictly serializable.</summary>
 internal sealed class ListAppendHistory() : HistoryModel(ModelName)
 {
-    /// <summary>The model's name.</summary>
     public const string ModelName = "list-append";
 
-    /// <inheritdoc/>
     protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
         if (html is not null) throw new InputException("--html can't draw transactions yet, only operations on keys; leave it out");

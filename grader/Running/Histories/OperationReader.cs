@@ -18,7 +18,8 @@ namespace Labs.Grader.Running;
 internal sealed class OperationReader(ServiceModel model, HistoryLine line)
 {
     private static readonly Dictionary<string, OperationResult> Results =
-        new[] { OperationResult.Ok, OperationResult.Version, OperationResult.NoKey, OperationResult.Maybe }.ToDictionary(OperationText.Name);
+        new[] { OperationResult.Ok, OperationResult.Version, OperationResult.NoKey, OperationResult.Maybe }
+            .ToDictionary(OperationText.Name);
 
     private bool HasVersions => model == SequentialModel.VersionedKv;
 

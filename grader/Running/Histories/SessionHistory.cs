@@ -8,7 +8,6 @@ namespace Labs.Grader.Running;
 /// <summary>Reads and writes on a replicated store, which must keep the four session guarantees.</summary>
 internal sealed class SessionHistory() : HistoryModel(ServiceModel.Sessions.Name)
 {
-    /// <inheritdoc/>
     protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
         if (html is not null) throw new InputException($"there is no picture of a history of {Name}; leave out --html");

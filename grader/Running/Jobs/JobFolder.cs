@@ -4,13 +4,11 @@ using Labs.Wire;
 namespace Labs.Grader.Running;
 
 /// <summary>The shared folder of a job's workers, with copies of the input files and all files that the workers write.</summary>
-/// <param name="Path">The folder's path.</param>
 /// <param name="Inputs">The text of the input files, by name.</param>
 /// <param name="Skipped">The names of the user's files, except hidden ones, that a shared folder can't have.</param>
 internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string> Inputs, IReadOnlyList<string> Skipped) : IDisposable
 {
     /// <summary>Creates a folder with copies of the user's files, without subfolders.</summary>
-    /// <param name="given">The user's folder.</param>
     /// <exception cref="InputException">The folder can't be read, or has no file that can be an input.</exception>
     public static JobFolder Create(UserPath given)
     {
@@ -34,6 +32,5 @@ internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string
     /// <summary>Reads a file that a worker wrote; returns null if it doesn't exist.</summary>
     public string? Read(string name) => new SharedFiles(Path).Read(name);
 
-    /// <inheritdoc/>
     public void Dispose() => Directory.Delete(Path, recursive: true);
 }

@@ -33,9 +33,6 @@ internal sealed class JobRun : IDisposable
     private TimeSpan _lastWork;
 
     /// <summary>Starts the coordinator and the workers.</summary>
-    /// <param name="suite">The lab's suite.</param>
-    /// <param name="folder">The folder that the workers share.</param>
-    /// <param name="workers">The number of workers.</param>
     /// <param name="print">Receives messages about the run, one line at a time.</param>
     public JobRun(SuiteFiles suite, LoadedSubmission submission, JobFolder folder, int workers, Action<string> print)
     {
@@ -55,10 +52,8 @@ internal sealed class JobRun : IDisposable
         }
     }
 
-    /// <summary>The number of kills so far.</summary>
     public int Kills => _killed.Count;
 
-    /// <summary>The time since the start.</summary>
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_start);
 
     private NodeProcess Coordinator => _processes[^1];
@@ -93,7 +88,6 @@ internal sealed class JobRun : IDisposable
         }
     }
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         NodeProcess[] all;
@@ -140,8 +134,11 @@ internal sealed class JobRun : IDisposable
         _print($"the job is still running {Patience.TotalSeconds} s after the last kill; the coordinator may have lost a killed worker's task (press Ctrl-C to stop)");
     }
 
-    private void Start(int node) => _processes[node] =
-        new NodeProcess(_config with { Address = _addresses[node] }, (process, report) => Received(node, process, report));
+    private void Start(int node)
+    {
+        var config = _config with { Address = _addresses[node] };
+        _processes[node] = new NodeProcess(config, (process, report) => Received(node, process, report));
+    }
 
     private void Received(int node, NodeProcess process, NodeReport? report)
     {

@@ -9,7 +9,6 @@ namespace Labs.Grader.Running;
 /// after each, and its servers are not killed together.</remarks>
 /// <param name="deployment">The faults that the service promises to survive.</param>
 /// <param name="kinds">The kinds of faults to inject, without <see cref="FaultKind.Members"/>.</param>
-/// <param name="record">The record of faults.</param>
 internal sealed class FaultInjector(RunningService service, Deployment deployment, IReadOnlyList<FaultKind> kinds, LoadRecord record)
 {
     private const int KillsPerKillOfAll = 6;

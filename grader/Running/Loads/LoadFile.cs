@@ -10,10 +10,6 @@ internal static class LoadFile
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>Writes the file.</summary>
-    /// <param name="stream">The stream to write to.</param>
-    /// <param name="request">The service that ran.</param>
-    /// <param name="plan">The load.</param>
-    /// <param name="result">The results of the load.</param>
     /// <param name="verdict">The exit status for the verdict on the clients' history.</param>
     public static void Write(Stream stream, RunRequest request, LoadPlan plan, LoadResult result, int verdict) =>
         JsonSerializer.Serialize(

@@ -7,8 +7,6 @@ namespace Labs.Grader.Running;
 /// <summary>Records the clients' operations during a load, and how long each fault stopped the service.</summary>
 /// <remarks>Recording starts with <see cref="Begin"/>. Operations arrive on another thread than faults and changes, so there is a lock.
 /// <see cref="Faults"/> and <see cref="Changes"/> are not copies, so they must not be read while others are being added.</remarks>
-/// <param name="file">The history's file.</param>
-/// <param name="model">The service's legal behaviour.</param>
 /// <param name="recovered">Called for each fault as soon as its <see cref="InjectedFault.Outage"/> is known.</param>
 internal sealed class LoadRecord(Stream file, ServiceModel model, Action<InjectedFault> recovered) : IDisposable
 {
@@ -27,7 +25,6 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     /// <summary>The time since the load began; zero before.</summary>
     public TimeSpan Elapsed => _start == 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(_start);
 
-    /// <summary>The number of operations that have returned.</summary>
     public int Returned
     {
         get
@@ -39,7 +36,6 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     /// <summary>The reason why the history can't be written, such as a full disk; null if there is no problem.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>The number of operations without an answer.</summary>
     public int Unanswered { get; private set; }
 
     /// <summary>Whether the service has answered since the last fault.</summary>
@@ -51,7 +47,6 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         }
     }
 
-    /// <summary>The injected faults, in order.</summary>
     public IReadOnlyList<InjectedFault> Faults => _outages.Faults;
 
     /// <summary>The changes of the members and of the leader, in order.</summary>
@@ -63,14 +58,12 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     /// <summary>The longest time in which no operation returned.</summary>
     public TimeSpan LongestOutage => _outages.LongestGap;
 
-    /// <summary>Starts the recording.</summary>
     public void Begin() => _start = Stopwatch.GetTimestamp();
 
     /// <summary>Adds an operation to the history that has returned before the load, and doesn't count for its figures.</summary>
     /// <remarks>It takes no lock, so it must be called before <see cref="Begin"/>.</remarks>
     public void AddBeforeStart(Operation operation) => Try(() => _writer.Write(operation with { Call = 0, Return = 0 }));
 
-    /// <summary>Records a fault that was just injected.</summary>
     public void AddFault(InjectedFault fault)
     {
         lock (_lock) _outages.AddFault(fault);
@@ -102,7 +95,6 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         }
     }
 
-    /// <summary>Returns a percentile of the operations' latency.</summary>
     public TimeSpan Percentile(int percent)
     {
         lock (_lock)
@@ -114,7 +106,6 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         }
     }
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         lock (_lock)
@@ -157,8 +148,6 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 }
 
 /// <summary>A fault that was injected during a load.</summary>
-/// <param name="Kind">The kind of fault.</param>
-/// <param name="Servers">The affected servers.</param>
 /// <param name="HitLeader">Whether one of them was the leader.</param>
 /// <param name="At">The time since the start of the load.</param>
 internal sealed record InjectedFault(FaultKind Kind, IReadOnlyList<int> Servers, bool HitLeader, TimeSpan At)

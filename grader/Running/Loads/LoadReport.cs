@@ -7,9 +7,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Running;
 
 /// <summary>Prints the progress and the results of a load.</summary>
-/// <param name="console">The console to print on.</param>
-/// <param name="request">The service under load.</param>
-/// <param name="plan">The load.</param>
 internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadPlan plan)
 {
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(10);
@@ -19,7 +16,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
     private LoadRecord? _record;
     private (TimeSpan At, int Operations) _lastLine;
 
-    /// <summary>Shows the progress while the load runs.</summary>
     public LoadResult Watch(LoadRecord record, Func<LoadResult> run)
     {
         PrintLine($"{request.Suite.Suite.Lab.Name}, {request.Submission.Name}: {Count(request.Servers, "server")}, "
@@ -48,7 +44,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         }
     }
 
-    /// <summary>Prints a fault and its effect on the service.</summary>
     public void PrintLine(InjectedFault fault)
     {
         string servers = fault is { HitAll: true, Servers.Count: > 1 }
@@ -64,7 +59,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         PrintLine($"{verb} {servers}{leader}: new operations succeeded again after {Seconds(fault.Outage!.Value)}", fault.At);
     }
 
-    /// <summary>Prints a change and its effect on the service.</summary>
     public void PrintLine(MemberChange change)
     {
         string done = change.Name switch
@@ -77,7 +71,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         PrintLine($"{text}{Circumstances(change)}: no answers for {Seconds(change.Outage)}", change.At);
     }
 
-    /// <summary>Updates the progress.</summary>
     public void Update()
     {
         var (elapsed, operations) = (_record!.Elapsed, _record.Returned);
@@ -94,7 +87,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         }
     }
 
-    /// <summary>Prints the results.</summary>
     public void Print(LoadResult result)
     {
         var record = result.Record;

@@ -6,11 +6,6 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>Runs a service under load, and injects faults.</summary>
-/// <param name="request">The service to run.</param>
-/// <param name="plan">The load.</param>
-/// <param name="disks">The servers' disks.</param>
-/// <param name="record">The record of operations and faults.</param>
-/// <param name="print">Prints a message.</param>
 /// <param name="update">Updates the displayed progress; called every few milliseconds.</param>
 internal sealed class LoadRun(
     RunRequest request, LoadPlan plan, DiskFolder disks, LoadRecord record, Action<string> print, Action update)
@@ -117,19 +112,15 @@ internal sealed class LoadRun(
 }
 
 /// <summary>The load to put on a service.</summary>
-/// <param name="Duration">The duration of the load.</param>
 /// <param name="Faults">The kinds of faults to inject; empty for none.</param>
 /// <param name="History">The file for the history; null to keep it only if it shows an error.</param>
 /// <param name="Gets">The percentage of gets; null for about half.</param>
 internal sealed record LoadPlan(TimeSpan Duration, IReadOnlyList<FaultKind> Faults, UserPath? History, int? Gets = null);
 
 /// <summary>The results of a load, except the verdict on its history.</summary>
-/// <param name="Time">The duration of the load.</param>
 /// <param name="Operations">The number of operations that returned in that time.</param>
-/// <param name="Record">The recorded operations and faults.</param>
 /// <param name="Failure">The reason why the run failed apart from its history; null if it did not.</param>
 internal sealed record LoadResult(TimeSpan Time, int Operations, LoadRecord Record, string? Failure)
 {
-    /// <summary>The number of operations per second.</summary>
     public double Rate => Time > TimeSpan.Zero ? Operations / Time.TotalSeconds : 0;
 }

@@ -5,8 +5,6 @@ namespace Labs.Grader.Running;
 /// <summary>Adds and removes members and transfers the leadership at random moments, one change after the other.</summary>
 /// <remarks>The group has its first size or one member more. Other faults can begin during a change. A removed server keeps running, so the
 /// members must cope with its requests.</remarks>
-/// <param name="request">The number of servers and clients.</param>
-/// <param name="record">The record of changes.</param>
 internal sealed class MemberChanger(RunningService service, RunRequest request, LoadRecord record)
 {
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(1000);
@@ -16,7 +14,6 @@ internal sealed class MemberChanger(RunningService service, RunRequest request, 
     private TimeSpan _next;
 
     /// <summary>Records the end of a change, and sometimes begins a new one.</summary>
-    /// <param name="hit">The servers that have a fault now.</param>
     public void Step(IReadOnlySet<int> hit)
     {
         if (_running is var (change, reply))

@@ -6,9 +6,6 @@ namespace Labs.Grader.Running;
 /// <summary>The clients' operations during a load, without pauses and on shared keys.</summary>
 /// <remarks>Each key is used often for a while and then rarely. This keeps its history short enough to check, however long the run is, and
 /// still detects lost values of old keys. All members run on the clients' thread.</remarks>
-/// <param name="model">The service's legal behaviour.</param>
-/// <param name="load">The keys' prefix and the percentage of gets.</param>
-/// <param name="isEnding">Says whether the load has ended.</param>
 internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> isEnding)
 {
     private const int KeysAtOnce = 5;

@@ -5,14 +5,8 @@ using Labs.Framework;
 namespace Labs.Grader.Running;
 
 /// <summary>A client that performs one operation at a time with the student's code, and records the results.</summary>
-/// <param name="id">The client's number.</param>
-/// <param name="node">The client's node.</param>
-/// <param name="model">The service's legal behaviour.</param>
-/// <param name="perform">Performs an operation.</param>
-/// <param name="ended">Called for each finished operation.</param>
 internal sealed class Client(int id, INode node, ServiceModel model, Func<Operation, Task<Operation>> perform, Action<Operation> ended)
 {
-    /// <summary>The client's node.</summary>
     public INode Node => node;
 
     /// <summary>The current operation; null between operations.</summary>

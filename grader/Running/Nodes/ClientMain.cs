@@ -26,7 +26,6 @@ internal sealed class ClientMain
     private int _busyClients;
     private bool _hasReportedEnd;
 
-    /// <summary>Starts the clients.</summary>
     public ClientMain(NodeConfig config, Deployment deployment, Subject subject, NodeHost host, ReportOutbox outbox)
     {
         (_deployment, _outbox) = (deployment, outbox);
@@ -45,7 +44,6 @@ internal sealed class ClientMain
         _ = ReportFailureAsync(host.Failure);
     }
 
-    /// <summary>Returns the address of a client.</summary>
     public static string Address(int id) => $"client/{id}";
 
     /// <summary>Carries out orders until the process ends.</summary>

@@ -10,7 +10,6 @@ internal sealed class JobMain(NodeConfig config, JobDeployment deployment, Subje
 {
     private static readonly TimeSpan PollPeriod = 20.Milliseconds();
 
-    /// <summary>Runs the node until the process ends.</summary>
     public void Run(NodeHost host, OrderInbox<NodeOrder> inbox)
     {
         _ = ServerMain.ReportFailureAsync(host, outbox);

@@ -6,7 +6,6 @@ namespace Labs.Grader.Running;
 
 /// <summary>What a process of a run must do. It runs one server, all clients, or one node of a job.</summary>
 /// <param name="Suite">The lab's suite, which contains the deployment.</param>
-/// <param name="Images">The compiled submission.</param>
 /// <param name="Ports">The port of each process, by the node's address.</param>
 /// <param name="Key">The run's secret key, without which no process can connect.</param>
 internal sealed record NodeConfig(
@@ -31,7 +30,6 @@ internal sealed record NodeConfig(
 
     public static byte[] NewKey() => RandomNumberGenerator.GetBytes(KeyLength);
 
-    /// <summary>Returns the configuration without the spare servers.</summary>
     public NodeConfig WithoutSpares()
     {
         string[] spares = [.. Addresses(Deployment.ServerAddress).Skip(Options!.Servers)];

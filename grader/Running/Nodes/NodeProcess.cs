@@ -43,10 +43,8 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>Whether the student's constructors have returned.</summary>
     public bool IsReady { get; private set; }
 
-    /// <summary>Whether its part of the job is finished.</summary>
     public bool HasEndedJob { get; private set; }
 
-    /// <summary>Whether it is paused.</summary>
     public bool IsPaused { get; private set; }
 
     /// <summary>The servers from which it has cut itself off.</summary>
@@ -58,7 +56,6 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>The error that the process reported before it ended itself; null if there is none.</summary>
     public NodeFailure? Failure { get; private set; }
 
-    /// <summary>Sends an order to the process.</summary>
     public void Send(NodeOrder order) => _process.Send(order);
 
     /// <summary>Applies the parts of a report that are about the process itself, and prints the output of the student's code.</summary>
@@ -72,7 +69,6 @@ internal sealed class NodeProcess : IDisposable
     }
 
     /// <summary>Explains why the process ended by itself, with the student's lines of the stack trace.</summary>
-    /// <param name="name">The process's name for the user.</param>
     public NodeEnd Explain(string name)
     {
         var death = _process.Death();
@@ -92,14 +88,12 @@ internal sealed class NodeProcess : IDisposable
         return new NodeEnd(string.Join("\n  ", [PlainText.Line(message), .. frames]), IsOfMachine: false);
     }
 
-    /// <summary>Pauses the process.</summary>
     public void Pause()
     {
         _process.Signal(ProcessSignal.Pause);
         IsPaused = true;
     }
 
-    /// <summary>Resumes the process.</summary>
     public void Resume()
     {
         _process.Signal(ProcessSignal.Resume);
@@ -109,11 +103,9 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>Kills the process like <c>kill -9</c>.</summary>
     public void Kill() => _process.Signal(ProcessSignal.Kill);
 
-    /// <inheritdoc/>
     public void Dispose() => _process.Dispose();
 }
 
 /// <summary>The end of a process that was not killed by its run.</summary>
-/// <param name="Reason">The explanation for the user.</param>
 /// <param name="IsOfMachine">Whether the machine is at fault, so that the run has no verdict.</param>
 internal sealed record NodeEnd(string Reason, bool IsOfMachine);

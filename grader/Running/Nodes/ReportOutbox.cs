@@ -13,14 +13,12 @@ internal sealed class ReportOutbox
     private readonly BlockingCollection<NodeReport> _waiting = [];
     private readonly Thread _writer;
 
-    /// <summary>Starts a thread that sends reports.</summary>
     public ReportOutbox(FrameStream outgoing)
     {
         _writer = new Thread(() => Write(outgoing)) { IsBackground = true, Name = "reports" };
         _writer.Start();
     }
 
-    /// <summary>Queues a report.</summary>
     public void Send(NodeReport report) => _waiting.Add(report);
 
     /// <summary>Reports an error, then ends the process.</summary>
@@ -55,10 +53,8 @@ internal sealed class PrintedLines(Action<NodeReport> send) : TextWriter
     /// <summary>Makes a piece safe to print, and keeps all of it.</summary>
     public static string Safe(string piece) => PlainText.Line(piece, most: EscapeMax * LineMax);
 
-    /// <inheritdoc/>
     public override Encoding Encoding => Encoding.UTF8;
 
-    /// <inheritdoc/>
     public override void Write(char value)
     {
         // A piece ends neither inside a character nor inside a line's end.

@@ -56,7 +56,6 @@ internal sealed partial class Prompt : IDisposable
         return _isValid || _line.IsTerminal ? ExitStatus.Passed : ExitStatus.WrongInput;
     }
 
-    /// <inheritdoc/>
     public void Dispose() => _service.Dispose();
 
     // The console has no way to cancel a read.
@@ -201,10 +200,7 @@ internal sealed partial class Prompt : IDisposable
 
 /// <summary>A command of the prompt.</summary>
 /// <param name="Usage">The name and parameters, such as <c>kill N</c>.</param>
-/// <param name="Help">The command's description.</param>
-/// <param name="Do">Executes the command with its arguments.</param>
 internal sealed record PromptCommand(string Usage, string Help, Action<string[]> Do)
 {
-    /// <summary>The command's name.</summary>
     public string Name => Usage.Split(' ')[0];
 }

@@ -33,7 +33,6 @@ internal sealed class PromptLine(CommandContext context)
         }
     }
 
-    /// <summary>Prints a message.</summary>
     public void Print(string line)
     {
         lock (_lock)

@@ -17,7 +17,6 @@ internal sealed class DiskFolder : IDisposable
         (Path, _isKept, _lock, Number) = (path, isKept, file, number);
     }
 
-    /// <summary>The folder's path.</summary>
     public string Path { get; }
 
     /// <summary>The number of this run on these disks, from 1.</summary>
@@ -25,8 +24,6 @@ internal sealed class DiskFolder : IDisposable
 
     /// <summary>Opens a folder and locks it against other runs.</summary>
     /// <param name="given">The user's folder; null for a temporary one.</param>
-    /// <param name="lab">The lab's name.</param>
-    /// <param name="servers">The number of servers.</param>
     /// <exception cref="InputException">The folder can't be used, is in use, or contains something else.</exception>
     public static DiskFolder Open(UserPath? given, string lab, int servers)
     {
@@ -37,7 +34,6 @@ internal sealed class DiskFolder : IDisposable
         });
     }
 
-    /// <summary>Returns the folder of a server's disk.</summary>
     public string Of(string address)
     {
         Directory.CreateDirectory(PathOf(address));
@@ -55,7 +51,6 @@ internal sealed class DiskFolder : IDisposable
         return file;
     }
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         _lock.Dispose();

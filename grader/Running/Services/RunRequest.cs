@@ -5,16 +5,11 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>A service to run, with its options.</summary>
-/// <param name="Suite">The lab's suite.</param>
-/// <param name="Deployment">The lab's description of its service.</param>
-/// <param name="Servers">The number of servers.</param>
-/// <param name="Clients">The number of clients.</param>
 internal sealed record RunRequest(BuiltSuite Suite, Deployment Deployment, LoadedSubmission Submission, int Servers, int Clients)
 {
     /// <summary>The number of servers that can become members later.</summary>
     public int Spares { get; init; }
 
-    /// <summary>The number of servers with the spares.</summary>
     public int ServersAndSpares => Servers + Spares;
 
     /// <summary>The way in which servers answer gets; null for the lab's usual one.</summary>

@@ -26,8 +26,6 @@ internal sealed class RunningService : IRealServers, IDisposable
     private readonly ServiceNetwork _network;
 
     /// <summary>Starts all processes and waits until they are ready.</summary>
-    /// <param name="request">The service to run.</param>
-    /// <param name="disks">The servers' disks.</param>
     /// <param name="print">Receives messages about the run, one line at a time.</param>
     /// <param name="printLeader">Called for each new leader.</param>
     /// <param name="ended">Called for finished operations, one call at a time. The second argument is whether the load has ended.</param>
@@ -62,7 +60,6 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>The reason why the first process ended by itself; null if none has.</summary>
     public string? Failure => _monitor.Failure;
 
-    /// <summary>The clients.</summary>
     public ServiceClients Clients { get; }
 
     /// <summary>The group's members, as the latest leader knows them.</summary>
@@ -81,13 +78,11 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>The numbers of all servers, without the coordinator and the spares that have never run.</summary>
     public IReadOnlyList<int> Servers => ServersWith(_ => true);
 
-    /// <summary>The servers that are up and not paused, without the coordinator.</summary>
+    /// <summary>The servers that are ready and not paused.</summary>
     public IReadOnlyList<int> Working => ServersWith(process => process is { IsReady: true, IsPaused: false });
 
-    /// <summary>The servers that are paused.</summary>
     public IReadOnlyList<int> Paused => ServersWith(process => process is { IsPaused: true });
 
-    /// <summary>The servers that are down.</summary>
     public IReadOnlyList<int> Down => ServersWith(process => process is null);
 
     /// <summary>The working servers that clients depend on most, such as the leader.</summary>
@@ -107,7 +102,6 @@ internal sealed class RunningService : IRealServers, IDisposable
         if (_monitor.MachineFault is { } fault) throw new GraderException(fault);
     }
 
-    /// <summary>Describes the state of each server, one per line.</summary>
     public IReadOnlyList<string> Describe()
     {
         lock (_monitor.Gate)
@@ -190,7 +184,6 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
     }
 
-    /// <summary>Drops all messages between two servers.</summary>
     public void Cut(int one, int other) => _network.Cut([(one, other)]);
 
     /// <inheritdoc/>
@@ -229,7 +222,6 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <inheritdoc/>
     public Task<Operation> AskAsync(Operation operation) => Clients.AskAsync(operation);
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         NodeProcess[] all;
@@ -297,6 +289,7 @@ internal sealed class RunningService : IRealServers, IDisposable
 
     // ---- States --------------------------------------------------------------------------------------------------------------
 
+    // Leaves out the coordinators, and the spares that have never run.
     private int[] ServersWith(Func<NodeProcess?, bool> state)
     {
         lock (_monitor.Gate)

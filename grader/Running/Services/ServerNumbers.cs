@@ -26,7 +26,6 @@ internal sealed class ServerNumbers(RunRequest request)
 
     public bool IsSpare(int server) => server >= request.Servers && !IsCoordinator(server);
 
-    /// <summary>Returns a server's name for messages.</summary>
     public string Name(int server) => IsCoordinator(server) ? _coordinators[server - FirstCoordinator] : $"server {server}";
 
     /// <summary>Finds a coordinator by its name, or one of the first <paramref name="usable"/> servers by its number.</summary>

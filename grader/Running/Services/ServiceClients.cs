@@ -4,8 +4,6 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The process with the clients of a running service, and the answers that callers wait for.</summary>
-/// <param name="count">The number of clients.</param>
-/// <param name="monitor">The service's monitor.</param>
 /// <param name="ended">Called for finished operations, one call at a time. The second argument is whether the load has ended.</param>
 internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonitor monitor, Action<IReadOnlyList<Operation>, bool> ended)
 {
@@ -48,7 +46,6 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
     }
 
     /// <summary>Lets a client carry out a command of the lab, and waits for its answer.</summary>
-    /// <param name="call">The command.</param>
     /// <param name="client">The client's number; null for any idle one.</param>
     /// <exception cref="InputException">The client is still waiting for an answer.</exception>
     public Task<CommandReply> CallAsync(CommandCall call, int? client = null)

@@ -24,7 +24,6 @@ internal sealed class ServiceMonitor(Action<string> print)
     /// <summary>Whether the service was ended, so that reports are ignored.</summary>
     public bool IsOver { get; set; }
 
-    /// <summary>Applies a report to its process.</summary>
     public void Take(string name, NodeProcess process, NodeReport report)
     {
         process.Take(report, name, print);

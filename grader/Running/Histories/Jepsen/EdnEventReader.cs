@@ -15,7 +15,6 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
 
     private readonly ArrayBufferWriter<byte> _buffer = new();
 
-    /// <inheritdoc/>
     protected override JsonElement ReadEvent()
     {
         SkipTags();
@@ -37,7 +36,6 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         return JsonElement.Parse(_buffer.WrittenSpan, new JsonDocumentOptions { MaxDepth = DepthMax });
     }
 
-    /// <inheritdoc/>
     protected override void SkipSpace()
     {
         base.SkipSpace();

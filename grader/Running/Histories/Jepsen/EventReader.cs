@@ -19,7 +19,6 @@ internal abstract class EventReader(ReadOnlyMemory<byte> text)
     /// <summary>The number of bytes that have been read.</summary>
     protected int Position { get; set; }
 
-    /// <summary>The bytes that have not been read.</summary>
     protected ReadOnlySpan<byte> Rest => text.Span[Position..];
 
     /// <summary>Reads the next event as a JSON object; returns null at the end.</summary>
@@ -70,7 +69,6 @@ internal abstract class EventReader(ReadOnlyMemory<byte> text)
 /// <param name="text">The history in UTF-8.</param>
 internal sealed class JsonEventReader(ReadOnlyMemory<byte> text) : EventReader(text)
 {
-    /// <inheritdoc/>
     protected override JsonElement ReadEvent()
     {
         if (Rest[0] != '{') throw new FormatException("""expected an operation, such as {"type":"invoke","process":0,"f":"read"}""");

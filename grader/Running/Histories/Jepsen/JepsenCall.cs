@@ -7,7 +7,6 @@ namespace Labs.Grader.Running;
 /// <param name="Process">The client.</param>
 /// <param name="Function">The field <c>f</c>; null if it is missing.</param>
 /// <param name="Key">The field <c>key</c>; null if it is missing.</param>
-/// <param name="Argument">The value of the invocation.</param>
 /// <param name="Call">The time of the invocation.</param>
 internal sealed record JepsenCall(int Line, long Process, string? Function, string? Key, JsonElement Argument, long Call)
 {

@@ -5,7 +5,6 @@ using Labs.Reporting;
 namespace Labs.Grader.Running;
 
 /// <summary>Turns the calls of one Jepsen history into operations on keys.</summary>
-/// <param name="model">The model, which determines the functions.</param>
 internal sealed class JepsenOperations(ServiceModel model)
 {
     private bool? _hasPairs;
