@@ -32,7 +32,7 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: false, Models);
         var matrix = RunTrials(compiler.All(mutants, "mutant", cancel), compiler.Reference(bank), "mutant");
-        // If each mutant has stopped at its first loss of points, it is unknown what the other scenarios detect.
+        // With --until-dead, a mutant stops at its first loss of points, so it is unknown what the other scenarios would detect.
         if (!plan.StopsAtDeath)
         {
             report.PrintMatrix(matrix);

@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Knows which scenarios of a result file would have other trials today than in the release that wrote the file.</summary>
+/// <summary>Tells which scenarios of a result file may run different trials today than in the release that wrote the file.</summary>
 /// <param name="release">The file's release.</param>
 internal sealed class ChangedTrials(string release, Suite suite)
 {

@@ -38,7 +38,7 @@ internal sealed class PlannedTrials(SavedResult saved)
         throw new InputException($"{saved.Path} can't be repeated: its numbers of trials differ from the lab's");
     }
 
-    // The file doesn't say which scenarios have run to their end. The first guess that gives one answer wins.
+    // The file doesn't say which scenarios have run to their end. The first guess whose scenarios agree on the numbers is used.
     private static IEnumerable<List<Counted>> GuessesOfComplete(List<Counted> candidates)
     {
         yield return candidates;

@@ -8,7 +8,8 @@ namespace Labs.Grader.Grading;
 /// <remarks>To excuse a difference, <see cref="Excuse"/> copies the file's value into today's result, before the two are compared:
 /// <list type="bullet">
 /// <item>always the release, the suite's hash, the notes, and the words for a failure or for advice;</item>
-/// <item>if the lab has changed, also each scenario's name, part, advice and maximum points;</item>
+/// <item>the submission's hash, if it is the one that an earlier release calculated for the same sources;</item>
+/// <item>if the lab has changed, each scenario's name, part, advice and maximum points;</item>
 /// <item>if a scenario's trials have changed, but its verdict is the same, all of its result except the score.</item>
 /// </list>
 /// A change must preserve this: a score always follows from today's verdict.</remarks>
@@ -20,7 +21,7 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
     /// <summary>Whether the lab has changed since the file's release. Then only the file knows its points and numbers of trials.</summary>
     public bool HasLabChanged => IsOfEarlierRelease && !HasSameSuite;
 
-    /// <summary>The scenarios whose trials have changed since the file's release.</summary>
+    /// <summary>Tells which scenarios may have had other trials in the file's release.</summary>
     public ChangedTrials Trials { get; } = new(file.Framework, suite.Suite);
 
     // Earlier releases may have stored other hashes for the same sources, which are the FormerHashes.

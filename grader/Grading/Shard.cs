@@ -3,7 +3,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>One of several equal parts of some work, each for one machine.</summary>
+/// <summary>One machine's share of some work that is split evenly among several machines.</summary>
 /// <remarks>The items are dealt out in turn, so that all shards take about the same time.</remarks>
 /// <param name="Number">The shard's number, from 1.</param>
 internal sealed record Shard(int Number, int Count)

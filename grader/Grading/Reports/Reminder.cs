@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The lines that a report repeats at its end if they have scrolled off the screen, such as the reason of a failure.</summary>
+/// <summary>The lines that a report repeats at its end if they have scrolled off the screen, such as the reason for a failure.</summary>
 /// <remarks>Create it just before the lines are printed for the first time, and count all rows from there on.</remarks>
 internal sealed class Reminder(List<ReportLine> lines)
 {

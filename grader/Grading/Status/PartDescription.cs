@@ -2,7 +2,7 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Describes a <see cref="PartStatus"/>: its latest result, after any points that an earlier one has given.</summary>
+/// <summary>Describes a <see cref="PartStatus"/>: first any points from an earlier result, and then the latest result.</summary>
 /// <remarks>For example: "5 of 10 in the last grade; then not written yet in watch".</remarks>
 internal sealed class PartDescription(Staleness staleness)
 {
