@@ -104,7 +104,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     /// <remarks>If the process has died, the next wait for a report notices it.</remarks>
     public void Send<T>(T message) => Try(() => _outgoing.Write(message));
 
-    /// <summary>Waits for a report, and returns whether one has come within a wall-clock time.</summary>
+    /// <summary>Waits for a report, up to a limit of wall-clock time, and returns whether one has come.</summary>
     public bool TryTake([NotNullWhen(true)] out TReport? report, TimeSpan limit, CancellationToken cancel) =>
         _received.TryTake(out report, (int)limit.TotalMilliseconds, cancel);
 

@@ -20,7 +20,7 @@ internal sealed record ImpliedPrefix(IReadOnlyList<string> Names)
     /// <summary>Removes the prefix from an extended path.</summary>
     public string ToSubmittedPath(IEnumerable<string> extendedPath) => string.Join('/', extendedPath.Skip(Names.Count));
 
-    /// <summary>Returns the full path of an extended path. If <c>labs/kv-raft/src</c> is submitted, <c>raft</c> is
+    /// <summary>Finds an extended path on the disk. If <c>labs/kv-raft/src</c> is submitted, the extended path <c>raft</c> leads to
     /// <c>labs/raft</c>.</summary>
     public string ToDiskPath(string submittedFolder, IEnumerable<string> extendedPath) =>
         Path.GetFullPath(Path.Combine([submittedFolder, .. Names.Select(_ => ".."), .. extendedPath]));

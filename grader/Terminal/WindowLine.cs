@@ -7,7 +7,7 @@ namespace Labs.Grader.Terminal;
 /// <summary>Fits text into a window, so that the terminal breaks no word, path or seed.</summary>
 internal static partial class WindowLine
 {
-    // The prefixes under which later rows are indented. The examples show them with the text that follows.
+    // The later rows of a wrapped line are indented to the end of its prefix. Each example shows a prefix, and the text after it.
     private const string Columns = @".*\S  +(?=\S)"; // "raft  3 of 4"
     private const string IndentedLabel = @" +\w+: "; // "  next: run it"
     private const string ListMark = @" *(?:\d+\.|-) "; // "1. Run it"

@@ -3,7 +3,8 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Removes from a course's sources what students don't get: hidden scenarios, dropped parts, and perhaps the hints.</summary>
+/// <summary>Removes from a course's sources what students don't get: hidden scenarios, the text on dropped parts, and the hints if the
+/// course leaves them out.</summary>
 /// <param name="suites">The suites of the handout, by the lab's name.</param>
 /// <param name="warnings">Receives what the instructor should check.</param>
 internal sealed class StudentsCut(IReadOnlyDictionary<string, SuiteCopy> suites, bool hasHints, ISet<string> warnings)

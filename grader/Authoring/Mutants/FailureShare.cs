@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Labs.Grader.Authoring;
 
 /// <summary>A mutant's minimum failure rate in one scenario, which its file states after <c>share:</c>.</summary>
-/// <remarks>Such a mutant fails whenever one move of a search runs. If it dies only rarely, the move's result is not checked.</remarks>
+/// <remarks>The rate is meant for a mutant that should fail whenever one move of a search runs. If it dies only rarely, the search
+/// doesn't check the move's result.</remarks>
 /// <param name="Percent">The rate, above 0 and up to 100.</param>
 internal sealed record FailureShare(decimal Percent, string Scenario)
 {

@@ -66,8 +66,8 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
 }
 
 /// <summary>A mutant that is ready to run.</summary>
-/// <param name="ShownIn">A scenario that shows the bug, which is that of its minimum failure rate if it has one; null if none is
-/// known.</param>
+/// <param name="ShownIn">A scenario that shows the bug; null if none is known. If the mutant has a minimum failure rate, this is the
+/// scenario to which the rate applies.</param>
 internal sealed record CompiledMutant(Mutant Mutant, LoadedSubmission Submission, Scenario? ShownIn)
 {
     /// <summary>What the suite must do with a stub; null for other solutions.</summary>

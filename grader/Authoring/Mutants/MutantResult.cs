@@ -4,7 +4,7 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>The result of running a suite on a mutant, or on another solution of the bank.</summary>
-/// <remarks>The members judge a mutant, which must fail some scenario: that scenario <i>kills</i> it.
+/// <remarks>A mutant must fail at least one scenario, which then <i>kills</i> it.
 /// <see cref="VariantVerdict"/> judges the other solutions.</remarks>
 /// <param name="Tests">The results of the scenarios, as in a grade.</param>
 /// <param name="Times">The wall-clock time of each scenario, on one processor.</param>

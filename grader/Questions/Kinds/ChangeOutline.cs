@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A question about a change that still lacks its options. It chooses the table, and words the question.</summary>
+/// <summary>An unfinished question about a change. Given the options, it chooses the table, and words the question.</summary>
 /// <param name="answer">The planted change.</param>
 /// <param name="failing">The run with that change.</param>
 internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run failing, Divergence divergence)

@@ -3,7 +3,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Chooses the faults of other runs that are tried as distractors, the most plausible first.</summary>
+/// <summary>Chooses the faults of other runs that are tried as distractors. The more plausible ones tend to come first.</summary>
 /// <remarks>A fault has one of two forms: it is a separate step, or it is at a <i>point</i> within a step, as in "after the 1st save of
 /// server/2: crash server/2 for a moment". Faults with the answer's form come first, so that the form doesn't give the answer
 /// away.</remarks>
@@ -31,7 +31,7 @@ internal static class FaultCandidates
         return !isAtLaterPoint && !namesNodeTwice;
     }
 
-    // A fault is less plausible if its node is not one of the answer's, or sends nothing while the plan runs.
+    // A fault is less plausible if the first node that it names is not one of the answer's, or sends nothing while the plan runs.
     private static int Penalty(PlanStep fault, Run failing, PlanStep answer)
     {
         var senders = failing.Trace.TakeWhile(happened => !Steps.IsRepair(happened))

@@ -3,7 +3,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>The options of a question about a fault so far, and the replays that confirm them.</summary>
+/// <summary>An unfinished question about a fault. It has the options found so far, and confirms them with replays.</summary>
 /// <param name="Bug">The bug. Its run has the answer and the distractors among its steps.</param>
 internal sealed record FaultOutline(Runner Runner, Bug Bug, FaultStep Answer, IReadOnlyList<FaultStep> Distractors)
 {

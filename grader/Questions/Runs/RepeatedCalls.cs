@@ -7,7 +7,7 @@ namespace Labs.Grader.Questions;
 /// before. A link has the calls of one direction, peer and type, in the order of time.</remarks>
 internal static class RepeatedCalls
 {
-    /// <summary>Returns the events of these calls among those of one node.</summary>
+    /// <summary>Given one node's events, returns those of the calls to leave out.</summary>
     public static HashSet<TraceEvent> In(List<TraceEvent> events)
     {
         var calls = events.Where(happened => happened.Peer is not null)

@@ -2,7 +2,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>All that the compiler needs, so that it opens no file of the course or of a submission.</summary>
 /// <remarks>The same job always gets the same answer from the same grader.</remarks>
-/// <param name="Labs">The sources of the lab, then those of the labs that it builds on. A student's tests may come without any.</param>
+/// <param name="Labs">The sources of the lab, then those of the labs that it builds on. For a student's tests, the list has only
+/// the lab's own sources, or is empty.</param>
 /// <param name="Contracts">The assemblies that the suite shares with submissions.</param>
 internal sealed record CompileJob(CompileKind Kind, IReadOnlyList<LabSources> Labs, IReadOnlyList<byte[]> Contracts)
 {

@@ -36,7 +36,8 @@ internal static class RoslynCompiler
             .. ((string[])["1_0", "1_1", "2_0", "2_1", "2_2", "3_0", "3_1"]).Select(version => $"NETCOREAPP{version}_OR_GREATER"),
         ]);
 
-    /// <summary>Compiles one lab's files against the framework and the paths of the suite's contracts.</summary>
+    /// <summary>Compiles one lab's files against the framework and the suite's contracts.</summary>
+    /// <param name="contracts">The paths of the contracts' assemblies.</param>
     /// <exception cref="InputException">The files don't compile.</exception>
     public static CompiledSubmission CompileLab(Lab lab, IReadOnlyList<SourceFile> files, IEnumerable<string> contracts) =>
         Compile(lab.Assembly, files, [typeof(INode).Assembly.Location, .. contracts]);

@@ -40,8 +40,8 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
     /// <summary>Lists the paths that have this entry's code for suites.</summary>
     public IEnumerable<string> SourceRoots() => IsLab ? [ContractFolder, Path.Combine(FullPath, "tests")] : [FullPath];
 
-    /// <summary>Lists what counts of a lab that a model replaces: its contract, and what other projects include from the rest of
-    /// it.</summary>
+    /// <summary>Lists the paths that suites still need if a model replaces this lab: its contract, and whatever else the projects of
+    /// <paramref name="users"/> include from it.</summary>
     public IEnumerable<string> SourceRootsIfReplaced(IEnumerable<LabsEntry> users) => users
         .SelectMany(user => user.IncludedPaths())
         .Select(WithoutWildcard)

@@ -3,7 +3,7 @@ using Labs.Grader.Files;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Finds the build of a lab's suite that belongs to its present sources, and builds the suite if there is none.</summary>
-/// <remarks>A suite comes from one of four places: the project's output in a clone, a handout, the installed tool, or a copy of an earlier
+/// <remarks>A suite comes from one of four places: the project's output folder, a handout, the installed tool, or a copy of an earlier
 /// build. <see cref="TryReuse"/> chooses the places by the kind of the course. Commands use a copy of what is built here
 /// (<see cref="SuiteCopies"/>), which stays as it is while the next build runs.</remarks>
 internal sealed class SuiteBuild

@@ -30,7 +30,7 @@ internal static class SuiteInputs
     }
 
     /// <summary>Lists the paths of the folders and single files that <see cref="FilesOf"/> searches. They may not exist.</summary>
-    /// <remarks>Only a part of a lab that a model replaces counts, because a handout may lack the rest.</remarks>
+    /// <remarks>If a model replaces a lab, only a part of that lab is searched, because a handout may lack the rest.</remarks>
     public static IEnumerable<string> SearchRoots(string labsFolder, string lab)
     {
         var suite = new LabsEntry(labsFolder, lab);
