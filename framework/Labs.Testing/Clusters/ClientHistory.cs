@@ -5,7 +5,7 @@ namespace Labs.Testing;
 
 /// <summary>The operations of all clients of a key/value service, with their results.</summary>
 /// <remarks>The suite records them, not the student's code. The history checks itself at any end of its trial. Each check has an id, such
-/// as <c>wrong-answer</c>, for which the suite gives the rule that a failure names or, if it has no rules, a link to its README.</remarks>
+/// as <c>wrong-answer</c>. The suite maps each id to a rule or, if it has no rules, to a link to its README.</remarks>
 /// <example>
 /// A client handle records each operation around the call of the student's clerk:
 /// <code>
@@ -60,8 +60,9 @@ public class ClientHistory
     public ClientOperation Begin(NodeHandle client, OperationKind kind, string key, string? value = null) =>
         Add(new ClientOperation(client, TakeSlot(client), kind, key, _world.NextMoment()) { Value = value });
 
-    /// <summary>Records that an operation has returned, and passes its value on.</summary>
+    /// <summary>Records that an operation has returned.</summary>
     /// <param name="value">The result of a get; ignored for other operations.</param>
+    /// <returns>The given value; empty if it is null.</returns>
     /// <exception cref="FailureException">A get returned <see langword="null"/>.</exception>
     public string End(ClientOperation operation, string? value)
     {

@@ -7,7 +7,8 @@ namespace Labs.Testing;
 /// time and a link to the README, for labs that define no rules. Don't add or move an <c>await</c>: see the comment in Cluster.cs.</para>
 /// <para>Each wait gets a <see cref="WaitDeadline"/>, and runs one of three loops: <see cref="PollAsync"/> for a condition,
 /// <see cref="WaitAsync"/> for a task, or <see cref="AskAsync"/> for a question. At the deadline, a loop throws. But if the rule is only
-/// <i>advice</i>, which costs no points, the first two end the faults and let the scenario continue.</para>
+/// <i>advice</i>, which costs no points, the first two end the faults instead. <see cref="PollAsync"/> then returns, and
+/// <see cref="WaitAsync"/> waits once more, with a limit that counts.</para>
 /// </content>
 public abstract partial class Cluster
 {

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 
 /// <summary>The scenarios and plans in a lab's folder <c>my-tests</c>, which belongs to the student. They give no points.</summary>
 /// <remarks>
-/// <para>The scenarios are compiled into a separate assembly. <see cref="Load(Suite)"/> makes one suite of them and the plans.</para>
+/// <para>The scenarios are compiled into a separate assembly. <see cref="Load(Suite)"/> joins them and the plans in a suite.</para>
 /// <para>A change must keep this rule: no grade loads these tests. So a compile error in them can't affect the lab's scenarios, or cost
 /// points.</para>
 /// </remarks>

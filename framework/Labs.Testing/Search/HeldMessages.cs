@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The messages that a search keeps from their receivers, oldest first. Each has its <see cref="Holding"/>.</summary>
+/// <summary>The messages that a search keeps from their receivers, oldest first. <see cref="Holding"/> says why.</summary>
 internal sealed class HeldMessages(World world)
 {
     // Beyond this number of held messages, the oldest waiting one is lost.

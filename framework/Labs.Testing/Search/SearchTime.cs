@@ -19,7 +19,7 @@ public sealed class SearchTime
     // A node that polls always has a short wait, so Settle ends such waits only this often in a row without any activity.
     private const int QuietRoundsMax = 2;
 
-    // A long timeout that is nearly over looks like a short wait. So only a larger number shows that the solution waits during its work.
+    // A long timeout that is nearly over looks like a short wait. So it takes more than this many to show that a solution has any.
     private const int ShortWaitsByChance = 2;
 
     // No message of the reliable network takes longer.

@@ -3,8 +3,9 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Decides which messages arrive while the clocks stand still.</summary>
-/// <remarks>Only those of the current <i>exchange</i> do. For example, a step fires the timer of a, in an exchange of a and b. Then a's
-/// request to b and b's reply arrive, but a's request to c waits. While the clocks run, an exchange holds nothing back.</remarks>
+/// <remarks>A new message arrives only within the group of nodes of the current <i>exchange</i>. For example, a step fires A's timer in an
+/// exchange between A and B. Then A's request to B and B's reply arrive, but A's request to C waits. While the clocks run, an exchange
+/// holds nothing back.</remarks>
 internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime time, HeldMessages held)
 {
     // A solution may answer each message with another one, forever.

@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// six. The second is the number of <i>letters</i>, the characters of states that it would read if the history went on to empty each last
 /// state.</para>
 /// <para>Counting either is costly, so each call only multiplies the last count by a rough factor. A short history is counted again when
-/// that product passes a limit. A long history, which only a large trial's repetitions make, is counted only between these.</para>
+/// that product passes a limit. A long history, which only a large trial's repetitions make, is counted only before a repetition.</para>
 /// </remarks>
 internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
 {

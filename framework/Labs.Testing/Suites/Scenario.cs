@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A scenario joins the test's code, which is usually a method with a <see cref="ScenarioAttribute"/>, with its entry in the lab's
 /// <c>lab.json</c>, which gives its points and its number of trials. The lab's scenarios together are its <i>suite</i>.</para>
-/// <para>Three things give a scenario's kind: its <see cref="ScenarioCode"/>, its <see cref="Owner"/>, and whether a saved
+/// <para>Three things determine a scenario's kind: its <see cref="ScenarioCode"/>, its <see cref="Owner"/>, and whether a saved
 /// <see cref="Plan"/> fixes its steps. For example, a hidden plan runs a search's code, but with fixed steps and a single trial.</para>
 /// <para>A change must keep this rule: a stored seed gives the same trial as before. So <see cref="SeedName"/> and <see cref="ServersOf"/>
 /// must keep their results, and no <c>await</c> may be added around the test's code, because each one that has to wait is an event of the

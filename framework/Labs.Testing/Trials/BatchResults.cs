@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// follow the last needed one.</remarks>
 internal sealed class BatchResults(int trialCount, VerdictRule rule)
 {
-    // A report needs at most this many trials that did not pass.
+    // This many trials that did not pass are enough for a report.
     private const int BadMax = 3;
 
     // By the index of the seed; null if the trial has no result yet.

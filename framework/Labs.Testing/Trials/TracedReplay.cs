@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>Runs a finished trial again to record its events for a report, and checks that it is still the same run.</summary>
 /// <remarks>
-/// <para>Only a traced run executes the student's log statements, but the same seed must give the same hash in both runs.</para>
+/// <para>Only a traced run executes the student's log statements. It must still have the same hash as the untraced run of its seed.</para>
 /// <para>A submission can break this. For example, a log statement that contains <c>count++</c> changes a server's state only in the traced
 /// run. A report of that run would not show the failure that the student is looking for.</para>
 /// <para>A change must keep this rule: if the hashes differ, the result is a failure that says so, even if both runs have passed. Messages

@@ -15,7 +15,8 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     private readonly List<TrialThread> _liveThreads = [];
     private int _nextTrial = results.RecountUntilGap();
 
-    /// <summary>Whether a trial has met a limit of the host, which another thread may have caused. No trial begins after that.</summary>
+    /// <summary>Whether a result was dropped because its trial met a limit of the host, which another thread may have caused.</summary>
+    /// <remarks>No trial begins after that. A round with one thread drops nothing.</remarks>
     public bool HasDroppedResult { get; private set; }
 
     /// <summary>Runs the trials. The calling thread only watches for those that hang.</summary>

@@ -19,7 +19,7 @@ internal sealed class SourceMarkWeaver
     // The methods that contain a site with an effect, named as in MarkSite.Owner. A method that only calls one of them is not listed.
     private readonly HashSet<string> _methodsWithEffects;
 
-    // A mark changes its instruction, so whatever looks at several sites is found here, before the first mark is added.
+    // A mark changes its instruction, so all analysis that looks at several sites is done here, before the first mark is added.
     private SourceMarkWeaver(ModuleDefinition module, MarkSite[] sites)
     {
         _classifier = new SiteClassifier(module, sites);
@@ -44,7 +44,7 @@ internal sealed class SourceMarkWeaver
         }
     }
 
-    // This filter spares the methods that need no marks. Mark may still add nothing to a site that passes it.
+    // This filter skips the methods that need no marks. Mark may still add nothing to a site that passes it.
     private bool MayNeedMarks(MarkSite site) =>
         _methodsWithEffects.Contains(site.Owner) || _methodsWithEffects.Contains(site.Callee)
         || _waitMarks.ContainsKey(site) || _classifier.GetsTaskFromOtherClass(site);
