@@ -27,10 +27,11 @@ internal sealed class ShardFinder(FailureScene scene)
     public IEnumerable<Evidence> Find()
     {
         if (scene.Key is not { Shard: not null } key || !scene.IsFailedCheck || !_fields.IsWhole)
-            return [];
+            yield break;
         var servers = Representatives();
-        var commands = servers.Select(LastCommandInGroupOf).OfType<int>().Take(CommandsMax);
-        return commands.Select(CommandRow).Append(HoldingsRow(key, [.. servers, scene.Operation!.Begin.Node]));
+        foreach (int stepIndex in servers.Select(LastCommandInGroupOf).OfType<int>().Take(CommandsMax))
+            yield return CommandRow(stepIndex);
+        yield return HoldingsRow(key, [.. servers, scene.Operation!.Begin.Node]);
     }
 
     // The groups that take part in the failure come first, and then those that have changed the shard last.
