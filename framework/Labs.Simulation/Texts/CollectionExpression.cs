@@ -5,10 +5,10 @@ namespace Labs.Simulation;
 /// <summary>Recognizes the classes that the compiler adds to a submission for a collection expression, such as <c>[1, 2]</c>.</summary>
 internal static class CollectionExpression
 {
-    /// <summary>Whether it is such a class, whose only field is the only item.</summary>
+    /// <summary>Whether a type is the class for exactly one item. Its only field is that item.</summary>
     public static bool HoldsOneItem(Type type) => type.Name.StartsWith("<>z__ReadOnlySingle", StringComparison.Ordinal);
 
-    /// <summary>Whether it is such a class, whose only field is an array or a list of the items.</summary>
+    /// <summary>Whether a type is a class for any number of items. Its only field is an array or a list of them.</summary>
     public static bool HoldsList(Type type) => type.Name is "<>z__ReadOnlyArray`1" or "<>z__ReadOnlyList`1";
 
     /// <summary>Returns the items of a collection expression, without running its code; any other value is returned unchanged.</summary>

@@ -26,8 +26,8 @@ internal sealed class MeasurementFinder(Kernel kernel)
         return difference is not null ? [difference] : [.. lastReadFirst.Where(IsJustRead).Select(SinceEarlierTurn)];
     }
 
-    // Measures from the latest reading that is lower than the last one by exactly the amount; null if there is none, or if it may be
-    // chance.
+    // Measures from the latest reading that is lower than the last one by exactly the amount; null if there is none, or if the match
+    // may be a coincidence.
     private TrafficMeasurement? FindDifference(TrafficCounter counter, long amount)
     {
         var readings = _readings[counter];
@@ -61,7 +61,7 @@ internal sealed class MeasurementFinder(Kernel kernel)
 /// <summary>A counter of bytes or of calls, for one sender or, if the node is null, for the whole network.</summary>
 internal sealed record TrafficCounter(SimulatedNode? Node, bool IsBytes);
 
-/// <summary>A counter's value, with the numbers of messages, turns and budget checks that the run had had when it was read.</summary>
+/// <summary>A counter's value, with the numbers of messages, turns and budget checks up to the time when it was read.</summary>
 internal readonly record struct TrafficReading(long Value, int Messages, long Time, long Turn, int ChecksBefore)
 {
     public static TrafficReading AtStart => default;

@@ -124,8 +124,8 @@ internal sealed class FailureScene
         get
         {
             var wrong = FirstWrongEvent();
-            var story = Run.Announcements.LastOrDefault(announcement => announcement.AfterEvent < wrong?.Id);
-            return story is { Text.Length: > 0 } ? story : null;
+            var phase = Run.Announcements.LastOrDefault(announcement => announcement.AfterEvent < wrong?.Id);
+            return phase is { Text.Length: > 0 } ? phase : null;
         }
     }
 

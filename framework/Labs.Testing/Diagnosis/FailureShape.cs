@@ -15,7 +15,7 @@ internal enum FailureShape
     /// <summary>A check has refused something else, such as a second leader. <c>OffendingEvent</c> has led to it.</summary>
     WrongState,
 
-    /// <summary>The code has exceeded a limit, as for messages. <c>Followed</c> is the client's work that did so, if any.</summary>
+    /// <summary>The code has exceeded a limit, such as one on messages. <c>Followed</c> is the client's work that did so, if any.</summary>
     OverBudget,
 
     /// <summary>No check has failed, but the code may have, as in an endless loop. After an exception, <c>Throw</c> is its event.</summary>

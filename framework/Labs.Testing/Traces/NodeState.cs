@@ -76,7 +76,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
     {
         bool areNumbers = items.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']);
         int room = areNumbers ? Math.Max(length, NumbersLength) : length;
-        // More items than characters can't fit, so the rest need not be written.
+        // Each item needs at least one character, so no more items are written than there is room for characters.
         string text = $"{{{string.Join(", ", items.Take(room).Select(item => DescribeItem(item, room)))}}}";
         return text.Length <= room && !items.Exists(item => History.Paths[item].IsCut) ? text : null;
     }

@@ -102,7 +102,7 @@ public static partial class RecordText
         return open.Count == 0 ? null : open[0];
     }
 
-    /// <summary>Returns the position after the ']' that closes the '[' at a position, in either form; else the length.</summary>
+    /// <summary>Returns the position after the ']' that closes the '[' at a position, in either form; the length if none does.</summary>
     internal static int EndOfList(string record, int start)
     {
         int depth = 0;

@@ -136,7 +136,7 @@ public sealed class RunIndex
     /// <summary>Whether the nodes of a node's group call each other. The servers of a model make no calls.</summary>
     internal bool HasPeers(string node) => CallsBetweenGroups.Contains((TracedEvents.GroupOf(node), TracedEvents.GroupOf(node)));
 
-    /// <summary>Whether a node's group makes calls but gets none, as workers do. Its roles are just colours in the picture.</summary>
+    /// <summary>Whether a node's group makes calls but gets none, as workers do. Its roles only color the picture.</summary>
     internal bool IsInClientGroup(string node)
     {
         string group = TracedEvents.GroupOf(node);

@@ -1,8 +1,8 @@
 namespace Labs.Simulation;
 
 /// <summary>Holds the recorders that tie a traced run's events to the lines of a submission.</summary>
-/// <remarks>Woven code feeds them through <see cref="SourceMarks"/>, which shows the order of its calls. An untraced run has none of them,
-/// so nothing in this folder may change the run or its hash.</remarks>
+/// <remarks>Woven code feeds them through <see cref="SourceMarks"/>, whose remarks show the order of the calls. An untraced run has no
+/// recorders, so nothing in this folder may change the run or its hash.</remarks>
 internal sealed class LineRecorders(Kernel kernel)
 {
     public SourceTracker Sources { get; } = new();

@@ -19,7 +19,7 @@ internal sealed class AwaitTracker(Kernel kernel)
 
     private CodeWait? _lastOpened;
 
-    // The argument of Promise, until any line awaits.
+    // The last open task that was passed to Promise; null if any line has awaited since.
     private (Task Task, SourceLine Line, int Segment)? _unawaitedPromise;
 
     private CodeWaits Waits => kernel.Waits!.Code;

@@ -1,8 +1,8 @@
 namespace Labs.Simulation;
 
 /// <summary>Decides which of the scenario's open calls a stall is about.</summary>
-/// <remarks>A check may name them in a <i>hint</i>, just before it fails. A hint counts only for a failure at the same instant. Without
-/// one, the late calls are those for which the scenario's overdue wait is waiting.</remarks>
+/// <remarks>A check may name them in a <i>hint</i>, just before it fails. A hint counts only for a failure at the same instant, except
+/// in <see cref="NoteStuck"/>. Without a hint, the late calls are those for which the scenario's overdue wait is waiting.</remarks>
 internal sealed class LateCalls(Kernel kernel)
 {
     // The latest hint: its time in ticks, and a test of a call's task.
@@ -14,20 +14,20 @@ internal sealed class LateCalls(Kernel kernel)
 
     public bool IsLate(Task call, Task? overdueTask) => HasHint ? _hint.IsLate!(call) : WaitsFor(overdueTask, call);
 
-    /// <summary>Hints at the calls for which a task waits.</summary>
+    /// <summary>Marks as late the calls for which a task waits.</summary>
     public void NoteAwaitedBy(Task task) => SetHint(call => Waiters.WaitsFor(task, call));
 
-    /// <summary>Hints at the call of the operation that an event has begun.</summary>
+    /// <summary>Marks as late the call of the operation that an event has begun.</summary>
     public void NoteOperation(int begin) => SetHint(call => kernel.Waits!.Calls.OperationOf(call) == begin);
 
-    /// <summary>Hints at all open calls, unless this instant already has a hint.</summary>
+    /// <summary>Marks all open calls as late, unless this instant already has a hint.</summary>
     public void NoteAll()
     {
         if (_hint.At != kernel.Now)
             SetHint(_ => true);
     }
 
-    /// <summary>Hints at the calls for which a stuck scenario waits.</summary>
+    /// <summary>Marks as late the calls for which a stuck scenario waits.</summary>
     /// <param name="waitBegan">The time at which its overdue wait began; null if it has none.</param>
     public void NoteStuck(TimeSpan? waitBegan, Task? waiter)
     {

@@ -2,7 +2,7 @@ namespace Labs.Testing;
 
 /// <summary>Compares the state machines of all incarnations of one group's servers, index by index of the log.</summary>
 /// <remarks>For example, two machines that have both got the commands up to index 7 must have equal fields. A difference is excused only if
-/// one of them may not have executed these commands yet. A <i>life</i> is the states of one incarnation.</remarks>
+/// one of them may not have executed these commands yet. A <i>life</i> is the sequence of one incarnation's states.</remarks>
 /// <param name="compared">The paths that make up a state.</param>
 internal sealed class ReplicaGroup(FailureScene scene, IEnumerable<string> servers, IReadOnlySet<int> compared)
 {

@@ -18,7 +18,7 @@ internal static class TransactionRows
         // The commands leave out the restarts of state machines, which can drop the value, too. One server's changes include them.
         var inCommands = new WriteTrail(fields, key.OncePerCommand(), transaction.Begin, value);
         var onServer = new WriteTrail(fields, key.Changes.FindAll(change => change.Node == server), transaction.Begin, value);
-        // A server that drops a value may only obey a wrong decision, so this is not known to be the bug.
+        // A server that drops a value may merely be obeying a wrong decision, so this is not known to be the bug.
         if ((inCommands.FindDrop() ?? onServer.FindDrop()) is { } drop)
             yield return key.RowOf(drop) with { Kind = FactKind.LastWrite };
 

@@ -37,7 +37,8 @@ internal sealed class DependencyRule(FailureScene scene)
         return _fields.Steps[last].IsStart && suspicion == Suspicion.None ? null : new Dependency(last, read.Path, suspicion);
     }
 
-    // The last change before which a number or a collection was larger than it is now, unless a new role has set it afresh since.
+    // The last change before which a number or a collection was larger than it is now. It counts only if it has undone or lost the value,
+    // and if no new role has set the value afresh since.
     private Dependency? LastingSetbackOf(FieldRead read)
     {
         if (SizeOf(read.State, read.Path) is not { } size)

@@ -25,7 +25,7 @@ internal sealed class AwaitedState
         _names = [.. names.Where(name => _servers.Any(server => _values.ContainsKey((server, name))))];
     }
 
-    /// <summary>Returns those of some servers that lack the newest state, which appeared last; all if they have the same.</summary>
+    /// <summary>Returns the given servers that lack the state which appeared last; all of them if their states are equal.</summary>
     public string[] Behind(IReadOnlyList<string> servers)
     {
         var oldestFirst = servers.GroupBy(ComparisonKeyOf).OrderBy(equal => equal.Min(LastChangeOf)).ToList();

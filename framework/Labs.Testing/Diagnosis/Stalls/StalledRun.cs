@@ -35,7 +35,7 @@ internal sealed class StalledRun(RunIndex index)
     /// <summary>The length from which a single wait has used a large part of the stall.</summary>
     public TimeSpan LongWaitThreshold => (End - Begin) / LongWaitDivisor;
 
-    /// <summary>Takes back the claim that the late work waits for a clue of the chain. An exception keeps its kind.</summary>
+    /// <summary>Takes back the claim that the late work waits for what a clue describes. An exception keeps its kind.</summary>
     public static Evidence AsCircumstance(Evidence clue) =>
         clue.Kind == FactKind.StallingException ? clue : clue with { Kind = FactKind.Circumstance };
 

@@ -24,7 +24,7 @@ internal sealed class TargetClues(StalledRun run, Wording words, ActivityClues a
         return [AnswerRow(first, $"{first.Send.Type}") with { Kind = _choice.KindOf(last) }, .. NullFromLeader(last)];
     }
 
-    /// <summary>Follows the result of <see cref="CallChoice.ToBlocker"/>. Unlike <see cref="Of"/>, it tells the last answer, "answers
+    /// <summary>Follows the result of <see cref="CallChoice.ToBlocker"/>. Unlike <see cref="Of"/>, it describes the last answer, "answers
     /// the last Put with ...", and goes on to the server that the handler has asked in turn.</summary>
     public IEnumerable<Evidence> OfBlocker(TracedCall[] toBlocker)
     {
@@ -33,7 +33,7 @@ internal sealed class TargetClues(StalledRun run, Wording words, ActivityClues a
             return CutOffTarget(last) ?? SlowHandler(toBlocker);
 
         var answer = AnswerRow(last, $"the last {last.Send.Type}");
-        // A handler may only pass on the refusal of another server.
+        // A handler may merely be passing on the refusal of another server.
         var ofHandler = new OperationActions(run.Index).OfHandlers(last).Select(action => action.Call).OfType<TracedCall>();
         var toNext = _choice.ToBlocker(ofHandler.Where(call => call.Answer?.Id < last.Reply!.Id));
         return [answer, .. NullFromLeader(last), .. toNext is null ? [] : OfBlocker(toNext)];
@@ -81,7 +81,7 @@ internal sealed class TargetClues(StalledRun run, Wording words, ActivityClues a
         return row with { IsPlainAnswer = true };
     }
 
-    // Tells that a method has returned null to a leader's handler, and what may be behind that. A follower's null is expected.
+    // Reports that a method has returned null to a leader's handler, and what may be behind that. A follower's null is expected.
     private Evidence[] NullFromLeader(TracedCall call)
     {
         var exit = call.LastExitInHandler(run.Index);

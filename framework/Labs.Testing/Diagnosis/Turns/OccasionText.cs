@@ -4,7 +4,7 @@ using static Labs.Testing.Wording;
 namespace Labs.Testing;
 
 /// <summary>Says what made a turn's code run, such as <c>restarts</c>, or <c>gets no reply to Push from server 1</c>.</summary>
-/// <remarks>A message has up to three optional parts: the receiver's term, whether it is a repetition, and its age. For example:
+/// <remarks>The text for a message has three optional parts: the receiver's term, whether it is a repetition, and its age. For example:
 /// <c>in term 3, gets Push(Number=7) from server 1 again, late: it was sent 200 ms earlier</c>.</remarks>
 internal sealed class OccasionText(FailureScene scene)
 {
