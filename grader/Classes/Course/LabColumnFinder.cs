@@ -50,7 +50,8 @@ internal sealed class LabColumnFinder(CourseLab line, IReadOnlyList<string> allN
         return partsComeFirst ? partsColumn ?? exactColumn ?? looseColumn : exactColumn ?? partsColumn ?? looseColumn;
     }
 
-    // Whether only fillers such as 'lab' are left without the names of the line and the lab. A word such as 'quiz' may mean other work.
+    // Whether the column's name contains only the line's name, the lab's name, and fillers such as 'lab'. Any other word, such as 'quiz',
+    // may mean other work.
     private bool NamesNothingElse(GradeColumn column)
     {
         string rest = string.Join(' ', Names.Words(column.Name));

@@ -1,8 +1,8 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Makes a version of work that an earlier run has recorded, and that the download no longer has.</summary>
-/// <remarks>If the work's time and points are known, it competes like any other attempt. Otherwise it is marked with
-/// <see cref="RecordedWork.NeedsAnswer"/>, because only the instructor can say whether it counts.</remarks>
+/// <summary>Turns an earlier run's record of work that the download no longer has into a version.</summary>
+/// <remarks>If the work's time or points are unknown, or if it may have been removed on purpose, only the instructor can say whether it
+/// counts. It is then marked with <see cref="RecordedWork.NeedsAnswer"/>.</remarks>
 /// <param name="downloaded">The download's submission of the same name; none if it was removed.</param>
 internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<ClassSubmission> downloaded)
 {

@@ -2,7 +2,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Gives grades to the students for whom no submission counts. They get points only by an adjustment.</summary>
 /// <remarks>Such a student's state is "no submission" only if it is certain that there is no work. If a question concerns the student, or
-/// if any submission's author is unknown, the state is "unresolved".</remarks>
+/// if any submission's author is unknown, the state is "unresolved". An excuse or a score that the instructor has set comes before
+/// both.</remarks>
 internal sealed class StudentsWithoutSubmission(IReadOnlyList<Recipient> students, Authorship authorship, VersionCollector versions)
 {
     /// <summary>The questions that these students wait for: about an author, or about work that an earlier download had.</summary>

@@ -5,7 +5,7 @@ namespace Labs.Grader.Classes;
 /// roster.</remarks>
 internal static class RosterFiles
 {
-    /// <summary>Reads the files. Either of them may be missing, and both may be the same file.</summary>
+    /// <summary>Reads the files. Each may be null, and both may be the same file.</summary>
     /// <returns>The roster, and the grade file's columns if they are known.</returns>
     public static (Roster Roster, RosterColumns? GradeFileColumns) Read(UserPath? rosterFile, UserPath? gradeFile, RosterOptions options)
     {

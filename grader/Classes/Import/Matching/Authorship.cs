@@ -1,8 +1,8 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Says for which students of the roster each submission counts.</summary>
-/// <remarks>It is found in two steps. <see cref="ClassClaims"/> weighs the submissions that may be each student's. The student gets points
-/// if one is left, and it is certain to be theirs. <see cref="UnclearAuthors"/> then asks the instructor about the rest.</remarks>
+/// <remarks>This takes two steps. <see cref="ClassClaims"/> weighs the submissions that may be each student's. The student gets points if
+/// exactly one is left, and it is certainly theirs. <see cref="UnclearAuthors"/> then asks the instructor about the rest.</remarks>
 internal sealed class Authorship
 {
     private readonly ClassClaims _claims;

@@ -26,7 +26,7 @@ internal sealed class UnclearAuthors
         HasUnmatchedWork = unmatched.Count > 0;
         WorkOfStranger = unmatched.Find(submission => !claims.DirectBySubmission.Contains(submission.Name));
 
-        // Unmatched work may be that of any absent student, so the question about them must wait.
+        // An enrolled student without any claim is absent. Unmatched work may be theirs, so the question about them must wait.
         var absent = claims.Contests.Where(contest => contest is { Finalists: [], Member.IsEnrolled: true })
             .Select(contest => contest.Member).ToList();
         if (!HasUnmatchedWork) AskAboutAbsent(absent);

@@ -91,6 +91,6 @@ internal sealed record DeclaredTime(string Name, string ClockText, string Origin
     {
     }
 
-    /// <summary>Returns a time from the roster. All times of a team are bound under the login of its first author.</summary>
+    /// <summary>Returns a time from the roster. A team's roster times are all bound under the login of its first author.</summary>
     public static DeclaredTime InRoster(IReadOnlyList<RosterStudent> authors, Moment at) => new(authors[0].Login, at, FromRoster);
 }

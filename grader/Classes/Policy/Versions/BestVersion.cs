@@ -1,8 +1,8 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Selects the version with the most points after the penalty, and finds the rivals that might still beat it.</summary>
-/// <remarks>For example, Ana's punctual upload gets 20 points, and her late one 27. The late one counts. If she has a third upload that
-/// can't be opened, and that is early enough for more than 27 points, it is a rival.</remarks>
+/// <remarks>For example, Ana's punctual upload gets 20 points, and her late one 27 after the penalty. The late one counts. Then she
+/// uploads an archive that can't be opened. If that latest upload is early enough for more than 27 points, it is a rival.</remarks>
 internal static class BestVersion
 {
     /// <summary>Grades the versions that could be the best, and selects that one.</summary>

@@ -1,9 +1,9 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds out which of the instructor's choices for a submission holds, if there are several.</summary>
-/// <remarks>The choice of the latest round holds (<see cref="SeenWork"/>). For example, the instructor chooses one of Ana's commits. Ana
-/// then uploads again, and the instructor chooses that upload. The commit's row is still in <c>decisions.csv</c>, but has no
-/// effect.</remarks>
+/// <remarks>As a rule, the choice of the latest round holds (<see cref="SeenWork"/>). For example, the instructor chooses one of Ana's
+/// commits. A later run finds a new commit, and the instructor chooses that one. The first row is still in <c>decisions.csv</c>, but has no
+/// effect. However, the choice of a downloaded version doesn't cancel the choice of a commit in that version's own clone.</remarks>
 internal sealed class InstructorChoices(ClassSubmission submission, SeenWork seen)
 {
     /// <summary>Whether the instructor has preferred the downloaded version to the uploads that it has replaced.</summary>
