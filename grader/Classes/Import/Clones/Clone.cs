@@ -58,7 +58,7 @@ internal static class Clone
         var ahead = branches.FindAll(branch => history.HasOtherWork(branch.Tip));
         string? upstream = ahead.Count > 0 ? git.FindUpstream() : null;
         var state = new CloneState(head, null) { History = history, Unpulled = ahead.Find(branch => branch.Reference == upstream) };
-        if (!IsCommitted(git, head, paths.Pathspecs(), files))
+        if (!IsCommitted(git, head, paths.Pathspecs(), files, isDatedByPaths: history.Head.First.HasLab))
             return state with { Note = "The clone has changes that are not committed, so its time is unknown." };
 
         state = state with { At = history.Head.First.At, Snapshot = history.Head };
@@ -72,11 +72,15 @@ internal static class Clone
         };
     }
 
-    private static bool IsCommitted(CloneGit git, string head, string[] paths, IReadOnlyList<SourceFile> files)
+    private static bool IsCommitted(CloneGit git, string head, string[] paths, IReadOnlyList<SourceFile> files, bool isDatedByPaths)
     {
-        var blobs = git.Run(["ls-tree", "-r", head]).Select(entry => entry.ElementAtOrDefault(2) ?? "").ToHashSet();
-        // Git finds deleted files by its index, which this fills.
+        // Git lists files by its index, which this fills.
         git.Run(["read-tree", head]);
+
+        // If the date comes from the history of the graded paths, the same text at another path doesn't count, because it may be newer.
+        // But if nothing is committed at those paths, the date is that of the whole commit, and any path will do.
+        string[] searched = isDatedByPaths ? paths : [];
+        var blobs = git.Run(["ls-files", "--stage", "--", .. searched]).Select(entry => entry.ElementAtOrDefault(1) ?? "").ToHashSet();
         if (!files.All(file => blobs.Overlaps(GitObject.IdsOf(file, like: head))))
             return false;
 

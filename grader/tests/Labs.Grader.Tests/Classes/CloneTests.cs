@@ -86,6 +86,7 @@ public sealed class CloneTests
     [TestCase("first\n", "2026-10-01 08:00 +02:00")]
     [TestCase("first\r\n", "2026-10-01 08:00 +02:00")]
     [TestCase("changed\n", null)]
+    [TestCase("second\n", null, TestName = "A_later_commit_of_the_same_text_in_another_folder_gives_sources_no_time")]
     public void Sources_have_a_time_only_if_they_are_committed(string graded, string? time)
     {
         using var folder = new ScratchFolder();
@@ -94,6 +95,17 @@ public sealed class CloneTests
         var (_, at) = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), [new("first/src/Lab.cs", Encoding.UTF8.GetBytes(graded))]);
 
         Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
+    }
+
+    [Test]
+    public void A_folder_that_was_renamed_without_a_commit_has_the_time_of_the_last_commit()
+    {
+        using var folder = new ScratchFolder();
+        Run(folder.Path, $"{Commits}\nmv labs/first labs/third");
+
+        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/third/src"], []), [new("third/src/Lab.cs", "first\n"u8.ToArray())]);
+
+        Assert.That(Moment.Write(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
     }
 
     [TestCase("rm labs/first/src/Lab.cs", null)]
