@@ -9,9 +9,10 @@ internal sealed record GradescopePlatform() : Platform("gradescope", "an export 
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
-        if (entries.FirstOrDefault(IsIndex) is not { } index) yield break;
-        var named = entries.Where(entry => entry != index).ToLookup(entry => entry.Stem);
-        foreach (var (folder, authors, at) in GradescopeMetadata.Read(index.File).DistinctBy(submission => submission.Folder))
+        // If the class comes in several exports, such as one for each section, each has its own index.
+        var listed = entries.Where(IsIndex).SelectMany(index => GradescopeMetadata.Read(index.File));
+        var named = entries.Where(entry => !IsIndex(entry)).ToLookup(entry => entry.Stem);
+        foreach (var (folder, authors, at) in listed.DistinctBy(submission => submission.Folder))
         {
             string name = authors is [var first, ..] ? first.IdOf(IdKind.Email)?.Split('@')[0] ?? first.Name : "";
             var missing = new ClassEntry(folder, folder, IsFolder: true, Files: []);

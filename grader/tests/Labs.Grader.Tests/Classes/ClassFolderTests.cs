@@ -176,6 +176,25 @@ public sealed class ClassFolderTests
     }
 
     [Test]
+    public void Each_section_may_have_its_own_export_from_Gradescope()
+    {
+        foreach (var (section, number, login) in new[] { ("first", 7, "ana"), ("second", 8, "bo") })
+        {
+            _folder.Write($"export/{section}/submission_{number}/Theirs.cs", "theirs");
+            _folder.Write($"export/{section}/submission_metadata.yml", $"""
+                submission_{number}:
+                  :created_at: 2026-10-0{number} 12:00:00 Z
+                  :submitters:
+                  - :email: {login}@example.org
+                """);
+        }
+
+        var submissions = ClassFolder.List(At("export"), new ResultsFolder(At("out")).Layout).Submissions;
+
+        Assert.That(submissions.Select(one => (one.Name, one.First.At?.Clock.Day)), Is.EqualTo(new[] { ("ana", (int?)7), ("bo", 8) }));
+    }
+
+    [Test]
     public void A_submission_without_sources_in_an_export_is_not_missing()
     {
         using (var zip = ZipFile.Open(At("export.zip"), ZipArchiveMode.Create))
