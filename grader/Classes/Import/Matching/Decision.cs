@@ -14,7 +14,7 @@ internal sealed record Decision(string Place, string Submission, string StudentC
     /// <summary>The round of <see cref="SeenWork"/> that the decision is about.</summary>
     public int Round { get; init; }
 
-    /// <summary>Whether its first row has only a time, and was added by the grader for a question.</summary>
+    /// <summary>Whether one of its rows has only a time, and was added by the grader for a question.</summary>
     public bool AnswersWithTime { get; init; }
 
     /// <summary>Whether the cell is 'ignore', so that the submission or the entry is not graded.</summary>
@@ -44,6 +44,7 @@ internal sealed record Decision(string Place, string Submission, string StudentC
         {
             StudentCell = later.NamesStudents || StudentCell.Length == 0 ? later.StudentCell : StudentCell,
             At = At ?? later.At,
+            AnswersWithTime = AnswersWithTime || later.AnswersWithTime,
             ChoiceRows = bothChoose ? ChoiceRows + 1 : ChoiceRows,
         };
     }

@@ -257,5 +257,15 @@ public sealed class MatchingTests
         Assert.That(Decisions.Read(folder.Path).ToCsv(questions), Is.Null, "a file that needs no change isn't written");
     }
 
+    [TestCase("ana,counts,,\nana,,2026-10-15 12:00,When was it handed in?")]
+    [TestCase("ana,,2026-10-15 12:00,When was it handed in?\nana,counts,,")]
+    public void A_time_answers_its_question_in_any_order_of_the_rows(string rows)
+    {
+        using var folder = new ScratchFolder();
+        folder.Write(Decisions.FileName, $"submission,student,submitted,question\n{rows}\n");
+
+        Assert.That(Decisions.Read(folder.Path).AnswersWithTime("ana"), Is.True);
+    }
+
     private static IEnumerable<string> Archives(string names) => names.Split(' ').Select(name => $"{name}.zip");
 }
