@@ -13,6 +13,9 @@ internal sealed class LabGradebook
     private LabGradebook(ResultsFolder results, UserPath path, NamedColumns columns) =>
         (_results, _path, _columns) = (results, path, columns);
 
+    // A line with a result has its maximum, even if it has no final score yet.
+    private decimal MaxScore => _columns.Rows.Max(row => PointsText.Read(_columns.Cell(row, "max_score"))) ?? 0;
+
     /// <summary>Reads the scores of a results folder.</summary>
     /// <param name="name">The lab's name in the course.</param>
     /// <param name="weight">The lab's weight; null for its maximum points.</param>
@@ -38,7 +41,7 @@ internal sealed class LabGradebook
 
         // The results of a batch are for the same parts, unless a later suite has added one. So one result serves as a sample.
         var sample = FirstReadableResult();
-        return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
+        return new CourseLab(name, weight ?? MaxScore, scores)
         {
             Unresolved = [.. withoutStudent.Select(row => PlainText.Line(_columns.Cell(row, "student")))],
             Notes = [.. NotesAboutPoints(name, scores, sample), .. NotesAboutReleases(name)],

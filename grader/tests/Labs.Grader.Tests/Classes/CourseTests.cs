@@ -53,6 +53,18 @@ public sealed class CourseTests
         Assert.That(outcome.Output, Does.Contain("No total, because a lab has no final score: ANA."));
     }
 
+    [Test]
+    public void A_lab_without_any_final_score_is_still_worth_its_points()
+    {
+        AddLab("one", new([Member("ana"), Member("ben")], Submissions("ana ben")));
+        AddLab("two", new([Member("ana"), Member("ben")], [Work("ana"), Work("ana") with { Name = "two-ana" }]));
+        _folder.Write("course.csv", "results\none\ntwo\n");
+
+        Run();
+
+        Assert.That(Totals("total").Zip(Totals("max_total")), Is.EqualTo(new[] { ("", "60"), ("30", "60") }));
+    }
+
     [TestCase("\"no submission\",\"\"", "\"nothing came\",\"\"", TestName = "A_reworded_note_changes_no_total")]
     [TestCase("\"state\"", "\"other\"", TestName = "A_gradebook_without_states_is_read_by_its_notes")]
     public void A_student_without_a_submission_has_0_points(string text, string other)
