@@ -16,6 +16,8 @@ internal sealed class LabGradebook
     // A line with a result has its maximum, even if it has no final score yet.
     private decimal MaxScore => _columns.Rows.Max(row => PointsText.Read(_columns.Cell(row, "max_score"))) ?? 0;
 
+    private bool AreAllResultsIncomplete => _columns.Rows.Min(MissingPointsIn) > 0;
+
     /// <summary>Reads the scores of a results folder.</summary>
     /// <param name="name">The lab's name in the course.</param>
     /// <param name="weight">The lab's weight; null for its maximum points.</param>
@@ -103,11 +105,16 @@ internal sealed class LabGradebook
     private LabScore ScoreIn(TableRow row)
     {
         var score = LabScore.Read(_path.Shown, _results.Batches[0].Lab, _columns, row);
+        if (score.IsExcused)
+            return score;
 
-        // Before release 1.5.0, only the result said that it lacks the hidden scenarios.
-        decimal? missingPoints = _columns.IndexOf("missing_points") is null
-            ? new SubmissionFolder(_results, _columns.Text(row, "student")).Find()?.HiddenPoints
-            : PointsText.Read(_columns.Cell(row, "missing_points"));
-        return missingPoints > 0 && !score.IsExcused ? score with { Scores = [], Note = IncompleteGrade.Mark } : score;
+        // A score without a result comes from an adjustment. It has the maximum of the lab's results.
+        bool isIncomplete = MissingPointsIn(row) is { } missing ? missing > 0 : score.MaxScore > 0 && AreAllResultsIncomplete;
+        return isIncomplete ? score with { Scores = [], Note = IncompleteGrade.Mark } : score;
     }
+
+    // Null if the line has no result. Before release 1.5.0, only the result said that it lacks the hidden scenarios.
+    private decimal? MissingPointsIn(TableRow row) => _columns.IndexOf("missing_points") is null
+        ? new SubmissionFolder(_results, _columns.Text(row, "student")).Find()?.HiddenPoints
+        : PointsText.Read(_columns.Cell(row, "missing_points"));
 }

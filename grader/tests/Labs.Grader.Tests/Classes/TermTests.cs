@@ -283,6 +283,20 @@ public sealed class TermTests
     }
 
     [Test]
+    public void A_set_score_without_a_submission_counts_for_no_total_while_its_maximum_lacks_the_hidden_points()
+    {
+        _course.Change(Part, PartInHandout);
+        Write("roster.csv", "login\nada\nbob\ncy\n");
+        Run([.. Batch, "--roster", "roster.csv", "--trials", "1", "--jobs", "1"]);
+        Write("out/adjustments.csv", "student,set,reason\ncy,5,Oral exam.\n");
+        Run("batch", "out", "--resume");
+
+        Run(Course);
+
+        Assert.That(Totals("total").Zip(Totals("note")), Has.Exactly(3).EqualTo(("", "vault: incomplete")));
+    }
+
+    [Test]
     public void A_grade_without_the_hidden_scenarios_never_replaces_a_complete_one()
     {
         Grade();
