@@ -62,6 +62,22 @@ public sealed class KeptResultsTests
         Assert.That(_class.Read($"killed/alice/result-{release}.json"), Is.EqualTo(alice));
     }
 
+    [Test]
+    public void A_kept_version_begins_to_count_although_this_release_would_not_compile_it()
+    {
+        // Carol's sources get Alice's result, as that of a version which has not counted so far.
+        Unpack("1.3.0");
+        string[] hashes = Column("finished", "submission_hash");
+        string result = _class.Read("finished/alice/result.json").Replace(hashes[0], hashes[2], StringComparison.Ordinal);
+        File.WriteAllText(_class.PathOf($"finished/carol/candidate-{hashes[2][..16]}.json"), result);
+        File.Delete(_class.PathOf("finished/carol/result.json"));
+
+        var outcome = _class.Grade("finished", "--resume");
+
+        Assert.That(outcome.Error, Is.Empty);
+        Assert.That(Column("finished", "final_score"), Is.EqualTo(new[] { "5", "0", "5" }));
+    }
+
     [TestCase("--part", "A", "other scenarios (--part A,B)")]
     [TestCase("--seed", "0x7", "other seeds (--seed, --seed-secret)")]
     public void Another_option_is_refused_by_name_and_changes_nothing(string option, string value, string cause)
