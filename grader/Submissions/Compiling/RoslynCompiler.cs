@@ -14,6 +14,9 @@ namespace Labs.Grader.Submissions;
 /// <remarks>A student's project files, targets, generators and analyzers are never run.</remarks>
 internal static class RoslynCompiler
 {
+    /// <summary>The path of the source that is added to the submitted files.</summary>
+    public const string UsingsPath = "implicit usings";
+
     // The SDK adds these to a project with implicit usings.
     private const string ImplicitUsings = """
         global using global::System;
@@ -86,7 +89,7 @@ internal static class RoslynCompiler
         var compilation = CSharpCompilation.Create(
             name,
             [
-                Parse("implicit usings", SourceText.From(ImplicitUsings, Encoding.UTF8)),
+                Parse(UsingsPath, SourceText.From(ImplicitUsings, Encoding.UTF8)),
                 .. files.Select(file => Parse(file.Path, encoding.TextOf(file))),
             ],
             [

@@ -81,10 +81,11 @@ internal sealed class SourceMap(CSharpCompilation compilation)
         return UnknownPlace();
     }
 
-    // A message needs a position, so this is the start of the file whose path sorts first, which may be the implicit usings.
+    // A message needs a position, so this is the start of the submitted file whose path sorts first.
     private SourceSpan UnknownPlace()
     {
-        string first = compilation.SyntaxTrees.Select(tree => tree.FilePath).Order(StringComparer.Ordinal).First();
+        var submitted = compilation.SyntaxTrees.Select(tree => tree.FilePath).Where(path => path != RoslynCompiler.UsingsPath);
+        string first = submitted.Min(StringComparer.Ordinal) ?? RoslynCompiler.UsingsPath;
         return new SourceSpan(new SourceLocation(first, 1, 1), new SourceLocation(first, 1, 1), new SourceLocation(first, 1, 2));
     }
 

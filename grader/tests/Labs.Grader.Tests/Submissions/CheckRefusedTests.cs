@@ -132,6 +132,15 @@ public sealed class CheckRefusedTests
         Assert.That(InAssembly.Value[file].Any(snippet.Is), Is.EqualTo(snippet.Seen.HasFlag(Seen.InAssembly)), "in the assembly");
     }
 
+    [TestCase("echo/src/A.cs")]
+    [TestCase("relay/src/A.cs")]
+    public void A_violation_without_a_position_is_shown_in_a_submitted_file(string path)
+    {
+        var violations = Checked.Violations((path, "[module: System.Security.UnverifiableCode]"));
+
+        Assert.That(violations.Select(found => found.Location.Path), Is.Not.Empty.And.All.EqualTo(path));
+    }
+
     [Test]
     public void A_violation_that_concerns_the_whole_assembly_has_a_location()
     {
