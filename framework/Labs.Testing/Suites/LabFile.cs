@@ -37,7 +37,7 @@ internal sealed partial class LabFile
         try
         {
             using var file = File.OpenRead(path);
-            return ReadText(file, path, kind);
+            return ReadText(file, shownPath ?? path, kind);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -17,6 +17,18 @@ public sealed class MyTestsTests
     private const string Plan = "format: labs-plan/1\nlab: toy\nscenario: Search_nothing\nservers: 3\nseed: 0x1\n";
 
     [Test]
+    public void A_plan_that_is_too_large_is_named_by_its_path_in_the_repository()
+    {
+        using var run = new SuiteRun();
+        string folder = Directory.CreateDirectory(Path.Combine(run.Root, "labs", "toy", "my-tests")).FullName;
+        File.WriteAllText(Path.Combine(folder, "large.plan"), Plan.PadRight((1024 * 1024) + 1));
+
+        Assert.That(
+            () => MyTests.ReadPlans(folder, "toy"),
+            Throws.InstanceOf<LabException>().With.Message.StartsWith("labs/toy/my-tests/large.plan is larger than 1 MB"));
+    }
+
+    [Test]
     public void Scenarios_and_plans_need_no_entry_in_the_lab_file()
     {
         using var run = new SuiteRun();
