@@ -65,10 +65,10 @@ internal sealed partial class MarkdownText
     /// <param name="isKept">Whether a heading inside a block must stay.</param>
     public void RemoveFolds(Func<string, bool> isKept)
     {
-        while (_lines.FindIndex(line => line.Count(FoldBegin()) > 0) is >= 0 and var begin)
+        while (_lines.FindIndex(line => line.FoldTags.Any(IsOpening)) is >= 0 and var begin)
         {
-            var (end, isClosed) = EndOfFold(begin);
-            var kept = KeptOfFold(_lines[begin..end], isClosed, isKept);
+            var (end, after) = EndOfFold(begin);
+            var kept = KeptOfFold(_lines[begin..end], after, isKept);
             Remove(begin, end);
             int gap = Math.Min(begin, _lines.Count);
             if (kept.Count == 0) RemoveLeadIn(gap);
@@ -123,26 +123,32 @@ internal sealed partial class MarkdownText
     }
 
     // The text before the opening tag, the headings that must stay, and the text after the closing tag.
-    private static List<string> KeptOfFold(List<Line> fold, bool isClosed, Func<string, bool> isKept)
+    private static List<string> KeptOfFold(List<Line> fold, string after, Func<string, bool> isKept)
     {
-        string before = fold[0].Text[..FoldBegin().Match(fold[0].Text).Index];
-        string after = isClosed ? FoldEnd().Split(fold[^1].Text)[^1] : "";
+        string before = fold[0].Text[..fold[0].FoldTags.First(IsOpening).Index];
         var headings = fold.Where(line => line.Level > 0 && isKept(line.Text)).Select(line => line.Text);
         return [.. headings.Prepend(before.TrimEnd()).Append(after.TrimStart()).Where(text => text.Length > 0)];
     }
 
-    // Folds can be nested. One that is never closed ends with the page.
-    private (int End, bool IsClosed) EndOfFold(int begin)
+    // Also returns the rest of the fold's last line, where another fold may begin. Folds can be nested. One that is never closed ends with
+    // the page.
+    private (int End, string After) EndOfFold(int begin)
     {
         int depth = 0;
         for (int at = begin; at < _lines.Count; at++)
         {
-            depth += _lines[at].Count(FoldBegin()) - _lines[at].Count(FoldEnd());
-            if (depth <= 0) return (at + 1, true);
+            foreach (var tag in _lines[at].FoldTags)
+            {
+                if (IsOpening(tag)) depth++;
+                else if (depth > 1) depth--;
+                else if (depth == 1) return (at + 1, _lines[at].Text[(tag.Index + tag.Length)..]);
+            }
         }
 
-        return (_lines.Count, false);
+        return (_lines.Count, "");
     }
+
+    private static bool IsOpening(Match tag) => tag.Groups["opening"].Success;
 
     // Removes a sentence such as "Here are some hints:" from the paragraph right above a removed fold.
     private void RemoveLeadIn(int gap)
@@ -206,11 +212,8 @@ internal sealed partial class MarkdownText
     private static partial Regex Anchor();
 
     // A tag after a backtick is quoted code, and no fold.
-    [GeneratedRegex(@"(?<!`)<details\b[^>]*>", Options | RegexOptions.IgnoreCase, Timeout)]
-    private static partial Regex FoldBegin();
-
-    [GeneratedRegex("(?<!`)</details>", Options | RegexOptions.IgnoreCase, Timeout)]
-    private static partial Regex FoldEnd();
+    [GeneratedRegex(@"(?<!`)((?<opening><details\b[^>]*>)|</details>)", Options | RegexOptions.IgnoreCase, Timeout)]
+    private static partial Regex FoldTag();
 
     // The mark of a list's item: "- ", "* " or "1. ".
     [GeneratedRegex(@"^ *([-*]|[0-9]+\.) +", Options, Timeout)]
@@ -238,6 +241,6 @@ internal sealed partial class MarkdownText
         // The level of a heading; 0 for any other line.
         public int Level => !IsCode && Text.TrimStart('#') is [' ', ..] title ? Text.Length - title.Length : 0;
 
-        public int Count(Regex tag) => IsCode ? 0 : tag.Count(Text);
+        public IEnumerable<Match> FoldTags => IsCode ? [] : FoldTag().Matches(Text);
     }
 }

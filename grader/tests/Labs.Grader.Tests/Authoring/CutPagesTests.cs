@@ -164,6 +164,16 @@ public sealed class CutPagesTests
         });
     }
 
+    [TestCase("One. <details>Secret.</details> Two. <details>Secret.</details> Three.")]
+    [TestCase("One. <details>\nSecret.\n</details> Two. <details>\nSecret.\n</details> Three.")]
+    [TestCase("One. <details><details>Secret.</details>Secret.</details> Two. <details>Secret.\n\nSecret.</details> Three.")]
+    public void The_text_between_two_folds_on_one_line_stays(string text)
+    {
+        var pages = Cut(hasHints: false, ("FAILURES.md", $"# Failures\n\n{text}\n"));
+
+        Assert.That(pages.Single().Text(), Is.EqualTo("# Failures\n\nOne.\n\nTwo.\n\nThree.\n"));
+    }
+
     [TestCase(0, false)]
     [TestCase(1, true)]
     [TestCase(2, false)]
