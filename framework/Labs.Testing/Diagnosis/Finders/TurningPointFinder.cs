@@ -83,14 +83,12 @@ internal static class TurningPointFinder
     private static Evidence? ChangeRowOrNull(FailureScene scene, NodeCondition before, NodeCondition after)
     {
         var change = after.Since;
-        // At time 0, a node has nothing to lose yet, so only a change that leaves it down can get a row.
-        if (change.At == TimeSpan.Zero && !after.IsDown)
-            return null;
         if (change.Event == EventKind.Crash)
             return new Evidence("crashes", change) { Sequel = scene.Words.AlsoAtOthers(change) };
         if (change.Event == EventKind.Start && before.IsDown)
             return Restart(scene, change);
-        bool hasLostRole = before.Role == StateRole.Leads && after.Role != StateRole.Leads;
+        // A role that has lasted for no time, at the start of the run, is not worth a row.
+        bool hasLostRole = before.Role == StateRole.Leads && after.Role != StateRole.Leads && change.At > TimeSpan.Zero;
         bool isByCrash = after.IsDown || before.IsOutdated || after.Start?.At == change.At;
         bool hasSteppedDown = hasLostRole && !isByCrash && !scene.Index.IsInClientGroup(change.Node);
         return hasSteppedDown ? new Evidence($"steps down as {before.RoleName}", change) : null;

@@ -132,6 +132,19 @@ public sealed class FaultRowTests
         Assert.That(report, Does.Contain("server 0  restarts with an empty disk"));
     }
 
+    [Test]
+    public void A_restart_at_time_zero_is_shown_instead_of_its_crash()
+    {
+        string report = Report(servers =>
+        {
+            servers[0].Crash();
+            servers[0].Start();
+            return AskAsync(servers[0], "wait");
+        });
+
+        Assert.That(report, Does.Contain("0.000 s  server 0  restarts with an empty disk").And.Not.Contain("crashes"));
+    }
+
     private static async Task AskAsync(SimulatedNode server, string command)
     {
         await server.InvokeAsync((IToy toy) => toy.Ask(command));
