@@ -23,7 +23,7 @@ internal sealed class LateCalls(Kernel kernel)
     /// <summary>Marks all open calls as late, unless this instant already has a hint.</summary>
     public void NoteAll()
     {
-        if (_hint.At != kernel.Now)
+        if (!HasHint)
             SetHint(_ => true);
     }
 

@@ -62,6 +62,27 @@ public sealed class StuckClientTests
         Assert.That(Stall.In(run)!.Lines(), Is.EqualTo(Stall.In(plain)!.Lines()));
     }
 
+    [Test]
+    public void A_check_of_progress_marks_the_open_calls_as_late([Values] bool isAtTimeZero)
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
+        var trial = new Trial(world, Toy, 1);
+
+        var run = world.Run(async () =>
+        {
+            var server = world.AddGroup("toy", 1, (node, _) => trial.Subject.Create<IToy>(node, false))[0];
+            if (!isAtTimeZero)
+                await world.Tester.Delay(1.Seconds());
+            _ = server.InvokeAsync((IToy _) => new TaskCompletionSource().Task);
+            await server.InvokeAsync((IToy _) => 0);
+            Expect.Progress(world, 0, 1, "puts", "see the handout");
+        });
+
+        var openCall = run.Trace.Single(happened => happened.Event == EventKind.Pending);
+        Assert.That(run.Trace[^1].At == TimeSpan.Zero, Is.EqualTo(isAtTimeZero));
+        Assert.That(openCall.Variant, Is.EqualTo(EventVariant.Awaited));
+    }
+
     private static RunResult Run(bool asksPeer, Action<World> prepare)
     {
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
