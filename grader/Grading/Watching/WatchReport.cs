@@ -108,11 +108,11 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
 
     /// <summary>Shows that all scenarios passed.</summary>
     /// <param name="leftOut">The optional parts that are not written yet.</param>
-    public void ShowAllPassed(IEnumerable<string> leftOut, int notChecked) => Show(
+    public void ShowAllPassed(IEnumerable<string> leftOut, int notChecked, string gradeCommand) => Show(
         [
             "Each scenario passes, with as many trials as in a grade." + (notChecked == 0 ? "" : $" Trials not checked: {notChecked:N0}."),
             .. leftOut.Select(part => $"Part {part} is optional, and not written yet."),
-            $"  next     {ShellWord.Launcher} grade {lab}",
+            $"  next     {gradeCommand}",
         ],
         NextStep);
 

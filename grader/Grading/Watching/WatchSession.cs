@@ -136,7 +136,7 @@ internal sealed class WatchSession : IDisposable
         Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOutParts.Contains(scenario.Part))];
         var full = RunLab(submission, written, isQuick: false, cancel);
         if (full is Failed rare) ShowFailure(submission, rare, cancel);
-        if (full is Passed) _report.ShowAllPassed(_leftOutParts, _labTrials.NotChecked);
+        if (full is Passed) _report.ShowAllPassed(_leftOutParts, _labTrials.NotChecked, _commands.Grade());
     }
 
     private void ShowOwnTestsFirst(LoadedSubmission submission, CancellationToken cancel)

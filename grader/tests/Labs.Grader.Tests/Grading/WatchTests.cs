@@ -47,6 +47,16 @@ public sealed class WatchTests
     }
 
     [Test]
+    public void The_suggested_grade_is_of_the_code_that_was_watched()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        using var watch = new Watching(new SubmissionChoice(new LabCatalog(LabsProcess.Root), submission.PathOf(""), []), "echo");
+
+        watch.Wait("Each scenario passes");
+        watch.Wait(" grade echo --submission ");
+    }
+
+    [Test]
     public void A_report_that_is_taller_than_the_terminal_ends_with_its_reason()
     {
         using var submission = EchoSubmission.Saying("return \"no\";");
