@@ -9,8 +9,8 @@ ConsoleEncoding.Set();
 return args switch
 {
     [WorkerProcess.Verb, var orders, var reports] => ChildSide.Run(orders, reports, WorkerJson.Default, Worker.Run),
-    [CompilerClient.Verb, var orders, var reports] => ChildSide.Run(orders, reports, CompilerJson.Default, CompilerSide.Run),
-    [UnpackerSide.Verb, var orders, var reports] => ChildSide.Run(orders, reports, UnpackerJson.Default, UnpackerSide.Run),
+    [CompilerClient.Verb, var orders, var reports] => ChildSide.Run(orders, reports, CompilerJson.Default, CompilerMain.Run),
+    [UnpackerMain.Verb, var orders, var reports] => ChildSide.Run(orders, reports, UnpackerJson.Default, UnpackerMain.Run),
     [CompilerServer.Verb, var socket] => CompilerServer.Run(socket),
     [NodeMain.Verb, var orders, var reports] => ChildSide.Run(orders, reports, NodeJson.Default, NodeMain.Run),
     [GraderBuildStamp.Verb] => GraderBuildStamp.Run(),

@@ -40,7 +40,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
     /// scenario.</exception>
     public IReadOnlyList<SourceFile> Of(IReadOnlyList<string> labs, bool isForStudents = true)
     {
-        var sources = new HandoutSources(catalog).Read(labs);
+        var sources = new LabSourceFiles(catalog).Read(labs);
         var suites = BuildSuites(labs, isForStudents);
         var handedOut = isForStudents ? new StudentsCut(suites, Settings.Hints, Warnings).Apply(sources) : sources;
         SourceFile[] files = [.. handedOut, .. GeneratedFiles(labs, suites, [.. handedOut.Select(file => file.Path)])];

@@ -59,7 +59,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
             more.Add(SourceFile.OfText("INCOMPLETE.txt", warning));
         }
 
-        return Complete(course.Of(new HandoutSources(catalog).WithNeeded(lab), isForStudents: false), more);
+        return Complete(course.Of(new LabSourceFiles(catalog).WithNeeded(lab), isForStudents: false), more);
     }
 
     // Compiles the examples in my-tests with the students' suites, which no other command of an instructor does.

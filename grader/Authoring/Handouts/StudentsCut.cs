@@ -25,10 +25,10 @@ internal sealed class StudentsCut(IReadOnlyDictionary<string, SuiteCopy> suites,
     }
 
     // Even if a course releases its hidden scenarios, students get only those files of their folder from which the suite is built.
-    private bool IsGiven(SourceFile file) => !HandoutSources.IsHidden(file) || (!IsWithheld(file) && SuiteInputs.IsSource(file.Path));
+    private bool IsGiven(SourceFile file) => !LabSourceFiles.IsHidden(file) || (!IsWithheld(file) && SuiteInputs.IsSource(file.Path));
 
     // The hidden folder of a lab that has no suite here is withheld, too.
-    private bool IsWithheld(SourceFile file) => HandoutSources.IsHidden(file) && SuiteOf(file)?.HasHidden != true;
+    private bool IsWithheld(SourceFile file) => LabSourceFiles.IsHidden(file) && SuiteOf(file)?.HasHidden != true;
 
     private SuiteCopy? SuiteOf(SourceFile file) => suites.GetValueOrDefault(file.Path.Split('/')[1]);
 

@@ -6,7 +6,7 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Everything that one incarnation of a node has seen and done up to an event. It decides what the node does next.</summary>
 /// <remarks>It has the node's visible events since its start, and the <see cref="SuiteActions"/>. Secret events and
-/// <see cref="RepeatedCalls"/> are left out.</remarks>
+/// <see cref="RedundantCalls"/> are left out.</remarks>
 internal sealed class NodeHistory
 {
     /// <summary>The most events that a question shows.</summary>
@@ -31,7 +31,7 @@ internal sealed class NodeHistory
         var visible = VisibleSince(start, ofNode, showsSaves);
         var fromSuite = SuiteActions.On(Node, start, run, ofRun);
         var events = visible.Where(code.MayDisclose).Concat(fromSuite.Shown).OrderBy(happened => happened.Id).ToList();
-        var repeats = RepeatedCalls.In(events);
+        var repeats = RedundantCalls.In(events);
         Events = events.FindAll(happened => !repeats.Contains(happened));
         RepeatsNote = repeats.Count > 0 ? " If identical calls and replies repeat, it shows only the first and the last." : "";
         HiddenSteps = fromSuite.HiddenSteps;

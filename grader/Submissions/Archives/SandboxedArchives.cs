@@ -8,14 +8,14 @@ namespace Labs.Grader.Submissions;
 /// <summary>The archives of one submission, which a process in a sandbox unpacks. They share their limits.</summary>
 /// <remarks>A damaged archive can fill the memory, or mislead the library that reads it. The process can't open a file of any submission:
 /// it asks for the blocks of an archive through its pipe. So an order is a dialog: this class sends <c>Open</c> or <c>Read</c>; the process
-/// (<see cref="UnpackerSide"/>) replies <c>Needs</c> any number of times, and gets a <c>Block</c> each time; then it sends the answer.
+/// (<see cref="UnpackerMain"/>) replies <c>Needs</c> any number of times, and gets a <c>Block</c> each time; then it sends the answer.
 /// After <see cref="Dispose"/>, a healthy process waits for the next submission, which begins with a reset.</remarks>
 internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken cancel = default) : IDisposable
 {
     // A file is fetched in growing parts, because some callers need only its first bytes.
     private const int PartBytesMin = 32 * 1024;
 
-    private static readonly ChildKind Kind = new(UnpackerSide.Verb, UnpackerJson.Default);
+    private static readonly ChildKind Kind = new(UnpackerMain.Verb, UnpackerJson.Default);
     private static readonly ConcurrentBag<ChildProcess<UnpackerReport>> IdleProcesses = [];
 
     private readonly List<Stream> _archives = [];
@@ -51,7 +51,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
 
         byte[] Read(int index, long offset) => Ask(
             name,
-            new UnpackerOrder(number) { Read = new(index, offset, (int)Math.Clamp(offset, PartBytesMin, UnpackerSide.BlockBytes)) }).Bytes;
+            new UnpackerOrder(number) { Read = new(index, offset, (int)Math.Clamp(offset, PartBytesMin, UnpackerMain.BlockBytes)) }).Bytes;
     }
 
     /// <inheritdoc/>
@@ -96,7 +96,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
 
     private static byte[] BlockOf(Stream archive, long offset)
     {
-        byte[] block = new byte[Math.Clamp(archive.Length - offset, 0, UnpackerSide.BlockBytes)];
+        byte[] block = new byte[Math.Clamp(archive.Length - offset, 0, UnpackerMain.BlockBytes)];
         archive.Position = offset;
         archive.ReadExactly(block);
         return block;

@@ -1,4 +1,4 @@
-// A run: the columns of its events, and look-ups in them. RunData.cs computes the columns.
+// A run: the columns of its events, and look-ups in them. EventColumns.cs computes the columns.
 
 class Run {
   constructor(data) {

@@ -113,7 +113,7 @@ internal sealed class CloneHistory
     /// <summary>Returns the sources of a commit.</summary>
     public Snapshot SnapshotOf(GitCommit commit) => _snapshotByFingerprint[commit.Fingerprint];
 
-    private static OtherTime? CaveatAbout(GitCommit first, DateTimeOffset latestChange)
+    private static OtherTime? DoubtAbout(GitCommit first, DateTimeOffset latestChange)
     {
         if (first.IsCut)
         {
@@ -152,7 +152,7 @@ internal sealed class CloneHistory
         // Some commit always introduces the sources, unless the history is damaged and has a cycle.
         var first = withSameSources.Where(IntroducesSources).MinBy(commit => commit.At) ?? withSameSources[^1];
         bool isInHeadHistory = withSameSources.Exists(commit => commit.IsInHeadHistory);
-        return new Snapshot(first, CaveatAbout(first, latestChanges[first.Id]), Branch: isInHeadHistory ? null : first.Branch);
+        return new Snapshot(first, DoubtAbout(first, latestChanges[first.Id]), Branch: isInHeadHistory ? null : first.Branch);
     }
 
     // For each commit, the date of the latest change of the lab that it includes.

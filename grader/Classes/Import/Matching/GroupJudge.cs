@@ -1,7 +1,7 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Judges whether a group of the roster is a team, or rather a tutorial group, whose members work alone.</summary>
-/// <remarks>There are three outcomes: a group is no team (<see cref="MayBeTeam"/>), a doubtful one (<see cref="CaveatAbout"/>), or a team.
+/// <remarks>There are three outcomes: a group is no team (<see cref="MayBeTeam"/>), a doubtful one (<see cref="DoubtAbout"/>), or a team.
 /// Even <c>--teams yes</c> leaves doubts, because a column of groups may have 'Tuesday lab' beside 'Team 7'. The instructor finds these
 /// rules under "Teams" in <c>grader/reference/downloads.md</c>.</remarks>
 internal sealed class GroupJudge
@@ -60,7 +60,7 @@ internal sealed class GroupJudge
 
     /// <summary>For a group that passes <see cref="MayBeTeam"/>, returns the reason to doubt that it is a team, as a clause; null if there
     /// is no doubt.</summary>
-    public string? CaveatAbout(IReadOnlyList<RosterStudent> group)
+    public string? DoubtAbout(IReadOnlyList<RosterStudent> group)
     {
         string name = group[0].Group;
         if (SignOfTutorial(name) is { } sign) return sign;

@@ -77,7 +77,7 @@ internal sealed class Teams
 
         // The author gets a teammate's claim, too. It records whether the team has one score, so that a member's own work competes with the
         // others', instead of coming first.
-        string? doubt = _judge.CaveatAbout(group);
+        string? doubt = _judge.DoubtAbout(group);
         return group.Select(mate => ClaimOfTeammate(mate, claim, doubt)).Prepend(claim);
     }
 

@@ -68,7 +68,7 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
 {
     /// <summary>Returns why a row with this id may be somebody else's, as a clause; null if nothing speaks against it.</summary>
     /// <param name="likeness">How well the names of the student and the row agree.</param>
-    public string? CaveatAbout(Person student, Person row, Likeness likeness)
+    public string? DoubtAbout(Person student, Person row, Likeness likeness)
     {
         // Canvas may write a group's name beside the number of one member.
         if (likeness == Likeness.Different && IsExact && Id.Kind == IdKind.Canvas && Names.IsOfGroup(student.Name))

@@ -1,7 +1,7 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Finds students in a table, by all their ids and their names.</summary>
-/// <remarks>A match is certain if exactly one row fits, and nothing important speaks against it (see <c>IdHit.CaveatAbout</c>). The ids are
+/// <remarks>A match is certain if exactly one row fits, and nothing important speaks against it (see <c>IdHit.DoubtAbout</c>). The ids are
 /// tried first, and the name must then not speak against them: Ana's number beside Ben's name finds both rows, with a doubt. The name alone
 /// decides only if no row has any of the ids.</remarks>
 /// <typeparam name="T">The type of the rows.</typeparam>
@@ -70,14 +70,14 @@ internal sealed class PersonIndex<T>
         // it may be the name of another row.
         bool nameIsTheId = person.Name == hit.Id.Value;
         if (nameIsTheId && !person.Name.Any(char.IsLetter))
-            return Match([row], by, hit.CaveatAbout(person, _people[row], Likeness.Unknown));
+            return Match([row], by, hit.DoubtAbout(person, _people[row], Likeness.Unknown));
 
         var likeness = _names.LikenessOf(person.Name, row);
         int[] namesakes = [.. RowsWithBetterName(person.Name, likeness, nameIsTheId)];
         if (namesakes.Length > 0)
             return Match([row, .. namesakes], by, $"the {by} belongs to one student, but the name is that of another");
 
-        string? doubt = hit.CaveatAbout(person, _people[row], nameIsTheId ? Likeness.Unknown : likeness);
+        string? doubt = hit.DoubtAbout(person, _people[row], nameIsTheId ? Likeness.Unknown : likeness);
         return Match([row], by, doubt) with { RestsOnNumber = hits.Count == 1 && hit.Id.IsNumber && likeness == Likeness.Partly };
     }
 

@@ -46,7 +46,7 @@ public sealed class ModelTests
             File.Copy(path, copy);
         }
 
-        var files = new HandoutSources(new LabCatalog(course.Path));
+        var files = new LabSourceFiles(new LabCatalog(course.Path));
         UseModel("shard-kv");
         Assert.That(files.WithNeeded("shard-kv"), Is.EquivalentTo(names), "kv-raft still runs on the student's Raft");
         UseModel("kv-raft");

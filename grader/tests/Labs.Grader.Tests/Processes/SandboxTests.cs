@@ -152,7 +152,7 @@ public sealed class SandboxTests
         string[] files = [submission.PathOf("echo/src/Theirs.cs"), Path.Combine(LabsProcess.Root, "labs/echo/lab.json")];
 
         // This is the access of the compiler and of the process that unpacks archives.
-        var readable = new ChildKind(UnpackerSide.Verb, UnpackerJson.Default).Access.Readable!;
+        var readable = new ChildKind(UnpackerMain.Verb, UnpackerJson.Default).Access.Readable!;
 
         Assert.That(files.Where(file => readable.Any(path => RealPath.IsIn(file, path))), Is.Empty);
     }

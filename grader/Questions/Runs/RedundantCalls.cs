@@ -5,7 +5,7 @@ namespace Labs.Grader.Questions;
 /// <summary>Finds the calls that a node's table leaves out: of five equal heartbeats with equal replies, the middle three.</summary>
 /// <remarks>A call is left out if the calls before and after it on its link are the same, and nothing new has happened since the one
 /// before. A link has the calls of one direction, peer and type, in the order of time.</remarks>
-internal static class RepeatedCalls
+internal static class RedundantCalls
 {
     /// <summary>Given one node's events, returns those of the calls to leave out.</summary>
     public static HashSet<TraceEvent> In(List<TraceEvent> events)

@@ -7,7 +7,7 @@ namespace Labs.Grader.Submissions;
 /// <summary>The process of <see cref="SandboxedArchives"/> from the inside: it lists archives, and reads their files.</summary>
 /// <remarks>The process can't open an archive itself. While it works on an order, it asks the grader for <i>blocks</i> of the packed
 /// archive. What it returns of an unpacked file is a <i>part</i>.</remarks>
-internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream outgoing)
+internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream outgoing)
 {
     /// <summary>The hidden command that starts the process.</summary>
     public const string Verb = "unpacker";
@@ -24,11 +24,11 @@ internal sealed class UnpackerSide(OrderInbox<UnpackerOrder> inbox, FrameStream 
     public static int Run(ChildSide side)
     {
         var inbox = new OrderInbox<UnpackerOrder>(side.Incoming);
-        var unpacker = new UnpackerSide(inbox, side.Outgoing);
+        var unpacker = new UnpackerMain(inbox, side.Outgoing);
         while (true)
         {
             var order = inbox.Take();
-            if (order.IsReset) unpacker = new UnpackerSide(inbox, side.Outgoing);
+            if (order.IsReset) unpacker = new UnpackerMain(inbox, side.Outgoing);
             else side.Outgoing.Write(unpacker.Answer(order));
         }
     }

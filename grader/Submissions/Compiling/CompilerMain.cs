@@ -7,7 +7,7 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>A <see cref="CompilerProcess"/> from the inside: it reads orders from a pipe and answers each with a report.</summary>
 /// <remarks>It never loads a submission's code.</remarks>
-internal static class CompilerSide
+internal static class CompilerMain
 {
     /// <summary>Compiles submissions until the grader closes the pipe.</summary>
     /// <returns>Never returns: the process ends with the pipe.</returns>

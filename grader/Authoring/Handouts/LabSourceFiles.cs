@@ -4,7 +4,7 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Reads the files in <c>labs/</c> that a handout may contain. Only the kinds of files that are listed here are read.</summary>
-internal sealed class HandoutSources(LabCatalog catalog)
+internal sealed class LabSourceFiles(LabCatalog catalog)
 {
     private static readonly string[] SourceExtensions =
         [".cs", ".csproj", ".css", ".gif", ".jpg", ".js", ".json", ".md", ".plan", ".png", ".props", ".svg", ".targets", ".txt"];
