@@ -1,5 +1,4 @@
 using Labs.Grader.Submissions;
-using Labs.Grader.Updating;
 using Labs.Testing;
 
 namespace Labs.Grader.Questions;
@@ -15,7 +14,7 @@ internal sealed class LastHunts(LabCatalog catalog, string lab)
     // It stands for a fingerprint, and makes the next hunts forget all lines before it.
     private const string Exhausted = "-";
 
-    private readonly string _path = Path.Combine(catalog.Root, HandoutPath.LocalFolder, lab, "hunts.txt");
+    private readonly string _path = Path.Combine(catalog.Root, ".labs", lab, "hunts.txt");
 
     /// <summary>Returns the <see cref="CodeChange.Fingerprint"/> of each line that a hunt must not change.</summary>
     /// <param name="seed">The seed that the student has given, which brings the same hunt back; null for a new hunt.</param>
