@@ -1,6 +1,6 @@
 namespace Labs.Grader.Tests.Terms;
 
-/// <summary>Tests a student who commits on each of twelve days after the deadline, and never gets all points.</summary>
+/// <summary>Tests students who have more competing commits than the grader grades, and who never get all points.</summary>
 [Platform(Exclude = "Win")]
 [Category("Thorough")]
 public sealed class LongHistoryTests
@@ -34,10 +34,32 @@ public sealed class LongHistoryTests
         TermCheck.AssertTrue(run);
     }
 
+    [TestCase(8, false)]
+    [TestCase(9, true)]
+    public void Late_work_raises_a_question_only_after_more_than_eight_commits_that_do_not_compile(int brokenCommits, bool isAsked)
+    {
+        var skeleton = new Step(Work.Skeleton, Due.AddDays(-7));
+        var broken = Enumerable.Range(1, brokenCommits).Select(id => new Step(new Work(Passes: null, id), Due.AddHours(id - 24), id - 1));
+        var late = new Step(new Work(Passes: 6, Id: 100), Due.AddDays(2), brokenCommits);
+
+        using var run = new TermRun(TermOf(extensionHours: null, [skeleton, .. broken, late]));
+
+        var student = run.Term.Students.Single();
+        Assert.That(run.Cell(student, Week, "state") == "unresolved", Is.EqualTo(isAsked));
+        Assert.That(new TrueScore(run.Term, student, Week).IsOrdinary, Is.EqualTo(!isAsked));
+        TermCheck.AssertTrue(run);
+    }
+
+    // The student commits at the deadline, and on each of the next twelve days.
     private static Term TermOf(int? extensionHours)
     {
-        var student = new Student(0, [new StudentWeek(extensionHours, null, null, IsExcused: false, IsExcusedOnPlatform: false)]);
         var steps = Enumerable.Range(0, 13).Select(day => new Step(new Work(6, day + 1), Week.Due.AddDays(day), day == 0 ? [] : [day - 1]));
+        return TermOf(extensionHours, steps);
+    }
+
+    private static Term TermOf(int? extensionHours, IEnumerable<Step> steps)
+    {
+        var student = new Student(0, [new StudentWeek(extensionHours, null, null, IsExcused: false, IsExcusedOnPlatform: false)]);
         return new Term(Seed: 1, "git", "best", LateDays: 3, [Week], [new Team([student], [new History([.. steps])], HasCopy: false)]);
     }
 }

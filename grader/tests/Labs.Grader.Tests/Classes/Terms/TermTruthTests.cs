@@ -39,6 +39,7 @@ public sealed class TermTruthTests
 
     // Before the deadline, a commit replaces those that it builds on. Otherwise, each punctual history would have to be graded.
     [TestCaseSource(nameof(Seeds), new object[] { 13, 1 })]
+    [TestCase(683828256, Description = "Late work follows nine punctual commits that don't compile, which is one more than are graded.")]
     public void Under_best_work_on_a_later_late_day_costs_nothing(int seed)
     {
         var term = new TermGenerator(seed).Draw(WithVersions) with { Attempts = "best" };

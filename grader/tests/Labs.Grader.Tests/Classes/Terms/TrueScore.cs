@@ -32,7 +32,7 @@ internal sealed class TrueScore(Term term, Student student, Week week)
             if (IsSet || DidNothing) return true;
             bool hasRivals = term.Attempts != "latest" && Steps.Length > 1;
             bool noteMayMatter = _team.Members.Any(member => member.HasNote) && Steps.Any(IsAfterDeadline);
-            return !_team.Histories[week.Index].IsOdd && !noteMayMatter && !(hasRivals && OfWork(0) == 0);
+            return !_team.Histories[week.Index].IsOdd && !noteMayMatter && !IsLateWithTooManyCandidates && !(hasRivals && OfWork(0) == 0);
         }
     }
 
@@ -44,6 +44,12 @@ internal sealed class TrueScore(Term term, Student student, Week week)
 
     private int ExtensionHours =>
         _team.Members.Max(one => one.Weeks[week.Index].Extension ?? one.LabExtension ?? one.GeneralExtension ?? 0);
+
+    // Beside the latest commit, the grader grades only eight. If the latest is late, it asks about the others.
+    private bool IsLateWithTooManyCandidates =>
+        term is { Platform: "git", Attempts: "best" }
+        && DaysLate(TimeOf(Steps[^1].Work), OwnDue) > 0
+        && Versions("best").Except([Steps[^1].Work, Work.Skeleton]).Count() > 8;
 
     private DateTimeOffset OwnDue => Extended(week.Due, ExtensionHours);
 
