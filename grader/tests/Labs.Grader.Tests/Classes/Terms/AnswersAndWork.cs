@@ -40,9 +40,14 @@ internal sealed class AnswersAndWork(TermRun run, Random random)
                 Assert.That(run.Score(student, _week), Is.Null, $"an answer hides the newer work of {where}");
                 Assert.That(Instructor.RowsOf(run, student, _week), Has.Length.AtLeast(2), where);
             }
-            else if (score > 0)
+            else if (score > truth.WithoutPoints)
             {
                 Assert.That(run.Score(student, _week), Is.EqualTo(score), $"newer work that can't win changes the score of {where}");
+            }
+            else
+            {
+                // Work without points may wait for newer work that only shared late days would save.
+                Assert.That(run.Score(student, _week), Is.Null.Or.EqualTo(score), $"newer work gives a wrong score to {where}");
             }
         }
     }

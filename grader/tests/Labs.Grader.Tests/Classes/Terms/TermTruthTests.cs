@@ -155,6 +155,7 @@ public sealed class TermTruthTests
 
     [TestCaseSource(nameof(Seeds), new object[] { 21, 2 })]
     [TestCase(1042939482, Description = "Both commits of a question already have rows with corrected times.")]
+    [TestCase(683829103, Description = "The chosen work gets no points, but an adjustment raises the score above 0.")]
     public void An_answer_never_hides_newer_work_that_could_get_more_points(int seed)
     {
         var drawn = new TermGenerator(seed).Draw(WithVersions).WithStudents(one => one with { HasNote = false });

@@ -12,6 +12,9 @@ internal sealed class TrueScore(Term term, Student student, Week week)
 
     public bool IsSet => _grants.Set is not null || IsExcused;
 
+    /// <summary>The final score for work without points, which an adjustment can raise above 0.</summary>
+    public decimal WithoutPoints => Math.Max(0, _grants.Added ?? 0);
+
     /// <summary>Whether the work gets no points, although a version that the grader must look at would get some.</summary>
     public bool IsDoubtfulZero => term.Attempts != "latest" && OfWork(0) == 0 && MustBeTried().Any(work => ScoreOf(work, 0) > 0);
 
