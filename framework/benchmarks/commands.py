@@ -28,7 +28,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-RELEASE = "ddabdd7b"
+RELEASE = "8fbc176c"
 SET_CHILD_SUBREAPER = 36
 LAB = "kv-server"
 SCENARIO = "A_put_needs_the_right_version"
