@@ -1,4 +1,5 @@
 using Labs.Runtime;
+using Labs.Testing;
 
 namespace Labs.Grader;
 
@@ -7,7 +8,7 @@ namespace Labs.Grader;
 internal static class OutputFile
 {
     /// <summary>The extension of an incomplete file.</summary>
-    public const string PartEnding = ".part";
+    public const string PartEnding = WholeFile.PartEnding;
 
     /// <summary>Checks that a file can be written, before any work begins.</summary>
     /// <exception cref="InputException">The folder does not exist, the path is a folder, or writing there is not permitted.</exception>
@@ -59,26 +60,9 @@ internal static class OutputFile
         }
     }
 
-    /// <summary>Writes a new file beside the old one, then replaces the old one.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="write">Writes the new content.</param>
-    /// <param name="ending">The extension of the new file while it is incomplete. By default it is random, because other processes may
-    /// write the same file, even from a container with the same process numbers.</param>
-    public static void Replace(string path, Action<Stream> write, string? ending = null)
-    {
-        string part = path + (ending ?? $".{Path.GetRandomFileName()}{PartEnding}");
-        try
-        {
-            using (var file = File.Create(part)) write(file);
-            if (!OperatingSystem.IsWindows() && File.Exists(path)) File.SetUnixFileMode(part, File.GetUnixFileMode(path));
-            Move(part, path);
-        }
-        catch
-        {
-            File.Delete(part);
-            throw;
-        }
-    }
+    /// <summary>Writes a file as <see cref="WholeFile.Replace"/> does, but waits if a virus scanner has the old file open.</summary>
+    public static void Replace(string path, Action<FileStream> write, string? ending = null) =>
+        WholeFile.Replace(path, write, ending, rename: part => Move(part, path));
 
     private static void Move(string part, string path)
     {

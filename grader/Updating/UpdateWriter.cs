@@ -1,5 +1,4 @@
 using System.Text;
-using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Runtime;

@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Sockets;
-using Labs.Grader.Files;
 using Labs.Grader.Processes;
+using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 

@@ -1,4 +1,4 @@
-using Labs.Grader.Files;
+using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
@@ -71,7 +71,7 @@ internal sealed class SuiteBuild
     // Only one command builds at a time, because suites share the builds of their contracts.
     private IDisposable TakeBuildLock()
     {
-        return FileLock.TryTake(Path.Combine(_supply.BuildsFolder, "build.lock"), BuildTimeMax, SayWaiting, _catalog.Cancel)
+        return FileLock.TryTake(Path.Combine(_supply.BuildsFolder, "build.lock"), BuildTimeMax, SayWaiting, cancel: _catalog.Cancel)
             ?? throw new GraderException($"another command has been building a suite for {BuildTimeMax.TotalMinutes} minutes; end it, and try again");
 
         void SayWaiting() => _catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");

@@ -1,5 +1,5 @@
-using Labs.Grader.Files;
 using Labs.Grader.Submissions;
+using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
@@ -104,7 +104,7 @@ public sealed class CloneBuildTests
     public void A_command_says_that_it_waits_for_another_build_and_can_be_interrupted()
     {
         File.Delete(PathOf($"{Output}/{CloneBuild.Stamp}"));
-        using var other = FileLock.TryTake(PathOf(".labs/suites/build.lock"), TimeSpan.Zero, () => { }, CancellationToken.None);
+        using var other = FileLock.TryTake(PathOf(".labs/suites/build.lock"), TimeSpan.Zero);
         using var interrupt = new CancellationTokenSource();
         using var progress = new InterruptingWriter(interrupt);
 
