@@ -17,9 +17,10 @@ internal sealed class TrialJournal : IDisposable
     /// <summary>Opens a journal, or starts a new one.</summary>
     /// <param name="identity">The grading's identity, as one line.</param>
     /// <param name="resume">Whether to keep the trials in the file.</param>
+    /// <param name="isOwnFile">Whether Labs has chosen the path, so that the file can't be one that the user has named by mistake.</param>
     /// <exception cref="InputException">The file belongs to another grading, or another process uses it.</exception>
     /// <exception cref="GraderException">The file can't be written.</exception>
-    public TrialJournal(UserPath path, string identity, bool resume)
+    public TrialJournal(UserPath path, string identity, bool resume, bool isOwnFile = false)
     {
         _path = path;
         // Two gradings would overwrite each other's lines, and any other mode of sharing would let a second one in.
@@ -29,7 +30,8 @@ internal sealed class TrialJournal : IDisposable
 
         try
         {
-            if (!_file.CanSeek || !IsJournal(identity)) throw new InputException($"{path} is not a journal and was not changed; name another file");
+            if (!_file.CanSeek || !(isOwnFile || IsJournal(identity) || HasOnlyZeros()))
+                throw new InputException($"{path} is not a journal and was not changed; name another file");
             if (!resume) _file.SetLength(0);
             if (!Load(path, identity)) Append(identity);
         }
@@ -78,6 +80,14 @@ internal sealed class TrialJournal : IDisposable
         _file.ReadExactly(start);
         _file.Position = 0;
         return wanted.AsSpan().StartsWith(start);
+    }
+
+    // Some file systems leave such a file after a power failure. It has no complete line, so it starts again.
+    private bool HasOnlyZeros()
+    {
+        byte[]? content = InputFile.ReadAtMost(_file, InputFile.BytesMax);
+        _file.Position = 0;
+        return content?.All(value => value == 0) == true;
     }
 
     // An incomplete last line comes from a grader that was killed, and is ignored.

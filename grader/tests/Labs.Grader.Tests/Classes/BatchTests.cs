@@ -241,7 +241,7 @@ public sealed partial class BatchTests
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
         Assert.That(
-            written.Select(file => file.Split('/', '\\')[0]).Distinct(),
+            written.Select(file => file.Split('/', '\\')[0]).Except([".lock"]),
             Is.EqualTo(["adjustments.csv", "attempts.csv", "decisions.csv", "matching.csv", "options.csv", "submissions", "versions.csv"]));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
@@ -308,6 +308,19 @@ public sealed partial class BatchTests
 
         Assert.That(_class.GradeStudent(compiler, "alice", "out").Score, Is.EqualTo(5));
         Assert.That(_class.Files("out").Keys, Is.EqualTo(new[] { "alice/log.txt", "alice/report.txt", "alice/result.json" }));
+    }
+
+    [TestCase("")]
+    [TestCase("{}\n{}\n")]
+    [Category("Thorough")]
+    public void A_journal_that_begins_with_zero_bytes_starts_again(string rest)
+    {
+        using var compiler = new CompilerClient(ProcessLimits.Default);
+        _class.Add("alice", "return text;");
+        Directory.CreateDirectory(_class.PathOf("out/alice"));
+        File.WriteAllText(_class.PathOf("out/alice/journal.jsonl"), new string('\0', 4096) + rest);
+
+        Assert.That(_class.GradeStudent(compiler, "alice", "out").Score, Is.EqualTo(5));
     }
 
     [GeneratedRegex("^[0-9]+/[0-9]+ ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

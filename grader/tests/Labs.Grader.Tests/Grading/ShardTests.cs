@@ -79,6 +79,20 @@ public sealed partial class ShardTests
         Assert.That(other.Error, Does.EndWith("is the journal of another grading; remove --resume to start again\n"));
     }
 
+    [Test]
+    [Category("Thorough")]
+    public void A_journal_with_only_zero_bytes_starts_again()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        string journal = Path.Combine(submission.Folder, "journal");
+        File.WriteAllBytes(journal, new byte[4096]);
+
+        var outcome = submission.Grade("--trials", "1", "--journal", journal, "--resume");
+
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        Assert.That(File.ReadAllText(journal), Does.StartWith("labs-journal/1 "));
+    }
+
     [TestCase("--resume")]
     [TestCase("--quiet")]
     public void A_file_that_is_not_a_journal_is_not_overwritten(string option)
