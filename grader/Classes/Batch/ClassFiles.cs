@@ -26,6 +26,25 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     public IEnumerable<string> Warnings =>
         DroppedOptions.Concat(_undue is { IsWarning: true } ? [_undue.Text] : []).Concat(GradeFile?.Warnings ?? []);
 
+    /// <summary>Refuses an input that lies where the batch writes, such as a grade file that is saved as the results' own.</summary>
+    /// <exception cref="InputException">There is such an input.</exception>
+    public void ProtectInputs(IEnumerable<UserPath> inputs)
+    {
+        var submissions = request.Submissions.Select(submission => submission.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var input in inputs)
+        {
+            Protect(input, results.Folder, ResultsLayout.IsReserved);
+            if (Feedback is not null) Protect(input, Feedback, name => name == FeedbackFolder.CommentsName);
+        }
+
+        void Protect(UserPath input, UserPath folder, Predicate<string> isFileOfClass)
+        {
+            string entry = Path.GetRelativePath(RealPath.Of(folder), RealPath.Of(input)).Split(Path.DirectorySeparatorChar)[0];
+            if (isFileOfClass(entry) || submissions.Contains(entry))
+                throw new InputException($"{input} would be overwritten, because the batch writes {folder.Combine(entry)}; move your file out of {folder}, and give its new path");
+        }
+    }
+
     /// <summary>Lists what a dry run knows of the scores to check.</summary>
     public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) =>
         new(rows, GradesWithoutSubmission(rows)) { Notes = Checks(filled: null) };

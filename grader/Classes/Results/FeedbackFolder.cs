@@ -8,7 +8,8 @@ namespace Labs.Grader.Classes;
 /// <param name="results">The results, which have the pictures.</param>
 internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
 {
-    private const string CommentsName = "canvas-comments.zip";
+    /// <summary>The name of the archive for Canvas.</summary>
+    public const string CommentsName = "canvas-comments.zip";
 
     // A fixed date makes the archive reproducible.
     private static readonly DateTimeOffset Epoch = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
