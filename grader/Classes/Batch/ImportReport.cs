@@ -7,8 +7,8 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
 {
     private const int QuestionsMax = 20;
 
-    private const string OneAttempt = "Gradescope exports only each student's active attempt, so --attempts best can't see the others. "
-        + "To count another one, activate it in Gradescope, and export again.";
+    private const string OneAttempt = "Gradescope exports only each student's active attempt. So --attempts best compares that attempt "
+        + "with those of your earlier downloads. To add one that no download had, activate it in Gradescope, and export again.";
 
     /// <summary>The submissions, with the rules applied. Before the grading, they have no results.</summary>
     public IReadOnlyList<GradedSubmission> Rows => rows;

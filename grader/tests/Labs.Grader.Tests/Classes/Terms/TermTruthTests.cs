@@ -22,11 +22,11 @@ public sealed class TermTruthTests
     }
 
     [Test]
-    public void Best_says_that_it_sees_only_one_attempt_of_Gradescope()
+    public void Best_says_which_attempts_of_Gradescope_it_sees()
     {
         using var run = new TermRun(new TermGenerator(seed: 1).Draw("gradescope") with { Attempts = "best" });
 
-        Assert.That(run.Batch(run.Term.Weeks[0], "--dry-run"), Does.Contain("--attempts best can't see the others"));
+        Assert.That(run.Batch(run.Term.Weeks[0], "--dry-run"), Does.Contain("with those of your earlier downloads"));
     }
 
     [TestCaseSource(nameof(Seeds), new object[] { 12, 1 })]
