@@ -57,9 +57,10 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
             throw Wrong(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
         if (add.Length > 0 == set.Length > 0) throw Wrong(row.Line, "write a number in either 'add' or 'set'");
         bool excuses = student.Length > 0 && set.ToUpperInvariant() is "EXCUSED" or "EX";
-        if ((excuses ? 0 : PointsText.Read(add + set)) is not ({ } points and > -PointsMax and < PointsMax)
-            || (set.Length > 0 && points < 0))
+        if ((excuses ? 0 : PointsText.Read(add + set)) is not { } points || (set.Length > 0 && points < 0))
             throw Wrong(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5, or the word excused" : "3 or -1.5")}");
+        if (Math.Abs(points) >= PointsMax)
+            throw Wrong(row.Line, $"'{add}{set}' is too large; write a number of points below {PointsMax:N0}");
         if (Typography.Plain(set).StartsWith('+'))
             throw Wrong(row.Line, $"'{set}' in 'set' may be the new points or points to add; leave out the sign, or move the number to 'add'");
         if (scenario.Length > 0 && (add.Length > 0 || !decimal.IsInteger(points)))

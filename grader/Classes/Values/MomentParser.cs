@@ -112,7 +112,8 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     private static LocalDate DateOf(Match date, int month, int day)
     {
         int year = Number(date, "year") + (date.Groups["year"].Length == 2 ? 2000 : 0);
-        return year is >= 1970 and < 2200 && month is >= 1 and <= 12 && day >= 1 && day <= DateTime.DaysInMonth(year, month)
+        if (year is < 1970 or > 2199) throw new FormatException($"the year of '{date.Value}' is not from 1970 to 2199; write year-month-day, as in 2026-10-15");
+        return month is >= 1 and <= 12 && day >= 1 && day <= DateTime.DaysInMonth(year, month)
             ? new LocalDate(year, month, day)
             : throw new FormatException($"there is no day '{date.Value}'; write year-month-day, as in 2026-10-15");
     }

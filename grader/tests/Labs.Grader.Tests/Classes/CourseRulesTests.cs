@@ -91,6 +91,7 @@ public sealed class CourseRulesTests
     [TestCase("anna,3,,Why.", "line 2: 'anna' is not exactly one student, group or submission; did you mean 'ana'?")]
     [TestCase("ana,3,,", "line 2: the reason is missing; ")]
     [TestCase("ana,3,4,Why.", "line 2: write a number in either 'add' or 'set'")]
+    [TestCase("ana,100000,,Why.", "line 2: '100000' is too large; write a number of points below 100,000")]
     [TestCase("ana,three,,Why.", "line 2: 'three' is not a number of points; ")]
     [TestCase("ana,3,,Ill, with a note.", "line 2: name either a student or a scenario, and put a text that has commas in quotation marks")]
     [TestCase("ana,,3,Why.\nana,,4,Why.", "line 3: line 2 already sets the score of ANA; ")]

@@ -52,6 +52,7 @@ public sealed class MomentTests
 
     [TestCase("10/11/2026", "'10/11/2026' may begin with the day or with the month; ")]
     [TestCase("Oct 15 23:59", "'Oct 15 23:59' has no date with a year; ")]
+    [TestCase("2200-01-01", "the year of '2200-01-01' is not from 1970 to 2199; ")]
     [TestCase("2026-02-30", "there is no day '2026-02-30'; ")]
     [TestCase("2026-10-15 25:00", "'25:00' is not a time of day; ")]
     [TestCase("2026-10-15 midnight", "'midnight' may be the start or the end of the day; ")]
