@@ -49,7 +49,7 @@ internal sealed class StoredWork(
         var removed = students.SelectMany(student => log.ByLogin[student.Login]).Where(IsRemoved);
         var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name])
             .SelectMany(submission => submission.Versions).ToList();
-        var versions = counting.Union(notCounting).Union(removed).SelectMany(PastWorkOf)
+        var versions = PastWorkOf([.. counting.Union(notCounting).Union(removed)])
             .Select(past => VersionOf(past, downloaded, isOfCountingSubmission: !notCounting.Contains(past.Submission)))
             .OfType<SubmittedVersion>();
 
@@ -59,12 +59,24 @@ internal sealed class StoredWork(
 
     /// <summary>Lists the names by which a decision can ignore the submissions that only earlier downloads had.</summary>
     public IEnumerable<string> NamesOfRemoved() =>
-        log.BySubmission.Select(attempts => attempts.Key).Where(IsRemoved).SelectMany(PastWorkOf).SelectMany(past => past.RowNames);
+        log.BySubmission.Select(attempts => attempts.Key).Where(IsRemoved).SelectMany(name => PastWorkOf([name]))
+            .SelectMany(past => past.RowNames);
 
     private bool IsRemoved(string submission) => !_downloaded.Contains(submission);
 
-    private IEnumerable<PastWork> PastWorkOf(string submission) =>
-        PastWork.Join(submission, [.. log.BySubmission[submission]], resultsOf(submission));
+    // If a team's submission gets a new name, an attempt that is logged under the old name may be graded under the new one. Its result
+    // belongs to that entry, which has the attempt's time.
+    private IEnumerable<PastWork> PastWorkOf(string[] submissions)
+    {
+        var results = submissions.SelectMany(resultsOf, (name, earlier) => (Owner: OwnerOf(earlier.Result, name), Earlier: earlier))
+            .OrderBy(one => one.Earlier.IsOutdated).ToLookup(one => one.Owner, one => one.Earlier);
+        return submissions.SelectMany(name => PastWork.Join(name, [.. log.BySubmission[name]], [.. results[name]]));
+
+        string OwnerOf(LabResult result, string gradedAs) => result.Commit is not null
+            ? gradedAs
+            : submissions.Prepend(gradedAs)
+                .FirstOrDefault(name => log.BySubmission[name].Any(entry => entry.Hash == result.SubmissionHash), gradedAs);
+    }
 
     private SubmittedVersion? VersionOf(PastWork past, List<SubmittedVersion> downloaded, bool isOfCountingSubmission)
     {
