@@ -4,6 +4,9 @@ namespace Labs.Grader;
 /// <param name="message">What is wrong, and how to fix it.</param>
 internal sealed class InputException(string message) : Exception(message)
 {
+    /// <summary>Whether a file could not be decoded. Such a file is not damaged, so it must not be skipped or replaced.</summary>
+    public bool IsAboutEncoding { get; init; }
+
     /// <summary>Does some work with the user's files, and reports an error of the file system as the user's error.</summary>
     /// <param name="problem">The words before the system's message, such as <c>FILE can't be read</c>.</param>
     public static T OnFileError<T>(string problem, Func<T> work)

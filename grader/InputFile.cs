@@ -10,9 +10,10 @@ internal static class InputFile
 
     private const int Megabyte = 1024 * 1024;
 
-    /// <summary>Reads a text file, in the encoding that <see cref="TextDecoder"/> finds.</summary>
-    /// <exception cref="InputException">The file does not exist, can't be read, or is too large.</exception>
-    public static string ReadText(UserPath path, int bytesMax = BytesMax) => TextDecoder.Decode(Read(path, bytesMax)).Text;
+    /// <summary>Reads a text file that is Unicode, or has the path's <see cref="UserPath.Encoding"/>.</summary>
+    /// <exception cref="InputException">The file does not exist, can't be read, is too large, or has another encoding.</exception>
+    public static string ReadText(UserPath path, int bytesMax = BytesMax) =>
+        TextDecoder.Decode(Read(path, bytesMax), path.Encoding).RequireIntact(path.Shown, hasOption: path.Encoding is not null);
 
     /// <summary>Reads a whole file.</summary>
     /// <param name="path">The path, as given by the user.</param>

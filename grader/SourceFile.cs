@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Files;
 
 namespace Labs.Grader;
 
@@ -14,8 +15,16 @@ internal sealed record SourceFile(string Path, byte[] Content)
     /// <summary>Whether the file is an executable script.</summary>
     public bool IsProgram() => Content.AsSpan().StartsWith("#!"u8);
 
-    /// <summary>Returns the content of a file in UTF-8.</summary>
-    public string Text() => Encoding.UTF8.GetString(Content);
+    /// <summary>Returns the content as a text, in which the bytes that are not valid Unicode are replaced.</summary>
+    public string Text() => TextDecoder.Decode(Content).Text;
+
+    /// <summary>Returns the file with a changed version of its <see cref="Text"/>, in the form of <see cref="OfText"/>.</summary>
+    /// <exception cref="InputException">The file is not valid Unicode, so the text has lost some of its characters.</exception>
+    public SourceFile WithText(string text)
+    {
+        _ = TextDecoder.Decode(Content).RequireIntact(Path);
+        return OfText(Path, text);
+    }
 
     /// <summary>Returns the same file in a folder.</summary>
     public SourceFile In(string folder) => this with { Path = $"{folder}/{Path}" };

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 
 namespace Labs.Grader;
 
@@ -7,6 +8,10 @@ namespace Labs.Grader;
 /// <param name="Full">The path for the file system.</param>
 internal sealed record UserPath(string Shown, string Full)
 {
+    /// <summary>The encoding of a text at this path that is not Unicode; null if the command has no option <c>--encoding</c>.</summary>
+    /// <remarks>A path that is derived from this one keeps the value, so the value reaches each file in a folder.</remarks>
+    public Encoding? Encoding { get; init; }
+
     [return: NotNullIfNotNull(nameof(path))]
     public static implicit operator string?(UserPath? path) => path?.Full;
 
@@ -31,7 +36,7 @@ internal sealed record UserPath(string Shown, string Full)
     }
 
     /// <summary>Makes the same change to both forms, such as adding an extension.</summary>
-    public UserPath Change(Func<string, string> change) => new(change(Shown), change(Full));
+    public UserPath Change(Func<string, string> change) => this with { Shown = change(Shown), Full = change(Full) };
 
     /// <inheritdoc/>
     public override string ToString() => Shown;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Labs.Grader.Classes;
-using Labs.Grader.Files;
 using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
@@ -28,10 +27,7 @@ internal sealed class ClassOptions
         Description = $"The platform that the download comes from: {string.Join(", ", Platform.All.Select(platform => platform.Name))} (default: detected from the file names)",
     };
 
-    private readonly Option<string?> _encoding = Inputs.Value(
-        "--encoding",
-        "NAME",
-        "The encoding of the roster and of the names in the download if they are not Unicode, such as gbk (default: the most likely one)");
+    private readonly Option<string?> _encoding = Inputs.Encoding();
 
     private readonly Option<string?> _teams = new Option<string?>("--teams")
     {
@@ -59,7 +55,6 @@ internal sealed class ClassOptions
         var options = new RosterOptions
         {
             Columns = RosterOptions.ColumnsOf(parsed.GetValue(_columns) ?? []),
-            Encoding = parsed.GetValue(_encoding) is { } encoding ? Encodings.Named(encoding) : null,
             Sheet = parsed.GetValue(_sheet),
             Labs = labs,
             Deadline = deadline,
@@ -76,7 +71,7 @@ internal sealed class ClassOptions
             Roster = roster,
             GradeFileColumns = gradeFileColumns,
             Platform = platform,
-            Encoding = options.Encoding,
+            Encoding = context.Encoding,
             HasTeams = parsed.GetValue(_teams) is { } teams ? teams == "yes" : null,
             Cancel = context.Cancel,
         };

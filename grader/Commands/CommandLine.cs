@@ -24,6 +24,7 @@ internal static class CommandLine
         {
             var root = Root(context);
             var parsed = root.Parse(WithHelpOption(root, arguments), Parser);
+            RefuseMissingValues(parsed.CommandResult.Command, arguments);
             if (parsed.Errors.Count > 0) throw new InputException(Explain(parsed, arguments, new MeantCommand(root, Parser, context)));
             RefuseEmpty(parsed);
             RefuseOptions(parsed, context);
@@ -86,6 +87,21 @@ internal static class CommandLine
     // The instructors' repository has Instructor.props, also if it uses the packages.
     private static bool IsInHandout(CommandContext context) => LabCatalog.Find(context).Root is var root
         && CourseLayout.VersionIn(root) is not null && !File.Exists(Path.Combine(root, "Instructor.props"));
+
+    // An unset variable in a script turns '--out $DIR --dry-run' into '--out --dry-run', and the parser would take the second option for
+    // the value. This looks at the words themselves, because the parser's result doesn't show whether the user wrote '--out=--dry-run'.
+    private static void RefuseMissingValues(Command command, string[] arguments)
+    {
+        var options = command.Options.Concat(command.Parents.OfType<Command>().SelectMany(parent => parent.Options)).ToList();
+        foreach (var (word, next) in arguments.TakeWhile(word => word != "--").Zip(arguments.Skip(1)))
+        {
+            bool isOptionNext = next is "--" or ['-', '-', >= 'a' and <= 'z', ..] || OptionCalled(next.Split('=')[0]) is not null;
+            if (isOptionNext && OptionCalled(word) is { Arity.MinimumNumberOfValues: > 0 } or { ValueType.IsArray: true })
+                throw new InputException($"{word} has no value, because {PlainText.Line(next)} follows it; give it a value or remove it");
+        }
+
+        Option? OptionCalled(string name) => options.Find(option => option.Name == name || option.Aliases.Contains(name));
+    }
 
     // An empty value usually comes from an unset variable in a script.
     private static void RefuseEmpty(ParseResult parsed)

@@ -10,6 +10,8 @@ namespace Labs.Grader.Commands;
 /// <summary>Arguments and options that several commands share, with their error messages.</summary>
 internal static class Inputs
 {
+    public const string EncodingName = "--encoding";
+
     /// <summary>Creates the argument for a lab: its name or a path in its folder, which is easier to complete in a shell.</summary>
     public static Argument<string> Lab(CommandContext context, string moreHelp = "", bool isOptional = false) => new("LAB")
     {
@@ -27,6 +29,12 @@ internal static class Inputs
     /// <summary>Creates an option with a text that can be repeated.</summary>
     public static Option<string[]> Values(string name, string valueName, string description) =>
         new(name) { HelpName = valueName, Description = description };
+
+    /// <summary>Creates the option for files that are not Unicode. <see cref="LabsCommand"/> reads its value.</summary>
+    public static Option<string?> Encoding() => Value(
+        EncodingName,
+        "NAME",
+        "The encoding of tables, and of the names in a download, that are not UTF-8 and have no byte order mark, such as windows-1252 or gbk");
 
     /// <summary>Creates the option that replaces lower labs with the suite's models.</summary>
     public static Option<string[]> Models() => Values(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 
@@ -18,9 +19,9 @@ namespace Labs.Grader.Commands;
 /// </remarks>
 internal abstract class LabsCommand(CommandContext context, string name, string description)
 {
-    protected CommandContext Context => context;
+    protected CommandContext Context { get; private set; } = context;
 
-    protected LabCatalog Catalog => field ??= LabCatalog.Find(context);
+    protected LabCatalog Catalog => field ??= LabCatalog.Find(Context);
 
     protected Argument<string> LabArgument { get; } = Inputs.Lab(context);
 
@@ -43,7 +44,7 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
         var command = new Command(name, description) { Validators = { Validate } };
         foreach (var argument in Symbols.OfType<Argument>()) command.Add(argument);
         foreach (var option in Symbols.OfType<Option>()) command.Add(option);
-        command.SetAction(Run);
+        command.SetAction(parsed => Run(UseEncodingOf(parsed)));
         return command;
     }
 
@@ -55,6 +56,15 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
     {
     }
 
+    /// <summary>Applies a command line's <c>--encoding</c> to all paths that are resolved from now on, and returns that line.</summary>
+    /// <remarks>A command must call this itself only for a line to which it has added remembered options.</remarks>
+    protected ParseResult UseEncodingOf(ParseResult parsed)
+    {
+        if (Symbols.OfType<Option<string?>>().FirstOrDefault(option => option.Name == Inputs.EncodingName) is { } encoding)
+            Context = Context with { Encoding = Encodings.Named(parsed.GetValue(encoding) ?? "utf-8") };
+        return parsed;
+    }
+
     protected BuiltSuite OpenLab(ParseResult parsed) => Catalog.Open(parsed.GetRequiredValue(LabArgument));
 
     protected SubmissionChoice ChoiceOf(ParseResult parsed) =>
@@ -64,7 +74,7 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
         };
 
     /// <summary>Returns the path after an option; null if the option is not given.</summary>
-    protected UserPath? PathOf(ParseResult parsed, Option<string?> option) => context.PathOf(parsed.GetValue(option));
+    protected UserPath? PathOf(ParseResult parsed, Option<string?> option) => Context.PathOf(parsed.GetValue(option));
 
     /// <summary>Returns the path of a file to write, and checks before any work begins that it can be written.</summary>
     protected UserPath? OutputOf(ParseResult parsed, Option<string?> option)

@@ -4,15 +4,9 @@ namespace Labs.Grader.Files;
 internal sealed class EditedText
 {
     private readonly UserPath _path;
-    private readonly byte[] _content;
     private readonly DecodedText _decoded;
 
-    private EditedText(UserPath path, byte[] content)
-    {
-        _path = path;
-        _content = content;
-        _decoded = TextDecoder.Decode(content);
-    }
+    private EditedText(UserPath path, byte[] content) => (_path, _decoded) = (path, TextDecoder.Decode(content));
 
     /// <summary>The text as it was read.</summary>
     public string Text => _decoded.Text;
@@ -25,15 +19,11 @@ internal sealed class EditedText
     public static string LineBreakOf(string text) => text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
 
     /// <summary>Returns the bytes of a new text for this file.</summary>
-    /// <exception cref="InputException">A character of the old or the new text would be damaged.</exception>
+    /// <exception cref="InputException">The file is not valid Unicode, so some of its characters would be lost.</exception>
     public byte[] Encode(string text)
     {
-        if (!BytesOf(Text).AsSpan().SequenceEqual(_content))
-            throw new InputException($"{_path} can't be changed without damage, because some of its bytes are not valid {_decoded.EncodingName}; save it as UTF-8, and try again");
-        var encoding = _decoded.Encoding;
-        if (encoding.GetString(encoding.GetBytes(text)) != text)
-            throw new InputException($"{_path} is saved in {_decoded.Description}, which lacks a character of the new text; save it as UTF-8, and try again");
-        return BytesOf(text);
+        _ = _decoded.RequireIntact(_path.Shown);
+        return _decoded.BytesOf(text);
     }
 
     /// <summary>Replaces the file's text. If the text is the same, the file is not touched.</summary>
@@ -41,11 +31,5 @@ internal sealed class EditedText
     public void Write(string text)
     {
         if (text != Text) OutputFile.Write(_path, Encode(text));
-    }
-
-    private byte[] BytesOf(string text)
-    {
-        byte[] mark = _decoded.HasMark ? _decoded.Encoding.GetPreamble() : [];
-        return [.. mark, .. _decoded.Encoding.GetBytes(text)];
     }
 }

@@ -5,11 +5,8 @@ namespace Labs.Grader.Files;
 /// <summary>A table from a text file or a workbook, such as a roster or a gradebook.</summary>
 /// <remarks>
 /// <para>This folder reads the files that people really have. The content decides how a file is read, and not its name:
-/// <see cref="Workbook"/> reads Excel files, <see cref="TextTable"/> finds the separator of a text file, and <see cref="TextDecoder"/>
-/// finds its encoding.</para>
-/// <para>A change must preserve this: the same bytes give the same table on every machine, whatever its language settings. So an encoding
-/// is guessed with integer arithmetic, from a small model of each language. The usual detectors need more text than, for example, the few
-/// file names in an archive.</para>
+/// <see cref="Workbook"/> reads Excel files, and <see cref="TextTable"/> finds the separator of a text file.</para>
+/// <para>A change must preserve this: the same bytes give the same table on every machine, whatever its language settings.</para>
 /// </remarks>
 /// <param name="Rows">All rows, including titles, the header and blank rows.</param>
 /// <param name="Form">How the file was read, for people: its encoding and separator, or its sheet.</param>
@@ -32,11 +29,11 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     public IReadOnlyList<string> OtherSheets { get; init; } = [];
 
     /// <summary>Reads a table. The content determines the format, not the name.</summary>
-    /// <param name="encoding">The encoding of a text file that is not Unicode; null to guess it.</param>
+    /// <param name="path">The file. Its <see cref="UserPath.Encoding"/> applies if it is a text that is not Unicode.</param>
     /// <param name="sheet">The name of a workbook's sheet; null for the first that is visible and not empty.</param>
     /// <exception cref="InputException">The file can't be read, is not a table, or is too large.</exception>
-    public static Table Read(UserPath path, Encoding? encoding = null, string? sheet = null) =>
-        Parse(path.Shown, InputFile.Read(path, BytesMax), encoding, sheet);
+    public static Table Read(UserPath path, string? sheet = null) =>
+        Parse(path.Shown, InputFile.Read(path, BytesMax), path.Encoding, sheet);
 
     /// <summary>Reads a table from memory, like <see cref="Read"/>.</summary>
     public static Table Parse(string name, byte[] content, Encoding? encoding = null, string? sheet = null) =>

@@ -3,108 +3,61 @@ using System.Text.Unicode;
 
 namespace Labs.Grader.Files;
 
-/// <summary>Finds the encoding of a text. The result depends only on the bytes, never on the machine's language.</summary>
+/// <summary>Turns a file's bytes into text: by its byte order mark, as UTF-8, or in the encoding that the user has named.</summary>
+/// <remarks>A file in a code page, such as Windows-1252, doesn't say which one it has, and a wrong guess would garble it unnoticed. So
+/// nothing is guessed. Invalid bytes become <see cref="Encodings.Invalid"/>, which is good enough to search a text or to show it. Code that
+/// takes values from a text, or writes it back, calls <see cref="DecodedText.RequireIntact"/>.</remarks>
 internal static class TextDecoder
 {
-    // A reading that costs this many bits more than the best one is not plausible.
-    private const int DoubtBits = 24;
-    private const int SampleBytesMax = 16 * 1024;
-
-    // The mark of UTF-32 begins with that of UTF-16, so it comes first.
-    private static readonly Encoding[] Wide =
-        [Encoding.UTF32, new UTF32Encoding(bigEndian: true, byteOrderMark: true), Encoding.Unicode, Encoding.BigEndianUnicode];
-
-    /// <summary>Decodes a text. Put short texts from one source together first, one on each line.</summary>
-    /// <param name="named">The encoding to use if the bytes are not Unicode; null to guess it.</param>
+    /// <summary>Decodes a text.</summary>
+    /// <param name="named">The value of <c>--encoding</c>. One value serves all files of a command, so it applies only to a file that has
+    /// no byte order mark, and is not UTF-8.</param>
     public static DecodedText Decode(byte[] content, Encoding? named = null)
     {
-        if (AsUnicode(content) is { } unicode) return unicode;
-        if (named is not null) return Read(content, named, isCertain: true);
-        var ranked = Rank(content);
-        return Read(content, ranked[0].Encoding, isCertain: ranked.Count(guess => guess.Bits < ranked[0].Bits + DoubtBits) == 1);
+        using var reader = new StreamReader(new MemoryStream(content), named is null || IsUtf8(content) ? Encoding.UTF8 : named);
+        string text = reader.ReadToEnd();
+        var encoding = reader.CurrentEncoding;
+        bool hasMark = !encoding.Preamble.IsEmpty && content.AsSpan().StartsWith(encoding.Preamble);
+        var decoded = new DecodedText(text, encoding, hasMark);
+
+        // A valid text may contain the replacement character itself. Then it converts back to the same bytes.
+        int invalid = text.IndexOf(Encodings.Invalid);
+        if (invalid < 0 || decoded.BytesOf(text).AsSpan().SequenceEqual(content)) return decoded;
+        var before = text.AsSpan(0, invalid);
+        return decoded with { InvalidLine = 1 + Math.Max(before.Count('\n'), before.Count('\r')) };
     }
 
-    /// <summary>Returns the text that <see cref="Decode"/> returns, and then the other possible ones, the more likely first.</summary>
-    public static IReadOnlyList<DecodedText> Readings(byte[] content) => AsUnicode(content) is { } unicode
-        ? [unicode]
-        : [Decode(content), .. Rank(content).Skip(1).Select(guess => Read(content, guess.Encoding, isCertain: false)).Where(IsValid)];
-
-    private static bool IsValid(DecodedText text) => !text.Text.Contains(Encodings.Invalid);
-
-    private static DecodedText Read(ReadOnlySpan<byte> content, Encoding encoding, bool isCertain)
-    {
-        string text = encoding.GetString(content);
-        return new DecodedText(text, encoding, HasMark: false, isCertain && !text.Contains(Encodings.Invalid));
-    }
-
-    /// <summary>Decodes a text in UTF-8, UTF-16 or UTF-32; returns null for any other.</summary>
-    public static DecodedText? AsUnicode(byte[] content)
-    {
-        var wide = WideEncodingOf(content);
-        var encoding = wide ?? Encoding.UTF8;
-        bool hasMark = content.AsSpan().StartsWith(encoding.Preamble);
-        var rest = content.AsSpan(hasMark ? encoding.Preamble.Length : 0);
-        if (wide is null && Utf8.IsValid(rest)) return new DecodedText(encoding.GetString(rest), encoding, hasMark, IsCertain: true);
-        return wide is null && !hasMark ? null : Read(rest, encoding, isCertain: true) with { HasMark = hasMark };
-    }
-
-    /// <summary>Finds the form of UTF-16 or UTF-32 that a text has; null if it has none.</summary>
-    public static Encoding? WideEncodingOf(byte[] content)
-    {
-        if (Wide.FirstOrDefault(encoding => content.AsSpan().StartsWith(encoding.Preamble)) is { } marked) return marked;
-        int length = Math.Min(content.Length, SampleBytesMax);
-        if (!content.AsSpan(0, length).Contains((byte)0)) return null;
-        return Wide.Where(encoding => AsciiBytes(content, encoding) > length / 16).MaxBy(encoding => AsciiBytes(content, encoding));
-    }
-
-    // Text in any language has spaces, digits or line ends, and these are ASCII only in the right width and byte order.
-    private static int AsciiBytes(byte[] content, Encoding encoding)
-    {
-        string text = encoding.GetString(content, 0, Math.Min(content.Length, SampleBytesMax));
-        return text.Count(c => c is (>= ' ' and <= '~') or '\t' or '\r' or '\n') * encoding.GetByteCount(" ");
-    }
-
-    // Code pages that give the same text count once. The order of Language.All breaks ties.
-    private static List<(Encoding Encoding, int Bits)> Rank(byte[] content)
-    {
-        byte[] sample = Sample(content);
-        return
-        [
-            .. Language.All
-                .Select(language => (language.Encoding, Text: language.Encoding.GetString(sample), Language: language))
-                .Select(guess => (guess.Encoding, guess.Text, Bits: guess.Language.Bits(guess.Text)))
-                .OrderBy(guess => guess.Bits)
-                .DistinctBy(guess => guess.Text)
-                .Select(guess => (guess.Encoding, guess.Bits)),
-        ];
-    }
-
-    // The words that are not ASCII. In all code pages that are tried, a byte below '0' is a whole character.
-    private static byte[] Sample(ReadOnlySpan<byte> content)
-    {
-        var sample = new List<byte>();
-        while (sample.Count < SampleBytesMax && content.IndexOfAnyInRange((byte)0x80, (byte)0xFF) is >= 0 and var at)
-        {
-            content = content[Math.Max(at - 2, 0)..];
-            int first = Math.Min(at, 2);
-            int length = content[first..].IndexOfAnyInRange((byte)0, (byte)'/') is >= 0 and var end ? first + end : content.Length;
-            sample.AddRange(content[..Math.Min(length, SampleBytesMax)]);
-            sample.Add((byte)'\n');
-            content = content[length..];
-        }
-
-        return [.. sample];
-    }
+    /// <summary>Whether some bytes are a text in UTF-8. Zero bytes would be valid, but only UTF-16 and binary files contain them.</summary>
+    public static bool IsUtf8(ReadOnlySpan<byte> content) => Utf8.IsValid(content) && !content.Contains((byte)0);
 }
 
 /// <summary>A text, and the encoding that it was read with.</summary>
 /// <param name="Text">The text, without a byte order mark.</param>
 /// <param name="HasMark">Whether the bytes began with a byte order mark.</param>
-/// <param name="IsCertain">Whether the encoding was marked or named, or no other one gives a plausible text.</param>
-internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark, bool IsCertain)
+internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark)
 {
-    public string EncodingName => Encodings.NameOf(Encoding);
+    /// <summary>The cure for a file of a command that has the option <c>--encoding</c>, as the end of a sentence.</summary>
+    public const string OptionFix = "pass --encoding with the file's encoding, such as windows-1252 or gbk";
 
-    /// <summary>The encoding's name, and whether it is a guess.</summary>
-    public string Description => IsCertain ? EncodingName : $"{EncodingName} (a guess)";
+    /// <summary>The number of the first line with bytes that are invalid in the encoding; null if there are none.</summary>
+    public int? InvalidLine { get; init; }
+
+    /// <summary>Returns the text, unless decoding has lost some of its characters.</summary>
+    /// <param name="name">The file's name, for the message.</param>
+    /// <param name="fix">How to save the file instead.</param>
+    /// <param name="hasOption">Whether the command has the option <c>--encoding</c>.</param>
+    /// <exception cref="InputException">Some bytes are invalid.</exception>
+    public string RequireIntact(string name, string fix = "save the file as UTF-8", bool hasOption = false)
+    {
+        if (InvalidLine is not { } line) return Text;
+        // The byte order mark wins over the option, so the option can't help such a file.
+        string cures = HasMark ? $"correct the line, and {fix}" : hasOption ? $"{fix}, or {OptionFix}" : fix;
+        throw new InputException($"{name}, line {line}: the text is not valid {Encodings.NameOf(Encoding)}; {cures}")
+        {
+            IsAboutEncoding = true,
+        };
+    }
+
+    /// <summary>Encodes another text in the same way, with the same byte order mark.</summary>
+    public byte[] BytesOf(string text) => [.. HasMark ? Encoding.Preamble : [], .. Encoding.GetBytes(text)];
 }

@@ -34,7 +34,7 @@ internal static class TextTable
         try
         {
             var csv = CsvTable.Read(text, separator, firstLine: declared is null ? 1 : 2);
-            string form = $"{source.Description}, separated by {Separators.GetValueOrDefault(separator, $"'{separator}'")}";
+            string form = $"{Encodings.NameOf(source.Encoding)}, separated by {Separators.GetValueOrDefault(separator, $"'{separator}'")}";
             return new Table([.. Enumerable.Range(0, csv.Count).Select(row => new TableRow(csv.Line(row), csv.Row(row)))], form)
             {
                 Source = source,
@@ -49,15 +49,11 @@ internal static class TextTable
 
     private static void CheckText(string name, DecodedText source)
     {
-        string text = source.Text;
-        if (text.Contains('\0') || text.StartsWith("%PDF-", StringComparison.Ordinal))
-            throw new InputException($"{name} is not a table; save it as CSV UTF-8 or as an Excel workbook (.xlsx)");
-        if (!source.IsCertain && text.IndexOf(Encodings.Invalid) is >= 0 and var at)
-        {
-            throw new InputException(
-                $"{name} can't be read: line {text.AsSpan(0, at).Count('\n') + 1} is not valid {source.EncodingName}; "
-                + "correct the line, and save the file as CSV UTF-8");
-        }
+        const string Fix = "save the file as \"CSV UTF-8\" or as an Excel workbook (.xlsx)";
+        if (source.Text.StartsWith("%PDF-", StringComparison.Ordinal)) throw new InputException($"{name} is not a table; {Fix}");
+        if (source.Text.Contains('\0'))
+            throw new InputException($"{name} is not a table, or is not UTF-8 from line 1 on; {Fix}, or pass --encoding with the file's encoding, such as utf-16");
+        _ = source.RequireIntact(name, Fix, hasOption: true);
     }
 
     private static (char? Separator, string Line) SeparatorLine(string text)

@@ -52,6 +52,13 @@ internal static class Workbook
             throw new InputException(
                 $"{name} unpacks to more than the limit of {UnpackedBytesMax / (1024 * 1024)} MB; save only the sheet that is needed, as CSV UTF-8");
         }
+
+        // The library would read a damaged part as long as it is valid XML.
+        foreach (var entry in zip.Entries)
+        {
+            using var part = new CheckedStream(entry.Open(), entry.FullName, entry.Length, entry.Crc32);
+            part.CopyTo(Stream.Null);
+        }
     }
 
     private static Table Read(string name, IExcelDataReader reader, string? sheet)
@@ -84,7 +91,7 @@ internal static class Workbook
         for (int line = 1; (long)line * width <= 10L * Table.CellsMax; line++)
         {
             if (!reader.Read()) return rows;
-            if (Enumerable.Range(0, width).All(column => reader.IsDBNull(column))) continue;
+            if (Enumerable.Range(0, width).All(column => reader.IsDBNull(column) && reader.GetCellError(column) is null)) continue;
             Table.CheckSize(name, line, (long)line * width);
             while (rows.Count < line - 1) rows.Add(new TableRow(rows.Count + 1, []));
             rows.Add(new TableRow(line, [.. Enumerable.Range(0, width).Select(column => WorkbookCell.Text(reader, column))]));

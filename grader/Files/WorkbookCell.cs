@@ -16,17 +16,33 @@ internal static partial class WorkbookCell
         string format = reader.GetNumberFormatString(column) ?? "";
         return reader.GetValue(column) switch
         {
-            null => "",
+            null => reader.GetCellError(column) is { } error ? Failure(error) : "",
             bool truth => truth ? "TRUE" : "FALSE",
             DateTime time => Time(time, format),
             // The library doesn't know the built-in formats for Chinese, Japanese and Korean dates.
             double days when reader.GetNumberFormatIndex(column) is (>= 27 and <= 36) or (>= 50 and <= 58) && days is > 0 and < 1e6 =>
                 Time(DateTime.FromOADate(days), ""),
-            double number => Number(number, format),
-            int number => Number(number, format),
+            double number => WithUnit(number, format),
+            int number => WithUnit(number, format),
             var other => Convert.ToString(other, CultureInfo.InvariantCulture) ?? "",
         };
     }
+
+    // The library gives no value for a formula that has failed. It gets the same text as in a CSV file, so that it can't pass for empty.
+    private static string Failure(CellError error) => error switch
+    {
+        CellError.NULL => "#NULL!",
+        CellError.DIV0 => "#DIV/0!",
+        CellError.REF => "#REF!",
+        CellError.NAME => "#NAME?",
+        CellError.NUM => "#NUM!",
+        CellError.NA => "#N/A",
+        _ => "#VALUE!",
+    };
+
+    private static string WithUnit(double number, string format) => UnitFormat.For(number, format) is var (before, digits, after)
+        ? before + (digits is null ? "" : Number(number, digits)) + after
+        : Number(number, format);
 
     private static string Time(DateTime time, string format)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 
 namespace Labs.Grader.Terminal;
 
@@ -27,6 +28,10 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
 
     public bool IsErrorOnTerminal { get; init; }
 
+    /// <summary>The value of <c>--encoding</c>, which each path from <see cref="PathOf"/> carries; null if the command has no such
+    /// option.</summary>
+    public Encoding? Encoding { get; init; }
+
     /// <summary>Whether a user types the input and sees the output.</summary>
     public bool IsInteractive => ReadKey is not null && WindowWidth is not null;
 
@@ -49,7 +54,7 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
     /// <summary>Resolves a path that the user has given.</summary>
     [return: NotNullIfNotNull(nameof(given))]
     public UserPath? PathOf(string? given) =>
-        given is null ? null : new(given, Path.IsPathRooted(given) ? given : Path.Combine(Folder, given));
+        given is null ? null : new(given, Path.IsPathRooted(given) ? given : Path.Combine(Folder, given)) { Encoding = Encoding };
 
     public void Print(string line) => Output.WriteLine(line);
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Unicode;
 using Labs.Grader.Files;
 
 namespace Labs.Grader.Updating;
@@ -15,8 +14,8 @@ internal static class FileContent
     /// <summary>Returns a text without its byte order mark, and with line feeds; null if the file is not a text in Unicode.</summary>
     public static string? Text(byte[] content)
     {
-        bool isUnicode = content is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] || (!content.AsSpan().Contains((byte)0) && Utf8.IsValid(content));
-        return isUnicode && TextDecoder.AsUnicode(content) is { IsCertain: true } decoded
+        bool isUnicode = content is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] || TextDecoder.IsUtf8(content);
+        return isUnicode && TextDecoder.Decode(content) is { InvalidLine: null } decoded
             ? decoded.Text.Replace("\r\n", "\n", StringComparison.Ordinal)
             : null;
     }

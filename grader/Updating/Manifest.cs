@@ -48,7 +48,7 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
         if (HandoutPath.Fault(files.Select(file => file.Path).Append(AnnouncementPath)) is { } fault)
             throw new InputException($"the handout can't be written: {fault}; rename the file");
         var notes = files.FirstOrDefault(file => file.Path == ReleaseNotes.FilePath) is { } found
-            ? ReleaseNotes.Parse(found.Content)
+            ? ReleaseNotes.Parse(TextDecoder.Decode(found.Content).RequireIntact(found.Path))
             : ReleaseNotes.None;
         var owned = files.Where(file => LabDefinedBy(file.Path) is not null).ToDictionary(file => LabDefinedBy(file.Path)!, StudentsFiles);
         ManifestEntry[] entries = [.. files.OrderBy(file => file.Path, StringComparer.Ordinal).Select(file => Describe(file, owned))];
@@ -61,7 +61,7 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     private static Matcher StudentsFiles(SourceFile labFile)
     {
         var matcher = new Matcher(StringComparison.OrdinalIgnoreCase).AddInclude(OwnTests);
-        matcher.AddIncludePatterns(Lab.Parse(TextDecoder.Decode(labFile.Content).Text, labFile.Path).Owns);
+        matcher.AddIncludePatterns(Lab.Parse(labFile.Text(), labFile.Path).Owns);
         return matcher;
     }
 

@@ -44,7 +44,9 @@ internal static class ManifestFile
     {
         try
         {
-            using var document = JsonDocument.Parse(TextDecoder.Decode(content).Text);
+            var decoded = TextDecoder.Decode(content);
+            if (decoded.InvalidLine is { } line) throw new FormatException($"line {line} is not valid UTF-8");
+            using var document = JsonDocument.Parse(decoded.Text);
             return Read(document.RootElement);
         }
         catch (JsonException error)

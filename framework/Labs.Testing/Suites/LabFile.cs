@@ -1,7 +1,5 @@
 using System.Reflection;
-using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 
 namespace Labs.Testing;
 
@@ -52,9 +50,12 @@ internal sealed partial class LabFile
         int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         if (length > BytesMax)
             throw new LabException($"{path} is larger than 1 MB, the limit for {kind}; check that it is the right file.");
-        var encoding = Utf8.IsValid(bytes.AsSpan(0, length)) ? Encoding.UTF8 : CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
-        using var text = new StreamReader(new MemoryStream(bytes, 0, length), encoding);
-        return text.ReadToEnd();
+        using var reader = new StreamReader(new MemoryStream(bytes, 0, length));
+        string text = reader.ReadToEnd();
+        // The reader replaces invalid bytes with U+FFFD. Zeros come from UTF-16 without a byte order mark.
+        if (text.AsSpan().IndexOfAny('\uFFFD', '\0') is >= 0 and var at)
+            throw new LabException($"{path}, line {text.AsSpan(0, at).Count('\n') + 1}: the text is not valid UTF-8; save the file as UTF-8.");
+        return text;
     }
 
     public static Lab Read(string json, string path) => Read(json, path, (file, root) => file.Lab(root));

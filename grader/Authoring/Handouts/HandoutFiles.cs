@@ -1,4 +1,3 @@
-using Labs.Grader.Files;
 using Labs.Grader.Grading;
 using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
@@ -92,7 +91,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         if (!wasHandedOut) return standard;
         return own.Has(Agents) ? NotBlank(own.Read(Agents)) : null;
 
-        static SourceFile? NotBlank(SourceFile file) => string.IsNullOrWhiteSpace(TextDecoder.Decode(file.Content).Text) ? null : file;
+        static SourceFile? NotBlank(SourceFile file) => string.IsNullOrWhiteSpace(file.Text()) ? null : file;
     }
 
     private List<SourceFile> Complete(IEnumerable<SourceFile> labs, IEnumerable<SourceFile> more)

@@ -1,4 +1,3 @@
-using Labs.Grader.Files;
 using Labs.Testing;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -17,7 +16,7 @@ internal static class HiddenCopies
     public static IReadOnlyList<string> Refuse(IReadOnlyList<SourceFile> files, IReadOnlyList<SourceFile> hidden)
     {
         if (hidden.Count == 0) return [];
-        var texts = files.ToDictionary(file => file, file => Squeeze(TextDecoder.Decode(file.Content).Text));
+        var texts = files.ToDictionary(file => file, file => Squeeze(file.Text()));
         // A hidden scenario often begins as a copy of a visible one. What they share is not a secret.
         string visible = string.Concat(files.Where(IsSuiteCode).Select(file => texts[file]));
         List<string> warnings = [];
@@ -41,7 +40,7 @@ internal static class HiddenCopies
     // A passage is the statements of one method, the steps of a plan, or the lines of any other file.
     private static IEnumerable<string[]> PassagesOf(SourceFile file)
     {
-        string text = TextDecoder.Decode(file.Content).Text;
+        string text = file.Text();
         if (Path.GetExtension(file.Path) != ".cs") return [[.. StepsOrLines(text).Select(Squeeze)]];
         return
             from method in CSharpSyntaxTree.ParseText(text).GetRoot().DescendantNodes().OfType<MethodDeclarationSyntax>()

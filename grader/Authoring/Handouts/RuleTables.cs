@@ -25,7 +25,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     public static string? NameIn(string line) => MarksIn(line.Trim() + "\n").FirstOrDefault()?.Name;
 
     /// <summary>Writes the tables again, and adds the general hints of a declared service that the lab has not replaced.</summary>
-    /// <exception cref="InputException">A page can't be written, or its encoding can't hold the new text.</exception>
+    /// <exception cref="InputException">A page can't be written, or is not valid Unicode.</exception>
     public void Write()
     {
         foreach (var rule in suite.Rules.Where(rule => rule.GeneralHints is not null && !Anchors.Contains(rule.Hints)))
@@ -47,11 +47,11 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     /// <exception cref="InputException">A table has lost its mark, so it can't be written again.</exception>
     public SourceFile Current(SourceFile page)
     {
-        string text = TextDecoder.Decode(page.Content).Text;
+        string text = page.Text();
         if (suite.Rules.Count > 0 && Table().Replace(text, "").Contains(Header, StringComparison.Ordinal))
             throw new InputException($"{page.Path} has a table of rules without a line <!-- rules: NAME --> or <!-- limits: NAME --> above it, so it may differ from what is checked; restore that line, or delete the table");
         string current = WithTables(text);
-        return current == text ? page : SourceFile.OfText(page.Path, current);
+        return current == text ? page : page.WithText(current);
     }
 
     /// <summary>Lists the tables that no page has.</summary>
@@ -82,7 +82,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
             yield return $"the rule {rule.Id} links to {rule.See}, but there is no such heading; add it, with the usual causes";
     }
 
-    private static string TextOf(string page) => InputFile.ReadText(page);
+    private static string TextOf(string page) => EditedText.Read(page).Text;
 
     // Lists the names of the tables that a handout without hints would lack.
     private static IEnumerable<string> FoldedTables(string text)

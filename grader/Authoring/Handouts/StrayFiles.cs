@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Labs.Grader.Files;
 using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
@@ -37,7 +36,7 @@ internal static partial class StrayFiles
     public static void RefuseSubmissionPath(SourceFile file)
     {
         if (Path.GetExtension(file.Path) != PlanFile.Extension) return;
-        string[] lines = TextDecoder.Decode(file.Content).Text.Split('\n');
+        string[] lines = file.Text().Split('\n');
         int index = Array.FindIndex(lines, line => line.Contains(" --submission ", StringComparison.Ordinal));
         if (index >= 0)
             throw new InputException($"{file.Path}, line {index + 1}: students would see the path of a submission, which may name its author; delete this line");

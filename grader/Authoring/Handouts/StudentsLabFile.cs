@@ -1,7 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Labs.Grader.Files;
 using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
@@ -21,7 +20,7 @@ internal static class StudentsLabFile
     /// <param name="hidden">The scenarios that students don't get.</param>
     public static SourceFile Of(SourceFile file, Suite suite, IReadOnlyList<Scenario> hidden)
     {
-        var root = JsonNode.Parse(TextDecoder.Decode(file.Content).Text, documentOptions: Edited)!.AsObject();
+        var root = JsonNode.Parse(file.Text(), documentOptions: Edited)!.AsObject();
         var kept = suite.Scenarios.Except(hidden).SelectMany(scenario => scenario.Names).ToHashSet();
         if (root["scenarios"]!.AsArray().RemoveAll(scenario => !kept.Contains((string)scenario!["name"]!)) == 0) return file;
         foreach (var names in root["retiredNames"]?.AsObject().Select(release => release.Value!.AsObject()) ?? [])
@@ -36,7 +35,7 @@ internal static class StudentsLabFile
         }
 
         var members = root.Select(member => $"  \"{member.Key}\": {Write(member.Value!)}");
-        return SourceFile.OfText(file.Path, $"{{\n{string.Join(",\n", members)}\n}}");
+        return file.WithText($"{{\n{string.Join(",\n", members)}\n}}");
     }
 
     // As in a file that people write, each part and each scenario has one line.

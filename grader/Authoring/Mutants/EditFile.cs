@@ -65,8 +65,8 @@ internal sealed class EditFile
     /// <exception cref="InputException">An edit does not match the solution.</exception>
     public IReadOnlyList<SourceFile> Change(IReadOnlyList<SourceFile> solution, string lab)
     {
-        var encoding = new SourceEncoding(solution);
-        var texts = solution.ToDictionary(source => source.Path, source => encoding.TextOf(source).ToString().ReplaceLineEndings("\n"));
+        var texts = solution.ToDictionary(
+            source => source.Path, source => SourceDecoder.TextOf(source).ToString().ReplaceLineEndings("\n"));
         foreach (var edit in _edits)
         {
             if (edit.Search is not null)

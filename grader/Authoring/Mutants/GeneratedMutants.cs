@@ -13,10 +13,9 @@ internal static class GeneratedMutants
     {
         var names = new Dictionary<string, int>();
         var mutants = new List<Mutant>();
-        var encoding = new SourceEncoding(solution);
         foreach (var source in solution)
         {
-            string text = encoding.TextOf(source).ToString().ReplaceLineEndings("\n");
+            string text = SourceDecoder.TextOf(source).ToString().ReplaceLineEndings("\n");
             foreach (var mutation in MutationWalker.Find(CSharpSyntaxTree.ParseText(text)))
             {
                 string changed = text[..mutation.Span.Start] + mutation.Replacement + text[mutation.Span.End..];

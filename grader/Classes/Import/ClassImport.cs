@@ -81,7 +81,7 @@ internal sealed record ImportSettings
     /// <summary>The platform that the download is from; null to decide by its names.</summary>
     public Platform? Platform { get; init; }
 
-    /// <summary>The encoding of the names in a zip archive, if they are not Unicode; null to guess it.</summary>
+    /// <summary>The encoding of the names in a zip archive, if they are not Unicode; null for none.</summary>
     public Encoding? Encoding { get; init; }
 
     /// <summary>Cancels the reading.</summary>

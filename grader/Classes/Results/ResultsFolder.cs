@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
@@ -74,8 +75,9 @@ internal sealed class ResultsFolder(UserPath path)
     }
 
     /// <summary>Reads the gradebook of the last complete run; returns null if there is none.</summary>
-    public string? LastGradebook() =>
-        Path.Combine(path, ResultsLayout.GradebookName) is var file && File.Exists(file) ? File.ReadAllText(file) : null;
+    public string? LastGradebook() => path.Combine(ResultsLayout.GradebookName) is var file && File.Exists(file)
+        ? TextDecoder.Decode(InputFile.Read(file), file.Encoding).Text
+        : null;
 
     /// <summary>Names the platforms' grade files in the folder that this run doesn't write, one sentence each.</summary>
     public IEnumerable<string> OutdatedGradeFiles(FilledGradeFile? filled) => GradeSheet.FileNames

@@ -30,6 +30,16 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
         }
     }
 
+    /// <summary>Returns a results folder's path with the <c>--encoding</c> that its batch remembers, if any.</summary>
+    /// <remarks>Another command thus reads the folder's tables as the batch did, even if its own files have another encoding.</remarks>
+    public static UserPath WithEncodingOf(UserPath folder)
+    {
+        var file = ResultsLayout.Find(folder, ResultsLayout.Options);
+        var columns = File.Exists(file) ? NamedColumns.Find(Table.Read(file), head => head.IndexOf("option") is not null) : null;
+        if (columns?.Rows.FirstOrDefault(row => columns.Cell(row, "option") == "encoding") is not { } stored) return folder;
+        return folder with { Encoding = Encodings.Named(columns.Text(stored, "value")) };
+    }
+
     /// <summary>Writes the options of a folder. Paths begin at the folder, so that it can move together with its inputs.</summary>
     public static void WriteAll(UserPath folder, IEnumerable<StoredOption> options, string fileName = ResultsLayout.Options)
     {

@@ -15,7 +15,7 @@ internal static partial class RosterCell
         // Persian names and text from web pages contain characters without a width, which file names may lack.
         string visible = string.Concat(cell.Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format));
         string text = string.Join(' ', visible.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
-        return text is "-" or "–" or "—" or "--" or "/" or "?" or "N/A" or "n/a" or "NULL" ? "" : PlainText.Line(text);
+        return text is "-" or "–" or "—" or "--" or "/" or "?" or "N/A" or "#N/A" or "n/a" or "NULL" ? "" : PlainText.Line(text);
     }
 
     /// <summary>Returns the id in a cell, such as 007 for <c>="007"</c>; empty if no letter or digit is left.</summary>

@@ -52,7 +52,7 @@ internal static class RosterFile
     // instructor must choose.
     private static Table ReadTable(UserPath file, RosterOptions options)
     {
-        var table = Table.Read(file, options.Encoding, options.Sheet);
+        var table = Table.Read(file, options.Sheet);
         bool maySearch = options.Sheet is null && table.OtherSheets.Count is > 0 and <= OtherSheetsMax;
         if (!maySearch || RosterHeader.IsIn(table, options)) return table;
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Labs.Testing;
 
 namespace Labs.Grader.Classes;
@@ -8,9 +7,6 @@ internal sealed record RosterOptions
 {
     /// <summary>The headings of columns that replace the usual ones. An empty heading switches a field off.</summary>
     public IReadOnlyDictionary<RosterField, string> Columns { get; init; } = new Dictionary<RosterField, string>();
-
-    /// <summary>The encoding of a text that is not Unicode; null to guess it.</summary>
-    public Encoding? Encoding { get; init; }
 
     /// <summary>The name of a workbook's sheet; null for the first, or for the only one with a roster's header.</summary>
     public string? Sheet { get; init; }

@@ -1,3 +1,4 @@
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Grading;
@@ -22,7 +23,7 @@ internal static class CourseOrder
     {
         try
         {
-            return File.Exists(path) ? InputFile.ReadText(path) : "";
+            return File.Exists(path) ? TextDecoder.Decode(InputFile.Read(path)).Text : "";
         }
         catch (InputException)
         {

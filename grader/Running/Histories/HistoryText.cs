@@ -30,10 +30,12 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
         return Of(path.Shown, Task.Run(() => InputFile.Read(path, BytesMax, Fix), cancel).WaitAsync(cancel).GetAwaiter().GetResult());
     }
 
-    /// <summary>Takes the bytes of a file in UTF-8, UTF-16 or UTF-32.</summary>
+    /// <summary>Takes the bytes of a file in UTF-8, or with a byte order mark.</summary>
     public static HistoryText Of(string path, byte[] bytes)
     {
-        if (TextDecoder.WideEncodingOf(bytes) is { } wide) bytes = Encoding.Convert(wide, Encoding.UTF8, bytes);
+        // A history can be very large, and its readers take UTF-8, so only the other encodings are decoded here.
+        if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..])
+            bytes = Encoding.UTF8.GetBytes(TextDecoder.Decode(bytes).RequireIntact(path));
         return new HistoryText(path, bytes.AsMemory(bytes.AsSpan().StartsWith("\uFEFF"u8) ? 3 : 0));
     }
 

@@ -24,8 +24,8 @@ internal sealed class Archive : IDisposable
     /// <remarks>Unless a student's archive is a zip archive, only its C# files and archives can be read.</remarks>
     public IEnumerable<SourceEntry> Files { get; private set; } = [];
 
-    /// <summary>The names whose encoding the archive doesn't state, and the encoding that they were read with.</summary>
-    public DecodedText Names { get; private set; } = TextDecoder.Decode([]);
+    /// <summary>How the names were decoded; null unless this is a zip archive.</summary>
+    public ZipNames? Names { get; private set; }
 
     /// <summary>The first name that is absolute or contains <c>..</c>; null if there is none.</summary>
     /// <remarks>Its file is listed without those parts.</remarks>
@@ -38,7 +38,7 @@ internal sealed class Archive : IDisposable
 
     /// <summary>Opens an archive. Its first bytes determine the format.</summary>
     /// <param name="limits">The limits; null for those of a submission.</param>
-    /// <param name="names">The encoding of names that are not UTF-8; null to guess it.</param>
+    /// <param name="names">The encoding of names that are not UTF-8; null for none.</param>
     /// <exception cref="InputException">The archive is damaged or too large, or its format is not supported.</exception>
     public static Archive Open(SourceEntry file, ArchiveLimits? limits = null, Encoding? names = null) =>
         Open(file, new ArchiveBudget(limits ?? ArchiveLimits.Submission), names);
@@ -112,7 +112,7 @@ internal sealed class Archive : IDisposable
         metered.Meter = null;
         _budget.AddEntries(_name, entries.Count);
         var names = new ZipNames(entries.Select(entry => entry.FullName), named);
-        Names = names.All;
+        Names = names;
         return
         [
             .. entries.Select(entry => (Entry: entry, Name: names.Decode(entry.FullName)))
@@ -127,18 +127,25 @@ internal sealed class Archive : IDisposable
         PackedFile.IsUnixLink(entry.ExternalAttributes),
         () => entry.IsEncrypted
             ? throw new InputException($"{path} is encrypted; create the archive without a password")
-            : new MeteredStream(entry.Open()) { Meter = bytes => _budget.AddKept(_name, bytes) });
+            : new MeteredStream(new CheckedStream(entry.Open(), path, entry.Length, entry.Crc32))
+            {
+                Meter = bytes => _budget.AddKept(_name, bytes),
+            });
 
     // The files can't be opened later, so they are read on the way.
     private List<SourceEntry> ListInOrder(IEnumerable<PackedFile> packed)
     {
         var files = new List<SourceEntry>();
+        var replacedPaths = new HashSet<string>();
         foreach (var entry in packed)
         {
             _budget.AddEntries(_name, 1);
             _budget.AddContents(_name, entry.Name.Length);
             if (entry.Content is not { } content) continue;
             string path = Normalize(entry.Name);
+            // TarReader replaces the bytes of a name in a code page, so two different files can get the same name.
+            if (path.Contains(Encodings.Invalid) && !replacedPaths.Add(path))
+                path = path.Insert(path.LastIndexOf(Encodings.Invalid), $"{files.Count}");
             var open = _budget.AllowsAllFiles ? KeepOnDisk(entry.Name, content, files.Count) : KeepInMemory(path, content, entry.Length);
             files.Add(new SourceEntry(path, entry.Length, entry.IsLink, open));
         }

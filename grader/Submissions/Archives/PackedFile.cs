@@ -1,6 +1,8 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using Labs.Grader.Files;
 using SharpCompress.Archives.SevenZip;
+using SharpCompress.Common.SevenZip;
 using SharpCompress.Compressors.BZip2;
 using SharpCompress.Compressors.Xz;
 using SharpCompress.Readers;
@@ -26,11 +28,13 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     /// <exception cref="SharpCompress.Common.CryptographicException">The archive has a password.</exception>
     public static IEnumerable<PackedFile>? AllOf(byte[] start, Stream archive, Action<int> meter) => start switch
     {
-        _ when IsPlainTar(start) => OfTar(archive, meter),
-        [0x1F, 0x8B, ..] => OfTar(new GZipStream(archive, CompressionMode.Decompress), meter),
-        [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => OfTar(new XZStream(archive), meter),
-        [(byte)'B', (byte)'Z', (byte)'h', ..] =>
-            OfTar(BZip2Stream.Create(archive, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true), meter),
+        _ when IsPlainTar(start) => OfTar(archive, archive, meter),
+        [0x1F, 0x8B, ..] => OfTar(archive, new GZipStream(archive, CompressionMode.Decompress), meter),
+        [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => OfTar(archive, new XZStream(archive), meter),
+        [(byte)'B', (byte)'Z', (byte)'h', ..] => OfTar(
+            archive,
+            BZip2Stream.Create(archive, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true),
+            meter),
         [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => Of(SevenZipArchive.OpenArchive(archive).ExtractAllEntries(), meter),
         [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => Of(RarReader.OpenReader(archive), meter),
         _ => null,
@@ -45,9 +49,10 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     /// <summary>Whether a file's Unix attributes, in the upper 16 bits, are those of a symbolic link.</summary>
     public static bool IsUnixLink(int attributes) => ((attributes >> 16) & 0xF000) == 0xA000;
 
-    private static IEnumerable<PackedFile> OfTar(Stream stream, Action<int> meter)
+    private static IEnumerable<PackedFile> OfTar(Stream archive, Stream unpacked, Action<int> meter)
     {
-        using var tar = new TarReader(new MeteredStream(stream) { Meter = meter });
+        var metered = new MeteredStream(unpacked) { Meter = meter };
+        using var tar = new TarReader(metered);
         while (tar.GetNextEntry() is { } entry)
         {
             yield return new PackedFile(
@@ -56,6 +61,24 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
                 entry.EntryType is TarEntryType.Directory or TarEntryType.GlobalExtendedAttributes ? null : entry.DataStream ?? Stream.Null,
                 entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink);
         }
+
+        // A decompressor compares its checksum at the end of the data, which comes after the last entry.
+        try
+        {
+            metered.CopyTo(Stream.Null);
+        }
+        catch (SharpCompress.Common.InvalidFormatException) when (archive.ReadByte() == 0 && IsAllZeros(archive))
+        {
+            // Some versions of tar add zeros after the compressed data. The library has compared all checksums before it stumbles on them.
+        }
+    }
+
+    private static bool IsAllZeros(Stream rest)
+    {
+        int next;
+        do next = rest.ReadByte();
+        while (next == 0);
+        return next < 0;
     }
 
     private static IEnumerable<PackedFile> Of(IReader reader, Action<int> meter)
@@ -72,11 +95,16 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
                 // The library would unpack a skipped file without counting it, and would do so too when the entry's stream is closed.
                 var content = entry.IsDirectory ? null
                     : entry.Size == 0 ? Stream.Null
-                    : new MeteredStream(reader.OpenEntryStream()) { Meter = meter };
+                    : new MeteredStream(OpenChecked(reader)) { Meter = meter };
                 yield return new PackedFile(entry.Key ?? "", entry.Size, content, isLink);
                 content?.CopyTo(Stream.Null);
                 content?.Dispose();
             }
         }
     }
+
+    // The library compares the checksums of RAR itself. A 7z archive may have none, which the library shows as 0.
+    private static Stream OpenChecked(IReader reader) => reader.Entry is SevenZipEntry { Crc: not 0 } entry
+        ? new CheckedStream(reader.OpenEntryStream(), entry.Key ?? "", entry.Size, (uint)entry.Crc)
+        : reader.OpenEntryStream();
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Labs.Grader.Files;
 
 namespace Labs.Grader.Submissions;
 
@@ -20,7 +21,8 @@ internal static class CourseRelease
         var (manifest, notes) = (Path.Combine(root, ManifestName), Path.Combine(root, ReleaseNotes.FilePath));
         try
         {
-            if (!File.Exists(manifest)) return File.Exists(notes) ? $"{ReleaseNotes.Parse(InputFile.Read(notes)).Latest}" : null;
+            if (!File.Exists(manifest))
+                return File.Exists(notes) ? $"{ReleaseNotes.Parse(TextDecoder.Decode(InputFile.Read(notes)).Text).Latest}" : null;
             using var document = JsonDocument.Parse(InputFile.ReadText(manifest));
             return document.RootElement.GetProperty("id").GetString() is { Length: <= 64 } id && id.All(char.IsAsciiHexDigit)
                 ? Name(document.RootElement.GetProperty("release").GetInt32(), id)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
@@ -23,13 +22,13 @@ internal sealed partial record ReleaseNotes(string? Course, string? Source, IRea
 
     /// <summary>Reads the file's content.</summary>
     /// <exception cref="InputException">A heading has no number, or repeats one.</exception>
-    public static ReleaseNotes Parse(byte[] content)
+    public static ReleaseNotes Parse(string text)
     {
         string? course = null, source = null;
         var notes = new SortedDictionary<int, List<string>>();
         List<string>? current = null;
         bool isInCode = false;
-        foreach (var (index, line) in TextDecoder.Decode(content).Text.ReplaceLineEndings("\n").Split('\n').Index())
+        foreach (var (index, line) in text.ReplaceLineEndings("\n").Split('\n').Index())
         {
             isInCode ^= line.StartsWith("```", StringComparison.Ordinal);
             if (!isInCode && line.StartsWith("##", StringComparison.Ordinal) && !line.StartsWith("###", StringComparison.Ordinal))

@@ -81,8 +81,13 @@ public sealed class LabPropertyTests
         Throws.InstanceOf<LabException>().With.Message.EqualTo($"lab.json, {message}"));
 
     [Test]
-    public void A_lab_file_is_the_same_in_each_usual_encoding([Values("utf-8", "utf-16", "utf-16BE", "latin1")] string encoding) =>
+    public void A_lab_file_is_the_same_in_each_usual_encoding([Values("utf-8", "utf-16", "utf-16BE")] string encoding) =>
         Assert.That(Load(Good.ReplaceLineEndings("\r\n"), Encoding.GetEncoding(encoding)).Title, Is.EqualTo("Zürich's toy"));
+
+    [Test]
+    public void A_lab_file_in_a_code_page_is_refused() => Assert.That(
+        () => Load(Good, Encoding.Latin1),
+        Throws.InstanceOf<LabException>().With.Message.Match(@", line \d+: the text is not valid UTF-8; save the file as UTF-8\.$"));
 
     [Test]
     public void A_lab_file_of_more_than_a_megabyte_is_refused() => Assert.That(

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Labs.Grader.Files;
 using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
@@ -21,10 +20,10 @@ internal sealed partial class FirstCommand(IReadOnlyList<SourceFile> files, IRea
     public SourceFile WriteInto(SourceFile file)
     {
         if (file.Path is not ("README.md" or LabsPage)) return file;
-        string text = TextDecoder.Decode(file.Content).Text;
+        string text = file.Text();
         var found = Command().Match(text);
         if (!found.Success || labs.Any(lab => lab.Name == found.Groups["lab"].Value)) return file;
-        return SourceFile.OfText(file.Path, Command().Replace(text, Arguments(), count: 1));
+        return file.WithText(Command().Replace(text, Arguments(), count: 1));
     }
 
     // The page lists the labs in the recommended order.

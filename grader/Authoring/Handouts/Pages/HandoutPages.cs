@@ -1,5 +1,3 @@
-using Labs.Grader.Files;
-
 namespace Labs.Grader.Authoring;
 
 /// <summary>Cuts the pages of all labs, so that no link leads to something that was cut.</summary>
@@ -11,7 +9,7 @@ internal static class HandoutPages
     {
         if (!labs.Values.Any(lab => lab.AreCut)) return files;
         var originals = files.Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal))
-            .ToDictionary(file => file.Path, file => new MarkdownText(TextDecoder.Decode(file.Content).Text).ToString());
+            .ToDictionary(file => file.Path, file => new MarkdownText(file.Text()).ToString());
         var pages = RemoveDeadLinks(CutEach(originals, labs), originals, labs);
 
         List<SourceFile> result = [];
@@ -20,7 +18,7 @@ internal static class HandoutPages
             bool isPage = originals.TryGetValue(file.Path, out string? original);
             if (!isPage) result.Add(file);
             else if (pages.TryGetValue(file.Path, out string? text))
-                result.Add(text == original ? file : SourceFile.OfText(file.Path, text));
+                result.Add(text == original ? file : file.WithText(text));
         }
 
         return result;

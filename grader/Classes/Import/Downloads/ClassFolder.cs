@@ -27,6 +27,8 @@ internal static class ClassFolder
         if (attemptsByAuthor.Count == 0)
             throw new InputException($"{Path.GetFullPath(path)} contains no submissions: no folder and no zip archive");
 
+        // These names say whose work it is. The names of the files inside a submission may stay undecoded.
+        download.Names?.RequireDecoded(path.Shown, attemptsByAuthor.SelectMany(all => all[0]).Select(upload => upload.Entry.Name));
         var entryNames = download.Entries.Select(entry => entry.Name).ToHashSet();
         var named = SubmissionNames.Of(attemptsByAuthor, results)
             .ToLookup(one => !entryNames.Contains(one.Name) && settings.Decisions.ReasonToIgnore(one.Name) is not null);
@@ -35,7 +37,7 @@ internal static class ClassFolder
             from upload in one.Attempts.SelectMany(attempt => attempt)
             select new LeftOut(upload.Entry.Name, settings.Decisions.ReasonToIgnore(one.Name)!) { IsRoutine = true });
         ClassSubmission[] submissions = [.. named[false].Select(one => Open(one.Name, one.Attempts))];
-        string names = download.NamesEncoding is { } encoding ? $", with names in {encoding}" : "";
+        string names = download.ArchivePath is not null ? $", with names in {download.Names?.EncodingName ?? "UTF-8"}" : "";
         string fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.";
         return new ClassListing(submissions, leftOut, [.. named[true].Select(one => one.Name)], fact, unpacker) { Platform = platform };
 

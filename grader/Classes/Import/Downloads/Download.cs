@@ -20,8 +20,8 @@ internal sealed class Download : IDisposable
     /// <summary>The path of the archive that contains the entries; null if they are on the disk.</summary>
     public string? ArchivePath => _root.ArchivePath;
 
-    /// <summary>The encoding of the names in the archive, in words; null if there is no archive.</summary>
-    public string? NamesEncoding => (_root.Reader as Archive)?.Names.Description;
+    /// <summary>How the names in the archive were decoded; null unless the download is a zip archive.</summary>
+    public ZipNames? Names => (_root.Reader as Archive)?.Names;
 
     /// <summary>The entries, sorted by name.</summary>
     public IReadOnlyList<ClassEntry> Entries { get; }

@@ -9,7 +9,7 @@ namespace Labs.Grader.Classes;
 /// <summary>Copies the code of submissions that have no separate folder, such as those in an archive or several loose files.</summary>
 /// <remarks>Copies are planned first, and only <see cref="Write()"/> makes them. The static methods only list and check files.</remarks>
 /// <param name="archive">The download's archive; null if it is a folder.</param>
-/// <param name="names">The encoding of the names in the archive; null to guess it.</param>
+/// <param name="names">The encoding of the names in the archive that are not Unicode; null for none.</param>
 /// <param name="folder">The folder for the copies.</param>
 internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder)
 {

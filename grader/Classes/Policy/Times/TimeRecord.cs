@@ -42,7 +42,7 @@ internal static class TimeRecord
             var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), IsHeader) : null;
             return columns is null ? [] : RowsOf(columns, deadline, (_, text, order) => Moment.TryParse(text, order));
         }
-        catch (InputException)
+        catch (InputException error) when (!error.IsAboutEncoding)
         {
             return [];
         }

@@ -31,14 +31,14 @@ public sealed class EditFileTests
         Code.Select(Code, (search, code) => $"file: a.cs\n<<<<<<<\n{search}\n=======\n{code}\n>>>>>>>"));
 
     [Test]
-    public void The_mutants_of_a_solution_that_is_not_in_UTF_8_keep_its_letters()
+    public void The_mutants_of_a_solution_that_is_not_in_UTF_8_have_the_text_that_is_graded()
     {
         const string Source = "// Caf\u00e9\nclass A { bool Is(int a) { return a < 1; } }\n";
         SourceFile[] solution = [new("lab/src/a.cs", Encoding.Latin1.GetBytes(Source))];
         var edits = EditFile.Parse(Name, "file: a.cs\n<<<<<<<\na < 1\n=======\na < 2\n>>>>>>>");
 
-        Assert.That(edits.Change(solution, "lab")[0].Text(), Does.StartWith("// Caf\u00e9\n"));
-        Assert.That(GeneratedMutants.Of(solution)[0].Files[0].Text(), Does.StartWith("// Caf\u00e9\n"));
+        Assert.That(edits.Change(solution, "lab")[0].Text(), Does.StartWith("// Caf\uFFFD\n"));
+        Assert.That(GeneratedMutants.Of(solution)[0].Files[0].Text(), Does.StartWith("// Caf\uFFFD\n"));
     }
 
     [Test]

@@ -29,12 +29,13 @@ public sealed class FirstCommandTests
     }
 
     [Test]
-    public void A_page_that_is_not_in_UTF_8_keeps_its_letters_when_a_command_or_a_link_is_changed()
+    public void A_page_that_is_not_in_UTF_8_is_refused_only_if_it_must_be_changed()
     {
         var page = new SourceFile("README.md", Encoding.Latin1.GetBytes("[Caf\u00e9](gone.md): ./lab grade gone --part A --trials 1\n"));
+        const string Refusal = "README.md, line 1: the text is not valid UTF-8; save the file as UTF-8";
 
-        Assert.That(CommandFor("raft").WriteInto(page).Text(), Does.StartWith("[Caf\u00e9](gone.md): ./lab grade raft "));
-        Assert.That(PageLinks.Without(page, isLeftOut: _ => true).Text(), Does.StartWith("Caf\u00e9: "));
+        Assert.That(() => CommandFor("raft").WriteInto(page), Throws.TypeOf<InputException>().With.Message.EqualTo(Refusal));
+        Assert.That(PageLinks.Without(page, isLeftOut: _ => false), Is.SameAs(page));
     }
 
     [Test]

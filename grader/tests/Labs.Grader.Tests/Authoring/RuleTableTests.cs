@@ -108,8 +108,6 @@ public sealed class RuleTableTests
         Assert.That(Tables().Problems(), Is.Empty);
     }
 
-    [TestCase("windows-1252", "Caf\u00e9 hours")]
-    [TestCase("shift-jis", "\u8ab2\u984c\u306e\u8aac\u660e")]
     [TestCase("utf-8", "Caf\u00e9 hours")]
     [TestCase("utf-16", "Caf\u00e9 hours")]
     public void A_page_keeps_its_encoding_and_its_byte_order_mark(string name, string words)
@@ -128,8 +126,8 @@ public sealed class RuleTableTests
         Assert.That(tables.Problems(), Is.Empty);
     }
 
-    [TestCase(new byte[] { 0x43, 0x61, 0x66, 0xE9 }, "lacks a character of the new text")]
-    [TestCase(new byte[] { 0xEF, 0xBB, 0xBF, 0xE9 }, "some of its bytes are not valid UTF-8")]
+    [TestCase(new byte[] { 0x43, 0x61, 0x66, 0xE9 }, "line 1: the text is not valid UTF-8; save the file as UTF-8")]
+    [TestCase(new byte[] { 0xEF, 0xBB, 0xBF, 0xE9 }, "correct the line")]
     public void A_page_that_would_be_damaged_is_refused(byte[] start, string reason)
     {
         byte[] content = [.. start, .. Encoding.ASCII.GetBytes($"\n{Page}")];

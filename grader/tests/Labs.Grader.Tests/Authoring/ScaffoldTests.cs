@@ -110,7 +110,7 @@ internal sealed class ScaffoldTests
 
         Assert.That(File.ReadAllBytes(readme), Is.EqualTo(SavedOnWindows(Ladder("3. [`keeper`](keeper/README.md): Keeper.\n"))));
 
-        static byte[] SavedOnWindows(string text) => Encoding.Latin1.GetBytes($"Caf\u00e9 hours\n{text}".ReplaceLineEndings("\r\n"));
+        static byte[] SavedOnWindows(string text) => Encoding.Unicode.GetBytes($"\uFEFFCaf\u00e9 hours\n{text}".ReplaceLineEndings("\r\n"));
     }
 
     [Test]

@@ -326,14 +326,17 @@ public sealed class ClassFolderTests
     }
 
     [Test]
-    public void Names_in_a_code_page_stay_distinct_and_the_encoding_is_named()
+    public void Students_names_in_a_code_page_need_the_encoding()
     {
         string[] names = ["张三", "李四", "王五", "赵六", "孙七", "周八"];
         using (var zip = ZipFile.Open(At("export.zip"), ZipArchiveMode.Create, Encodings.Named("gbk")))
             foreach (string name in names) zip.CreateEntry($"{name}.zip");
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        var layout = new ResultsFolder(At("out")).Layout;
 
+        var listing = ClassFolder.List(At("export.zip"), layout, new ImportSettings { Encoding = Encodings.Named("gbk") });
+
+        Assert.That(() => ClassFolder.List(At("export.zip"), layout), Throws.TypeOf<InputException>().With.Message.Contains("--encoding"));
         Assert.That(listing.Submissions.Select(student => student.Name), Is.EquivalentTo(names));
         Assert.That(listing.Fact, Does.Contain(", with names in GBK"));
     }

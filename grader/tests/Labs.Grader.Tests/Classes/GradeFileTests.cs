@@ -181,7 +181,8 @@ public sealed class GradeFileTests
     {
         string path = Path.Combine(_folder.Path, "export.csv");
         File.WriteAllBytes(path, export);
-        var filled = GradeFile.Read(path, new LabNames("kv-server", ["kv-server", "raft", "fast-kv-server"]), column)!.Fill(scores);
+        var file = new UserPath(path, path) { Encoding = Encoding.Latin1 };
+        var filled = GradeFile.Read(file, new LabNames("kv-server", ["kv-server", "raft", "fast-kv-server"]), column)!.Fill(scores);
         return (Encoding.UTF8.GetString(filled.Content), filled);
     }
 }

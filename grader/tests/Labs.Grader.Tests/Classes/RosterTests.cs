@@ -49,7 +49,7 @@ public sealed class RosterTests
         string path = Path.Combine(_folder.Path, "roster.csv");
         File.WriteAllBytes(path, [.. encoding.GetPreamble(), .. encoding.GetBytes($"login;name\r\nbo;{student}\r\n")]);
 
-        var roster = RosterFile.Read(path);
+        var roster = RosterFile.Read(new UserPath(path, path) { Encoding = encoding });
 
         Assert.That(roster.Members.Single().Name, Is.EqualTo(student));
         Assert.That(roster.Facts.Single(), Does.Contain(Encodings.NameOf(encoding)));

@@ -43,7 +43,7 @@ public sealed class TableTests
             string[][] rows = [[.. given.Item1[0].Select((_, column) => $"column {column}")], .. given.Item1];
             byte[] content = Encodings.Named(given.Item3).GetBytes(CsvFile.Write(rows, given.Item2));
 
-            var table = Table.Parse("t.csv", content);
+            var table = Table.Parse("t.csv", content, Encodings.Named(given.Item3));
 
             Assert.That(table.Rows.Select(row => row.Cells), Is.EqualTo(rows));
         });
@@ -94,10 +94,56 @@ public sealed class TableTests
         Assert.That((table.Rows[2].Line, table.Rows[2][1], table.Form), Is.EqualTo((3, text, "workbook, sheet 'Class'")));
     }
 
+    [TestCase("0 \"hours\"", "12", "12 hours")]
+    [TestCase("0 \"days\"", "1.5", "1.5 days")]
+    [TestCase("General\" h\"", "12", "12 h")]
+    [TestCase("0\\ \\h", "12", "12 h")]
+    [TestCase("#,##0.0\\ \"Std.\"_)", "12", "12.0 Std.")]
+    [TestCase("0\"小时\"", "12", "12小时")]
+    [TestCase("[Red]\"+\"0\" h\";\\-0\" min\"", "12", "12 h")]
+    [TestCase("[Red]\"+\"0\" h\";\\-0\" min\"", "-12", "-12 min")]
+    [TestCase("0 \"h\";;\"none\"", "0", "none")]
+    [TestCase("[=1]0 \"day\";0 \"days\"", "1", "1 day")]
+    [TestCase("[>=24]0 \"hours\";0 \"days\"", "2", "2 days")]
+    [TestCase("\"hours: \"0", "12", "hours: 12")]
+    [TestCase("0\\%", "12", "12%")]
+    [TestCase("_(* #,##0_);_(* \\(#,##0\\);_(* \"-\"_);_(@_)", "0", "0")]
+    [TestCase("0.00E+00", "12", "12")]
+    [TestCase("[$-409]General", "12", "12")]
+    public void The_unit_in_a_cells_format_is_part_of_its_text(string format, string value, string text) => Assert.That(
+        Table.Parse("t.xlsx", Book($"<row r='1'><c r='A1' s='1'><v>{value}</v></c></row>", format: format)).Rows[0][0],
+        Is.EqualTo(text));
+
+    [Test]
+    public void A_failed_formula_is_not_an_empty_cell([Values("#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#N/A")] string error) =>
+        Assert.That(
+            Table.Parse("t.xlsx", Book($"<row r='1'><c r='A1' t='e'><f>X1</f><v>{error}</v></c></row>")).Rows[0][0], Is.EqualTo(error));
+
+    [Test]
+    public void A_workbook_with_a_changed_digit_is_refused()
+    {
+        byte[] book = Book("<row r='1'><c r='A1'><v>1234567</v></c></row>");
+        book[book.AsSpan().IndexOf("1234567"u8)] = (byte)'9';
+
+        Assert.That(() => Table.Parse("t.xlsx", book), Throws.TypeOf<InputException>().With.Message.Contains("is damaged"));
+    }
+
+    [Test]
+    public void A_table_in_a_code_page_is_refused_with_its_line_and_both_cures() => Assert.That(
+        () => Table.Parse("t.csv", Encoding.Latin1.GetBytes("name\nBo\nJosé\n")),
+        Throws.TypeOf<InputException>().With.Message.EqualTo(
+            "t.csv, line 3: the text is not valid UTF-8; save the file as \"CSV UTF-8\" or as an Excel workbook (.xlsx), "
+            + "or pass --encoding with the file's encoding, such as windows-1252 or gbk"));
+
+    [Test]
+    public void A_table_in_UTF16_without_a_mark_is_refused_with_both_cures() => Assert.That(
+        () => Table.Parse("t.csv", Encoding.Unicode.GetBytes("login\nbo\n")),
+        Throws.TypeOf<InputException>().With.Message.Contains("CSV UTF-8").And.Message.Contains("--encoding"));
+
     private static Table Parse(string text) => Table.Parse("t.csv", Encoding.UTF8.GetBytes(text));
 
     /// <summary>Makes a workbook with two sheets, of which the first is usually empty.</summary>
-    internal static byte[] Book(string rows, string cover = "")
+    internal static byte[] Book(string rows, string cover = "", string format = "000000")
     {
         var content = new MemoryStream();
         using (var zip = new ZipArchive(content, ZipArchiveMode.Create))
@@ -108,7 +154,8 @@ public sealed class TableTests
                 + $"<Relationship Id='r1' Type='{Relationships}/worksheet' Target='worksheets/sheet1.xml'/>"
                 + $"<Relationship Id='r2' Type='{Relationships}/worksheet' Target='worksheets/sheet2.xml'/>"
                 + $"<Relationship Id='r3' Type='{Relationships}/styles' Target='styles.xml'/></Relationships>");
-            Add("xl/styles.xml", $"<styleSheet xmlns='{Spreadsheet}'><numFmts><numFmt numFmtId='164' formatCode='000000'/></numFmts><cellXfs>"
+            Add("xl/styles.xml", $"<styleSheet xmlns='{Spreadsheet}'>"
+                + $"<numFmts><numFmt numFmtId='164' formatCode='{format}'/></numFmts><cellXfs>"
                 + string.Concat(((int[])[0, 164, 2, 9, 14, 22, 31]).Select(id => $"<xf numFmtId='{id}' applyNumberFormat='1'/>"))
                 + "</cellXfs></styleSheet>");
             Add("xl/worksheets/sheet1.xml", $"<worksheet xmlns='{Spreadsheet}'><sheetData>{cover}</sheetData></worksheet>");
@@ -116,7 +163,7 @@ public sealed class TableTests
 
             void Add(string name, string text)
             {
-                using var writer = new StreamWriter(zip.CreateEntry(name).Open());
+                using var writer = new StreamWriter(zip.CreateEntry(name, CompressionLevel.NoCompression).Open());
                 writer.Write(text);
             }
         }

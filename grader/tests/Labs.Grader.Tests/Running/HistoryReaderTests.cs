@@ -44,7 +44,7 @@ public sealed class HistoryReaderTests
     public void A_written_history_is_read_back() => Seeded.Check(Gen.Select(Histories, Formats, Encodings), given =>
     {
         var (operations, format, encoding) = given;
-        var text = HistoryText.Of("h", Encoding.GetEncoding(encoding).GetBytes(Write(operations, format)));
+        var text = HistoryText.Of("h", Encoding.GetEncoding(encoding).GetBytes("\uFEFF" + Write(operations, format)));
 
         var read = HistoryFile.Read(text, SequentialModel.Register, CancellationToken.None);
 

@@ -17,12 +17,12 @@ public sealed class ArchiveTests
     [TestCase("shift-jis", "Shift-JIS", "山田太郎/表.zip", "佐藤花子.zip")]
     [TestCase("cp850", "CP850", "Jürgen Müller.zip", "René.zip")]
     [TestCase("utf-8", "UTF-8", "张三.zip", "Müller.zip")]
-    public void The_names_in_a_zip_are_read_in_their_code_page(string encoding, string found, params string[] names)
+    public void The_names_in_a_zip_are_read_in_the_named_code_page(string encoding, string found, params string[] names)
     {
-        using var archive = Archive.Open(Entry(Zip(names, Encodings.Named(encoding))));
+        using var archive = Archive.Open(Entry(Zip(names, Encodings.Named(encoding))), names: Encodings.Named(encoding));
 
         Assert.That(archive.Files.Select(file => file.Path), Is.EqualTo(names));
-        Assert.That(archive.Names.EncodingName, Is.EqualTo(found));
+        Assert.That(archive.Names?.EncodingName, Is.EqualTo(found));
     }
 
     [Test]
@@ -31,6 +31,27 @@ public sealed class ArchiveTests
         using var archive = Archive.Open(Entry(Zip(["é.zip", "è.zip"], Encoding.Latin1)), names: Encodings.Named("utf-8"));
 
         Assert.That(archive.Files.Select(file => file.Path).ToList(), Is.Unique.And.Count.EqualTo(2));
+    }
+
+    [TestCase("gbk", "服务.cs", "日志.cs")]
+    [TestCase("big5", "功.cs", "許.cs")]
+    [TestCase("shift-jis", "表.cs", "ア.cs", "チ.cs")]
+    [TestCase("cp850", "Bär.cs", "Bör.cs")]
+    public void No_source_is_lost_because_its_name_is_in_a_code_page(string encoding, params string[] names)
+    {
+        using var archive = Archive.Open(Entry(Zip([.. names.Select(name => $"src/{name}")], Encodings.Named(encoding))));
+
+        string[] paths = [.. archive.Files.Select(file => file.Path.ToLowerInvariant())];
+
+        Assert.That(paths, Is.Unique.And.Length.EqualTo(names.Length).And.All.Match(@"^src/[%\w]+\.cs$"));
+    }
+
+    [Test]
+    public void Two_names_in_a_tar_archive_stay_different_although_their_letters_are_lost()
+    {
+        using var archive = Archive.Open(Entry(Tar(["B\uFFFDr.cs", "B\uFFFDr.cs"], bytes: 1)));
+
+        Assert.That(archive.Files.Select(file => file.Path).ToList(), Is.Unique.And.Count.EqualTo(2).And.All.EndsWith("r.cs"));
     }
 
     [Test]

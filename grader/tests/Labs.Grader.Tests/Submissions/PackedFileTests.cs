@@ -6,7 +6,7 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Tests the archives that are not zip or gzip. Each has a file <c>src/A.cs</c>.</summary>
+/// <summary>Tests the formats of archives. Each has a file <c>src/A.cs</c>.</summary>
 public sealed class PackedFileTests
 {
     // 7-Zip and tar wrote these. The first also has 2,000,000 zeros, and the last two have a password.
@@ -34,6 +34,11 @@ public sealed class PackedFileTests
         "N3q8ryccAASGiflKgAAAAAAAAAAuAAAAAAAAAIXiql89i3NgMKJp3XliG8q2g2V40r5I9SfsWSlWHL+4zakVyzlBuY5JfXv/K5+Kl6N8OEjmxWU2/2NphqNYEg8A"
         + "/lqNEWADRHBT9EfLHyD/MXodL77j4iZkCNf3bJ7fhcOFZMLk8bOazsdSKSUSjorbmaW8TBnZSjpk7+DyjHQxd/R0/xcGIAEJYAAHCwEAASQG8QcBElMPUnWZ95IQ"
         + "IcudFdCU/PsqNQxeCgHy8zGnAAA=";
+
+    // This one has no compression, so only its checksum can reveal a changed letter.
+    private const string StoredSevenZip =
+        "N3q8ryccAAS5S1sKDQAAAAAAAAA0AAAAAAAAAG5wIeRjbGFzcyBUaGVpcnM7AQQGAAEJDQAHCwEAAQEADA0ACAoBtkTE6wAABQER"
+        + "EwBzAHIAYwAvAEEALgBjAHMAAAAAAA==";
 
     private static readonly byte[][] Readable = [.. new[] { SevenZip, Xz, Bzip2 }.Select(Convert.FromBase64String), Rar()];
 
@@ -97,6 +102,53 @@ public sealed class PackedFileTests
             }
         },
         count: 200);
+
+    [Test]
+    public void No_changed_bit_gives_another_text([Values("7z", "xz", "bzip2", "rar", "zip", "gzip", "stored 7z")] string format)
+    {
+        byte[] whole = Packed(format);
+        Assert.That(Read(whole), Is.EqualTo("class Theirs;"));
+        for (int at = 0; at < whole.Length; at += 1 + (whole.Length / 200))
+        {
+            byte[] content = [.. whole];
+            content[at] ^= 1;
+            try
+            {
+                // No checksum covers the names in a zip archive, so the file may be missing.
+                Assert.That(Read(content), Is.EqualTo("class Theirs;").Or.Null, $"byte {at}");
+            }
+            catch (Exception error) when (error is InputException or InvalidDataException)
+            {
+                // Refusing is right.
+            }
+        }
+    }
+
+    // Some versions of tar fill their output up to a whole block.
+    [Test]
+    public void Zeros_after_the_compressed_data_are_no_damage([Values("xz", "bzip2", "gzip")] string format) =>
+        Assert.That(Read([.. Packed(format), .. new byte[1024]]), Is.EqualTo("class Theirs;"));
+
+    private static byte[] Packed(string format)
+    {
+        if (Array.IndexOf(["7z", "xz", "bzip2", "rar"], format) is >= 0 and var index) return Readable[index];
+        if (format == "stored 7z") return Convert.FromBase64String(StoredSevenZip);
+        var bytes = new MemoryStream();
+        using var source = new MemoryStream([.. "class Theirs;"u8]);
+        if (format == "zip")
+        {
+            using var zip = new ZipArchive(bytes, ZipArchiveMode.Create);
+            using var file = zip.CreateEntry("src/A.cs", CompressionLevel.NoCompression).Open();
+            source.CopyTo(file);
+        }
+        else
+        {
+            using var tar = new TarWriter(new GZipStream(bytes, CompressionLevel.NoCompression));
+            tar.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, "src/A.cs") { DataStream = source });
+        }
+
+        return bytes.ToArray();
+    }
 
     private static string? Read(byte[] content, ArchiveLimits? limits = null)
     {

@@ -69,7 +69,7 @@ internal sealed class ManifestTests
     [TestCase("## 0", "doesn't number")]
     [TestCase("## 2\r\n## Release 2", "line 2: there is already a release 2")]
     public void A_heading_needs_a_new_number(string notes, string message) => Assert.That(
-        () => ReleaseNotes.Parse(Encoding.UTF8.GetBytes(notes)),
+        () => ReleaseNotes.Parse(notes),
         Throws.TypeOf<InputException>().With.Message.Contains(message));
 
     [TestCase("../x", "outside")]
