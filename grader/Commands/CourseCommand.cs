@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Labs.Grader.Classes;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 
@@ -82,15 +83,18 @@ internal sealed class CourseCommand(CommandContext context)
         var gradePath = PathOf(parsed, _gradeFile);
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
 
-        var labs = CourseFile.Read(course);
-        string[] allNames = gradePath is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
+        var problems = new CourseProblems();
+        var gradeFile = problems.Try(
+            () => GradeFile.Read(gradePath, new LabNames(TotalAssignment, Catalog.Labs()), parsed.GetValue(_gradeColumn)));
+        var labs = CourseFile.Read(course, problems);
+        UnspendableDays.Check(labs, lateDays, problems);
 
-        // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
-        string[] protectedNames = labs is [var only] ? [.. allNames.Except([only.Name])] : allNames;
-        var gradeFile = GradeFile.Read(gradePath, new LabNames(TotalAssignment, protectedNames), parsed.GetValue(_gradeColumn));
+        // Even if the column for the totals is unclear, the same message can say which labs lack theirs.
+        if (gradePath is not null && problems.Try(() => gradeFile?.Sheet ?? GradeSheet.Of(Table.Read(gradePath))) is { } sheet)
+            labs = problems.Try(() => LabColumns.Assign(labs, sheet, gradePath, problems)) ?? labs;
 
-        var withExcuses = gradePath is null ? labs : [.. labs.Select(new Excuses(gradePath, allNames).ApplyTo)];
-        var gradebook = new CourseGradebook(withExcuses, lateDays);
+        problems.ThrowIfAny();
+        var gradebook = new CourseGradebook(labs, lateDays, gradeFile);
         return new Totals(labs, gradebook, gradeFile?.Fill(gradebook.Totals));
     }
 

@@ -12,18 +12,21 @@ internal sealed class CourseFile
 
     private readonly UserPath _path;
     private readonly NamedColumns _columns;
+    private readonly CourseProblems _problems;
 
-    private CourseFile(UserPath path, NamedColumns columns) => (_path, _columns) = (path, columns);
+    private CourseFile(UserPath path, NamedColumns columns, CourseProblems problems) =>
+        (_path, _columns, _problems) = (path, columns, problems);
 
     private bool HasWeights => _columns.IndexOf("weight", "weights") is not null;
 
     /// <summary>Reads the file, and the gradebook of each lab.</summary>
-    /// <exception cref="InputException">The file or one of the gradebooks is wrong.</exception>
-    public static IReadOnlyList<CourseLab> Read(UserPath path)
+    /// <param name="problems">Gets the problems of all lines. If a line can't be read at all, this method throws them.</param>
+    /// <exception cref="InputException">The file or one of the gradebooks can't be read.</exception>
+    public static IReadOnlyList<CourseLab> Read(UserPath path, CourseProblems problems)
     {
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("results") is not null)
             ?? throw new InputException($"{path} has no column 'results'; write results,weight in its first line, and one line for each lab");
-        return new CourseFile(path, columns).ReadLabs();
+        return new CourseFile(path, columns, problems).ReadLabs();
     }
 
     private static decimal? NumberIn(string cell) => PointsText.Read(cell.TrimEnd('%', ' '));
@@ -39,14 +42,18 @@ internal sealed class CourseFile
         List<CourseLab> labs = [];
         foreach (var row in rows)
         {
-            var lab = ReadLab(row);
+            if (_problems.Try(() => ReadLab(row)) is not { } lab) continue;
             if (labs.Exists(other => other.Name == lab.Name))
-                throw Wrong(row, $"{lab.Name} is listed twice; if that is right, add a column 'name' with different names");
+                _problems.Add(Wrong(row, $"{lab.Name} is listed twice; if that is right, add a column 'name' with different names").Message);
+            if (!HasWeights && lab.MaxScore == 0)
+                _problems.Add(Wrong(row, $"{lab.Name} has no result that shows its maximum points; add a column 'weight'").Message);
 
             labs.Add(lab);
         }
 
-        return labs.Sum(lab => lab.Weight) > 0 ? labs : throw new InputException($"{_path}: all weights are 0; give at least one lab a weight");
+        if (labs.Count < rows.Length) _problems.ThrowIfAny();
+        if (HasWeights && labs.Sum(lab => lab.Weight) == 0) _problems.Add($"{_path}: all weights are 0; give at least one lab a weight");
+        return labs;
     }
 
     // Other columns may have remarks, but numbers in one may be the weights.
@@ -69,7 +76,7 @@ internal sealed class CourseFile
 
         decimal? weight = HasWeights ? WeightIn(row) : null;
         string name = PlainText.Line(_columns.Cell(row, "name"));
-        return LabGradebook.Read(results, name.Length > 0 ? name : results.Batches[0].Lab, weight) with
+        return LabGradebook.Read(results, name.Length > 0 ? name : results.Batches[0].Lab, weight, _problems) with
         {
             LineNumber = row.Line,
             IsRepeatMeant = _columns.Cell(row, RepeatedParts.Column).Equals("yes", StringComparison.OrdinalIgnoreCase),

@@ -9,20 +9,24 @@ namespace Labs.Grader.Classes;
 /// which are free days that can be spent on any lab. This class matches the students across the labs' gradebooks, spends those days, and
 /// adds up the weighted scores.</para>
 /// <para>A change must preserve this: a total is either right or left empty. If a student's score in one lab is not settled, that student
-/// gets no total. But a lab from which the student is excused is left out, and a missing submission counts as 0.</para>
+/// gets no total. The same holds if a lab's gradebook has no line for the student, or if the LMS has another score. But a lab from which
+/// the student is excused is left out, and a line that says "no submission" counts as 0.</para>
 /// </remarks>
 internal sealed class CourseGradebook
 {
     private readonly IReadOnlyList<CourseLab> _labs;
     private readonly int _lateDays;
+    private readonly LmsEntries? _lms;
     private readonly Line[] _lines;
 
     /// <summary>Computes each student's total.</summary>
     /// <param name="lateDays">The free late days that each student has for all labs together.</param>
+    /// <param name="gradeFile">The export from the LMS, with which the scores are compared; null if there is none.</param>
     /// <exception cref="InputException">The gradebooks contradict each other about who a student is.</exception>
-    public CourseGradebook(IReadOnlyList<CourseLab> labs, int lateDays)
+    public CourseGradebook(IReadOnlyList<CourseLab> labs, int lateDays, GradeFile? gradeFile)
     {
         (_labs, _lateDays) = (labs, lateDays);
+        _lms = gradeFile is null ? null : new LmsEntries(gradeFile, labs);
         Repeats = RepeatedParts.In(labs);
         _lines = [.. Students().Select(Add).OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
     }
@@ -42,8 +46,9 @@ internal sealed class CourseGradebook
             + $"Each has {Count(_lateDays, "shared late day")}.",
         .. _labs.SelectMany(lab => lab.Notes),
         .. _labs.SelectMany(lab => NameList.Note($"Unresolved in {lab.Name}, so they count for no student", lab.Unresolved)),
-        .. _labs.Index().SelectMany(lab =>
-            NameList.Note($"Not in the gradebook of {lab.Item.Name}", NamesOf(line => line.Labs[lab.Index].Note == LabScore.Absent))),
+        .. NotesOnMissingLines(),
+        .. _lms?.Notes() ?? [],
+        .. UnspendableDays.Notes(_labs, _lateDays),
         .. NameList.Note("Excused, so the total leaves a lab out", NamesOf(line => line.Labs.Any(lab => lab.IsExcused))),
         .. NameList.Note("No total, because a lab has no final score", NamesOf(line => line is { Total: null, MaxTotal: > 0 })),
         .. _labs.SelectMany(QuestionsIn),
@@ -58,6 +63,24 @@ internal sealed class CourseGradebook
             .. _labs.SelectMany(lab => (string[])[lab.Name, $"{lab.Name}_late_days"]), "arithmetic",
         ];
         return CsvFile.Write(_lines.Select(Cells).Prepend(head).Select(row => row.Select(CsvFile.Plain)));
+    }
+
+    private IEnumerable<string> NotesOnMissingLines()
+    {
+        var lacking = _labs.Select((lab, i) => (Lab: lab, Names: NamesOf(line => line.Labs[i].Note == LabScore.Absent).ToList()))
+            .Where(one => one.Names.Count > 0).ToList();
+        if (lacking.Count == 0) return [];
+        return
+        [
+            .. lacking.SelectMany(one => NameList.Note($"Not in the gradebook of {one.Lab.Name}", one.Names)),
+            "These students have no total, because they may have done that lab under another id. To settle this:",
+            "  - If two of them are one student, give that student the same login, e-mail address or student number in each lab's roster.",
+            "  - If a student joined late or left early, add the student to the lab's roster. The lab then counts as 0. To leave it out "
+                + $"instead, also write 'excused' in the column 'set' of the lab's {ResultsLayout.Adjustments}.",
+            "  - If a student has left the course and needs no total, do nothing.",
+            "Then resume each batch whose files you have changed. If a lab has no roster yet, add --roster FILE.",
+            .. lacking.Select(one => $"  {one.Lab.ResumeCommand}"),
+        ];
     }
 
     private IEnumerable<string> QuestionsIn(CourseLab lab) => lab.Scores.Where(IsOpen)
@@ -126,19 +149,18 @@ internal sealed class CourseGradebook
 
     private Line Add(LabScore?[] found)
     {
-        var member = found.OfType<LabScore>().Select(score => score.Member).Reverse().MaxBy(one => one.Person.Ids.Count)!;
-        LabScore[] labs = [.. found.Zip(_labs, (own, lab) => own ?? Absent(member, lab)).Select(HoldIfOpen)];
+        var withMostIds = found.OfType<LabScore>().Reverse().MaxBy(score => score.Member.Person.Ids.Count)!;
+        var member = withMostIds.Member;
+        LabScore[] labs = [.. found.Select(own => own ?? new(member, Scores: [], MaxScore: 0, LabScore.Absent)).Select(HoldIfOpen)];
+        if (_lms is not null) labs = _lms.Apply(member.Person, withMostIds.Name, labs);
+
         IReadOnlyList<decimal>[] values = [.. labs.Zip(_labs, Weighted)];
         var days = LateDays.Spend(values, _lateDays);
         decimal total = values.Zip(days, (lab, spent) => lab[spent]).Sum();
         decimal max = _labs.Where((_, i) => !labs[i].IsExcused).Sum(lab => lab.Weight);
         bool isSettled = max > 0 && labs.All(lab => lab.IsExcused || lab.Scores.Count > 0);
-        return new Line(member, labs, days, isSettled ? total : null, max);
+        return new Line(member, withMostIds.Name, labs, days, isSettled ? total : null, max);
     }
-
-    // A student who is missing in a lab's gradebook may be the author of an unresolved submission, and then has no score yet.
-    private static LabScore Absent(RosterStudent member, CourseLab lab) =>
-        new(member, Scores: lab.Unresolved.Count > 0 ? [] : [0], MaxScore: 0, LabScore.Absent);
 
     // What a lab adds to the total with no late day, with one, and so on.
     private static IReadOnlyList<decimal> Weighted(LabScore own, CourseLab lab)
@@ -149,11 +171,8 @@ internal sealed class CourseGradebook
         return [.. own.Scores.Select(points => points * lab.Weight / own.MaxScore)];
     }
 
-    private sealed record Line(RosterStudent Member, LabScore[] Labs, IReadOnlyList<int> Days, decimal? Total, decimal MaxTotal)
-    {
-        public string Name =>
-            new[] { Member.Name, Member.Login, Member.Email }.Concat(Member.Numbers).FirstOrDefault(name => name.Length > 0, "");
-    }
+    private sealed record Line(
+        RosterStudent Member, string Name, LabScore[] Labs, IReadOnlyList<int> Days, decimal? Total, decimal MaxTotal);
 }
 
 /// <summary>Spends the late days that a student has for the whole course.</summary>

@@ -1,3 +1,5 @@
+using Labs.Testing;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>A lab of a course, with the scores from its gradebook. <see cref="CourseFile"/> reads these labs.</summary>
@@ -9,14 +11,23 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
     /// <summary>The folder that the scores are from; null if they were not read from one.</summary>
     public ResultsFolder? Results { get; init; }
 
+    /// <summary>The command that brings its gradebook up to date.</summary>
+    public string ResumeCommand => $"labs batch {ShellWord.Quote($"{Results?.Folder}")}";
+
+    /// <summary>The maximum points of its results; 0 if it has no result.</summary>
+    public decimal MaxScore { get; init; }
+
+    /// <summary>The deadline of its batch; null if the batch had none, or if the deadline can't be read any more.</summary>
+    public Deadline? Deadline { get; init; }
+
+    /// <summary>Its column in the grade file; null if there is no grade file, or no such column.</summary>
+    public GradeColumn? Column { get; init; }
+
     /// <summary>The number of its line in the course file.</summary>
     public int LineNumber { get; init; }
 
     /// <summary>The parts for which its results give points; null if no result can be read.</summary>
     public IReadOnlyList<string>? Parts { get; init; }
-
-    /// <summary>Whether its results are for the whole lab.</summary>
-    public bool IsWhole { get; init; } = true;
 
     /// <summary>Whether the course file confirms that it counts parts of an earlier line again.</summary>
     public bool IsRepeatMeant { get; init; }

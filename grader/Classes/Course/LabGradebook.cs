@@ -21,18 +21,20 @@ internal sealed class LabGradebook
     /// <summary>Reads the scores of a results folder.</summary>
     /// <param name="name">The lab's name in the course.</param>
     /// <param name="weight">The lab's weight; null for its maximum points.</param>
-    /// <exception cref="InputException">The gradebook is missing, damaged, or older than the files that it was calculated from.</exception>
-    public static CourseLab Read(ResultsFolder results, string name, decimal? weight)
+    /// <param name="problems">Gets a problem if the gradebook is older than the files that it was calculated from.</param>
+    /// <exception cref="InputException">The gradebook is missing or damaged.</exception>
+    public static CourseLab Read(ResultsFolder results, string name, decimal? weight, CourseProblems problems)
     {
         var path = results.Folder.Combine(ResultsLayout.GradebookName);
         var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null;
         if (columns is null)
             throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
 
+        var lab = new LabGradebook(results, path, columns).ToLab(name, weight);
         if (BatchInputs.ChangeIn(results.Folder) is { } change)
-            throw new InputException($"{path} is out of date: {change}; run its 'labs batch' again with --resume, which keeps all results");
+            problems.Add($"{path} is out of date: {change}; resume its batch, which keeps all results: {lab.ResumeCommand}");
 
-        return new LabGradebook(results, path, columns).ToLab(name, weight);
+        return lab;
     }
 
     private CourseLab ToLab(string name, decimal? weight)
@@ -48,7 +50,8 @@ internal sealed class LabGradebook
             Unresolved = [.. withoutStudent.Select(row => PlainText.Line(_columns.Cell(row, "student")))],
             Notes = [.. NotesAboutPoints(name, scores, sample), .. NotesAboutReleases(name)],
             Parts = sample?.Tests.Where(test => test.Points > 0).Select(test => test.Part).Distinct().ToList(),
-            IsWhole = sample?.Coverage is null,
+            MaxScore = MaxScore,
+            Deadline = RememberedDeadline(),
             Results = _results,
         };
     }
@@ -83,6 +86,22 @@ internal sealed class LabGradebook
         var suites = _columns.Rows.Select(row => _columns.Cell(row, "suite_hash")).ToHashSet();
         var used = batches.Where(settings => settings.Release == release && suites.Contains(settings.Suite)).ToList();
         return !used.TrueForAll(settings => settings.HasSameReleaseAndCode(used[0]));
+    }
+
+    private Deadline? RememberedDeadline()
+    {
+        try
+        {
+            var file = ResultsLayout.Find(_results.Folder, ResultsLayout.Options);
+            var options = NamedColumns.Find(Table.Read(file), head => head.IndexOf("option") is not null);
+            if (options?.Rows.FirstOrDefault(row => options.Cell(row, "option") == "deadline") is not { } row) return null;
+            return Deadline.Read(options.Text(row, "path") is [_, ..] path ? _results.Folder.Resolve(path) : options.Text(row, "value"));
+        }
+        catch (InputException)
+        {
+            // The gradebook already has the penalties, so the totals don't need a deadline whose file is gone.
+            return null;
+        }
     }
 
     private LabResult? FirstReadableResult()

@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// <summary>A student's line in the gradebook of a lab.</summary>
 /// <param name="Scores">The final score without a shared late day, with one, and so on; none if the score is not settled.</param>
 /// <param name="MaxScore">The maximum points; 0 if the student has no score.</param>
-/// <param name="Note">Why no work counts, such as <see cref="GradeState.Excused"/>; empty if the student has a final score.</param>
+/// <param name="Note">Why the student has no final score, such as <see cref="GradeState.Excused"/>; empty if there is one.</param>
 internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Scores, decimal MaxScore, string Note = "")
 {
     /// <summary>The note on a student who has no line.</summary>
@@ -16,6 +16,13 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
 
     /// <summary>Whether the student needn't do the lab, so that the total leaves it out.</summary>
     public bool IsExcused => Note == GradeState.Excused;
+
+    /// <summary>The student's name, or else an id.</summary>
+    public string Name =>
+        new[] { Member.Name, Member.Login, Member.Email }.Concat(Member.Numbers).FirstOrDefault(name => name.Length > 0, "");
+
+    /// <summary>The number of days by which the work is late, after any extension; null if its time is unknown.</summary>
+    public decimal? DaysLate { get; init; }
 
     /// <summary>Whether the instructor has set the score.</summary>
     public bool IsSet { get; init; }
@@ -53,6 +60,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
         return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")))
         {
+            DaysLate = PointsText.Read(Cell("days_late")),
             IsSet = HasSetScore(columns, row),
             OpenLateDays = Cell("open_late_days").Length > 0 ? Number(Cell("open_late_days")) : null,
             OpenQuestion = PlainText.Line(columns.Text(row, "open_question"), most: 2000),

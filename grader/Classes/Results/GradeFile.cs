@@ -48,6 +48,8 @@ internal sealed partial class GradeFile
     /// <summary>The warning if the column may be for other parts than the graded ones; otherwise there is none.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
+    private PersonIndex<Enrolled> Index => field ??= new(_students, student => student.Person);
+
     private string Name => $"{_sheet.Platform.ToLowerInvariant()}.csv";
 
     /// <summary>Reads a grade file of any platform; returns null if the instructor has named none.</summary>
@@ -71,13 +73,19 @@ internal sealed partial class GradeFile
         return new GradeFile(path.Shown, sheet, chosen) { Warnings = isGuess ? [warning] : [] };
     }
 
+    /// <summary>Finds the rows that may be a student's, and says whether they certainly are.</summary>
+    public (TableRow[] Rows, bool IsCertain) RowsOf(Person person)
+    {
+        var match = Index.Find(person);
+        return ([.. match.Rows.SelectMany(student => student.Rows)], match.IsCertain);
+    }
+
     /// <summary>Enters scores in the assignment's column, but only where it is certain whose row it is.</summary>
     /// <param name="scores">The final scores.</param>
     /// <param name="teams">The students who share a submission, for each submission; null for none.</param>
     public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores, IEnumerable<Person[]>? teams = null)
     {
-        var index = new PersonIndex<Enrolled>(_students, student => student.Person);
-        var found = scores.Select(score => (Score: score, Match: index.Find(score.Person))).ToList();
+        var found = scores.Select(score => (Score: score, Match: Index.Find(score.Person))).ToList();
         var owned = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Rows[0], one => one.Score);
         var locks = owned.ToLookup(own => _sheet.LockOf(own.Key.Rows[0], _column), own => own.Key);
         var entered = locks[null].Where(student => owned[student].Count() == 1)
@@ -87,7 +95,7 @@ internal sealed partial class GradeFile
         string[] notes =
         [
             $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{Scaling(scores)}.",
-            .. _sheet is CanvasSheet ? UnequalTeams(teams ?? [], index, entered) : [],
+            .. _sheet is CanvasSheet ? UnequalTeams(teams ?? [], entered) : [],
             .. NameList.Note(
                 $"Scores in {_sheet.Platform} that were replaced",
                 entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
@@ -118,12 +126,11 @@ internal sealed partial class GradeFile
     }
 
     // A member without a final score keeps the old cell, which a teammate's score would replace, too.
-    private IEnumerable<string> UnequalTeams(
-        IEnumerable<Person[]> teams, PersonIndex<Enrolled> index, Dictionary<Enrolled, decimal> entered)
+    private IEnumerable<string> UnequalTeams(IEnumerable<Person[]> teams, Dictionary<Enrolled, decimal> entered)
     {
         var unequal =
             from team in teams
-            let members = team.Select(person => index.Find(person)).Where(match => match.IsCertain).Select(match => match.Rows[0]).ToList()
+            let members = team.Select(person => Index.Find(person)).Where(match => match.IsCertain).Select(match => match.Rows[0]).ToList()
             where members.Exists(entered.ContainsKey) && members.DistinctBy(CellOf).Count() > 1
             select string.Join(" and ", members.Select(member => $"{member.Person.Label} ({CellOf(member)})"));
         return NameList.Note($"These teammates have different scores in {Name}", unequal).Select(note =>

@@ -118,27 +118,114 @@ public sealed class CourseTests
         Assert.That(_folder.Read("out/canvas.csv"), Does.EndWith("\nANA,1,ana,8\nCY,3,cy,10\n"));
     }
 
-    [TestCase("Homework (8)", "Homework (8)", true)]
-    [TestCase("Homework (8)", "Renamed (8)", true)]
-    [TestCase("Homework (8)", "Exam (9)", false)]
-    [TestCase("", "KV Server (8)", true)]
-    [TestCase("", "KV Server part B (8)", true)]
-    [TestCase("", "kv-server part A (8)", false)]
-    [TestCase("", "Lab 2: KVServer (8)", true)]
-    [TestCase("", "kv-server reading quiz (8)", false)]
-    [TestCase("", "KV Server B design (8)", false)]
-    public void An_excuse_is_read_from_the_column_of_the_batch_or_the_line_is_named(string filled, string heading, bool isFound)
+    [TestCase("Homework (8)", "", "Homework (8)", true)]
+    [TestCase("Homework (8)", "", "Renamed (8)", true)]
+    [TestCase("Homework (8)", "", "Exam (9)", false)]
+    [TestCase("", "", "KV Server (8)", true)]
+    [TestCase("", "", "kv-server homework (8)", false)]
+    [TestCase("", "", "Lab 2: KVServer (8)", false)]
+    [TestCase("", "Lab 2: KVServer", "Lab 2: KVServer (8)", true)]
+    [TestCase("", "Lab 2 (8)", "Lab 2 (8),Lab 2 (9)", true)]
+    [TestCase("", "Lab 2", "Lab 2 (8),Lab 2 (9)", false)]
+    public void An_excuse_is_read_from_the_filled_or_named_column_and_any_other_is_refused(
+        string filled, string name, string headings, bool isFound)
     {
         AddLab("kv-server", new([Member("ana")], Submissions("ana")));
-        AddResult("kv-server/ana/result.json", "B");
         _folder.Write("kv-server/inputs.csv", $"file,hash,column\n../earlier.csv,,{filled}\n");
-        _folder.Write("course.csv", "results\nkv-server\n");
-        _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,Labs (7),{heading}\nANA,1,ana,,EX\n");
+        _folder.Write("course.csv", $"results,name\nkv-server,{name}\n");
+        _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,Labs (7),{headings}\nANA,1,ana,,EX\n");
 
         var outcome = Run("--grade-file", "canvas.csv");
 
-        Assert.That(Totals("note").Single(), Is.EqualTo(isFound ? "kv-server: excused" : ""));
-        Assert.That(outcome.Output.Contains("column of kv-server (line 2) was not found", StringComparison.Ordinal), Is.EqualTo(!isFound));
+        if (isFound) Assert.That(Totals("note").Single(), Does.EndWith(": excused"));
+        else Assert.That(outcome.Error, Does.Contain($"excuses students in '{headings.Split(',')[0]}'").And.Contain("(line 2)"));
+    }
+
+    [Test]
+    public void A_lab_without_a_column_is_only_named_if_no_excuse_can_be_meant_for_it()
+    {
+        AddLab("one", new([Member("ana")], Submissions("ana")));
+        _folder.Write("course.csv", "results\none\n");
+        _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Labs (7),Quiz (8)\nANA,1,ana,,3\n");
+
+        Assert.That(Run("--grade-file", "canvas.csv").Output, Does.Contain("The column of one (line 2) was not found"));
+        Assert.That(Totals("total"), Is.EqualTo(["30"]));
+    }
+
+    // Ana has 30 of 30 points, Ben has handed in nothing, Cy is excused, and Di has a set score of 10. The assignment has 20 points.
+    [TestCase("ana", "", "100")]
+    [TestCase("ana", "20.00", "100")]
+    [TestCase("ana", "Needs Grading", "100")]
+    [TestCase("ana", "N/A", "100")]
+    [TestCase("ana", "19.99", "")]
+    [TestCase("ana", "30", "")]
+    [TestCase("ana", "0", "")]
+    [TestCase("ana", "18/20", "")]
+    [TestCase("ben", "0", "50")]
+    [TestCase("ben", "18", "")]
+    [TestCase("ben", "N/A", "100")]
+    [TestCase("cy", "EX", "100")]
+    [TestCase("cy", "12", "")]
+    [TestCase("di", "6.67", "66.67")]
+    [TestCase("di", "EX", "66.67")]
+    [TestCase("di", "20", "")]
+    public void A_total_is_empty_if_the_LMS_contradicts_a_score(string login, string cell, string percent)
+    {
+        RosterStudent[] members = [Member("ana"), Member("ben"), Member("cy"), Member("di")];
+        AddLab("one", new(members, Submissions("ana ben cy di")));
+        AddLab("two", new(members, Submissions("ana cy di"), adjustments: "cy,,excused,Ill.\ndi,,10,Oral exam."));
+        _folder.Write("course.csv", "results\none\ntwo\n");
+        _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,two (8),Labs (7)\nPoints Possible,,,20,100\n{login},1,{login},{cell},old\n");
+
+        var outcome = Run("--grade-file", "canvas.csv");
+
+        Assert.That(Totals("percent")[Array.IndexOf(Totals("login"), login)], Is.EqualTo(percent));
+        Assert.That(_folder.Read("out/canvas.csv"), Does.EndWith($",{login},{(percent == "" ? "old" : percent)}\n"));
+        Assert.That(outcome.Output.Contains("adjustments.csv, and run: labs batch two", StringComparison.Ordinal), Is.EqualTo(percent == ""));
+    }
+
+    [TestCase("EX", "100")]
+    [TestCase("N/A", "")]
+    [TestCase("0", "")]
+    public void A_student_without_a_line_in_a_lab_has_a_total_only_if_the_LMS_excuses_that_lab(string cell, string percent)
+    {
+        AddLab("one", new([Member("ana")], Submissions("ana")));
+        AddLab("two", new([Member("ana"), Member("ben")], Submissions("ana ben")));
+        _folder.Write("course.csv", "results\none\ntwo\n");
+        _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,one (8),Labs (7)\nBEN,2,ben,{cell},\n");
+
+        Run("--grade-file", "canvas.csv");
+
+        Assert.That(Totals("percent"), Is.EqualTo(["100", percent]));
+    }
+
+    [Test]
+    public void One_message_has_the_problems_of_all_labs_and_of_the_grade_file()
+    {
+        foreach (string lab in (string[])["one", "two"])
+        {
+            AddLab(lab, new([Member("ana")], Submissions("ana")));
+            _folder.Write($"{lab}/inputs.csv", "file,hash,column\n");
+            _folder.Write($"{lab}/options.csv", "option,value\ndeadline,\"2026-10-15 23:59 UTC, 0 days\"\n");
+        }
+
+        _folder.Write("course.csv", "results\none\ntwo\n");
+        _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Lab 1 (8),Sum (7)\nANA,1,ana,EX,\n");
+
+        var outcome = Run("--grade-file", "canvas.csv", "--late-days", "2");
+
+        string[] wanted = ["--grade-column", "labs batch one", "labs batch two", "100% a day", "like one (line 2) or two (line 3)"];
+        Assert.That(wanted.Where(text => !outcome.Error.Contains(text, StringComparison.Ordinal)), Is.Empty, outcome.Error);
+    }
+
+    [Test]
+    public void A_lab_without_any_result_needs_a_weight()
+    {
+        AddLab("one", new([Member("ana")], Submissions("ana")));
+        AddLab("two", new([Member("ana")], []));
+        _folder.Write("course.csv", "results\none\ntwo\n");
+
+        Assert.That(Run().Error, Does.Contain("line 3: two has no result that shows its maximum points; add a column 'weight'"));
     }
 
     [Test]
@@ -181,7 +268,7 @@ public sealed class CourseTests
 
         Run();
 
-        Assert.That(Totals("percent"), Is.EqualTo(new[] { "100", "50" }));
+        Assert.That(Totals("percent"), Is.EqualTo(new[] { "100", "" }));
     }
 
     [Test]
@@ -193,7 +280,7 @@ public sealed class CourseTests
 
         var outcome = Run();
 
-        Assert.That(Totals("total"), Is.EqualTo(new[] { "60", "30" }));
+        Assert.That(Totals("total"), Is.EqualTo(new[] { "60", "" }));
         Assert.That(outcome.Output, Does.Contain("Not in the gradebook of two: ben."));
     }
 
@@ -242,6 +329,7 @@ public sealed class CourseTests
     public void A_wrong_course_file_is_refused_with_its_line(string course, string message)
     {
         AddLab("one", new([], Submissions("ana")));
+        AddLab("two", new([], Submissions("ana")));
         _folder.Write("course.csv", course);
 
         Assert.That(Run().Error, Does.StartWith($"labs: {message}"));
@@ -256,7 +344,9 @@ public sealed class CourseTests
         AddLab("one", new([], Submissions("ana")));
         _folder.Write("course.csv", course);
 
-        Assert.That(CourseFile.Read(Path.Combine(_folder.Path, "course.csv")).Single().Weight, Is.EqualTo(12));
+        Run();
+
+        Assert.That(Totals("max_total"), Is.EqualTo(["12"]));
     }
 
     [Test]

@@ -40,7 +40,7 @@ public sealed class ManualTableTests
             folder.Write($"{name}/results/gradebook.csv", new SampleGradebook([], [SampleGradebook.Work("ab12")]).Text);
         }
 
-        var labs = CourseFile.Read(Path.Combine(folder.Path, "course.csv"));
+        var labs = CourseFile.Read(Path.Combine(folder.Path, "course.csv"), new CourseProblems());
 
         Assert.That(labs.Select(lab => $"{lab.Name} {lab.Weight:0}"), Is.EqualTo(new[] { "kv-server 10", "Raft A 7", "Raft B 9" }));
     }

@@ -48,6 +48,7 @@ public sealed class TermTests
         Run([.. Batch, .. Remembered.SelectMany(words => words), "--dry-run"]);
         Run("batch", "out");
         LeaveOutEach([.. Batch, "--resume"], Remembered);
+        Upload();
         LeaveOutEach(Course, [["--late-days", "1"], ["--grade-file", "export.csv"], ["--grade-column", "Exam"]]);
 
         Assert.That(Scores(), Is.EqualTo(["80", "80"]));
@@ -225,6 +226,7 @@ public sealed class TermTests
     public void Totals_and_reports_are_written_again_or_named_as_old()
     {
         Grade();
+        Upload();
         Run([.. Course, "--grade-file", "export.csv", "--grade-column", "Exam"]);
         Assert.That(Run("batch", "out"), Does.Not.Contain("out of date").And.Not.Contain(" old "));
 
@@ -322,6 +324,8 @@ public sealed class TermTests
     }
 
     private string Grade() => Run([.. Batch, "--jobs", "1", .. Remembered.SelectMany(words => words)]);
+
+    private void Upload() => Write("export.csv", "Student,ID,SIS Login ID,Essay (7),Exam (8)\nAda,1,ada,80,\nBob,2,bob,80,\n");
 
     // Only the dry run gets the option.
     private string GradeWithout(string option, string value)

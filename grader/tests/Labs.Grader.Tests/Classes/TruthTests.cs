@@ -143,25 +143,31 @@ public sealed class TruthTests
         }
     }
 
-    // The scores go only into the lab's own column. The course has a second lab, in which all have 70 of 70 points.
+    // The scores go only into the lab's own column. The course has a second lab, which lacks one student, and in which all others
+    // have 70 of 70 points.
     private static void CheckUpload(TrueClass truth, ScratchFolder folder, string gradebook, StudentGrade[] grades)
     {
         folder.Write("echo/batch.txt", $"{new BatchSettings("echo", "a", Release.Current, "seed 0x1", "own", "3 a", "", "30", "a")}\n");
         folder.Write("echo/gradebook.csv", gradebook);
         folder.Write("course.csv", "results,weight\necho,30\n");
         folder.Write("canvas.csv", truth.GradeFile);
-        var (lab, canvas) = (CourseFile.Read(Path.Combine(folder.Path, "course.csv"))[0], Path.Combine(folder.Path, "canvas.csv"));
+        var problems = new CourseProblems();
+        var (lab, canvas) = (CourseFile.Read($"{folder.Path}/course.csv", problems)[0], Path.Combine(folder.Path, "canvas.csv"));
         string? own = truth.Assignments.FirstOrDefault(name => name.Contains("echo", StringComparison.Ordinal));
         if (own is not null) Assert.That(GradeFile.Read(canvas, CourseLabs, column: null)!.Plan, Does.Contain($"'{own} ("), $"{truth}");
         else Assert.That(() => GradeFile.Read(canvas, CourseLabs, column: null), Throws.TypeOf<InputException>(), $"{truth}");
-        if (truth.Assignments.Length > 0) lab = new Excuses(canvas, CourseLabs.All).ApplyTo(lab);
-        var second = new CourseLab("second", 70, [.. lab.Scores.Select(score => new LabScore(score.Member, [70], 70))]);
+        var file = own is null ? null : GradeFile.Read(canvas, CourseLabs, own);
+        if (file is not null) lab = LabColumns.Assign([lab with { Name = own! }], file.Sheet, canvas, problems)[0];
+        problems.ThrowIfAny();
+        var missing = lab.Scores[gradebook.Length % lab.Scores.Count];
+        var second = new CourseLab("second", 70, [.. lab.Scores.Except([missing]).Select(score => new LabScore(score.Member, [70], 70))]);
 
-        var totals = new CourseGradebook([lab, second], lateDays: 0).Totals.ToDictionary(total => total.Person.IdOf(IdKind.Email)!);
+        var totals = new CourseGradebook([lab, second], lateDays: 0, file).Totals.ToDictionary(total => total.Person.IdOf(IdKind.Email)!);
 
         foreach (var (student, grade) in truth.Students.Zip(grades))
         {
-            string? right = student.IsExcused || (student.Id == 12 && own is not null) ? "70/70"
+            string? right = missing.Member.Email == $"{student.Login}@uni.example" ? null
+                : student.IsExcused || (student.Id == 12 && own is not null) ? "70/70"
                 : grade.Reason == Reasons.Open ? null
                 : $"{PointsText.Write(70 + (grade.Score ?? 0))}/100";
             var total = totals.GetValueOrDefault($"{student.Login}@uni.example");

@@ -23,18 +23,19 @@ internal sealed class Export
         Platform = random.OneOf("canvas", "blackboard", "brightspace", "moodle");
         _mark = Platform is "canvas" or "moodle" ? random.OneOf('.', ',') : '.';
         _possible = random.OneOf(7, 30, 100);
-        _excused = random.OneOf("EX", "N/A", "Excused", "exempt");
+        _excused = random.OneOf("EX", "ex", "Excused", "exempt");
         _prefix = random.OneOf("KV Server ", "kv-server part ", "Lab 1: kv-server ");
     }
 
     public string Platform { get; }
 
     /// <summary>Returns the export that has the column of a week, or of the total.</summary>
-    public string Text(Week? wanted)
+    /// <param name="uploaded">Returns a student's cell for a week whose scores were uploaded; null for an export before any upload.</param>
+    public string Text(Week? wanted, Func<Student, Week, string>? uploaded = null)
     {
         if (Platform == "moodle") return Worksheet(wanted);
         Week?[] weeks = [.. _term.Weeks, null];
-        string[] names = [$"Week 1 {Term.Lab} quiz", .. _term.Weeks.Select(week => _prefix + week.Part), "Labs"];
+        string[] names = [$"Week 1 {Term.Lab} quiz", .. _term.Weeks.Select(NameOf), "Labs"];
         List<string[]> rows = Platform switch
         {
             "canvas" =>
@@ -46,9 +47,9 @@ internal sealed class Export
                 [["Last Name", "First Name", "Username", .. names.Select((name, i) => $"{name} [Total Pts: {_possible} Score] |{i + 50}")]],
             _ => [["Username", .. names.Select(name => $"{name} Points Grade <Numeric MaxPoints:{_possible}>"), "End-of-Line Indicator"]],
         };
-        foreach (var one in _term.Students.Reverse())
+        foreach (var one in _term.Students.Reverse().Where(one => wanted is null || !_term.Lacks(one, wanted)))
         {
-            string[] cells = [one.IsExcusedFromQuiz ? _excused : "1", .. weeks.Select(week => OldCell(one, week))];
+            string[] cells = [one.IsExcusedFromQuiz ? _excused : "1", .. weeks.Select(week => CellOf(one, week))];
             rows.Add(Platform switch
             {
                 "canvas" => [one.Name, $"{one.Id + 900}", one.Login, .. cells],
@@ -58,7 +59,24 @@ internal sealed class Export
         }
 
         return Spelling.Table(rows);
+
+        string CellOf(Student student, Week? week)
+        {
+            if (week is null || uploaded is null) return OldCell(student, week);
+            return IsCorrected(student, week) ? "999" : uploaded(student, week);
+        }
     }
+
+    /// <summary>Returns the name of a week's assignment.</summary>
+    public string NameOf(Week week) => _prefix + week.Part;
+
+    /// <summary>Whether an assistant has entered another score after the upload. Moodle's worksheet doesn't show that.</summary>
+    public bool IsCorrected(Student student, Week week) =>
+        Platform != "moodle" && (student.Id + _term.Seed + week.Index) % 17 == 0 && !student.Weeks[week.Index].IsExcusedOnPlatform;
+
+    /// <summary>Returns a student's cell after an upload into an empty column.</summary>
+    public string UploadedCell(Student student, Week week, decimal? score, decimal max) =>
+        score is null && OldCell(student, week) != _excused ? "" : RightCell(student, week, score, max);
 
     /// <summary>Returns the right cell for a student's score, which is null if there is no final one.</summary>
     public string RightCell(Student student, Week? week, decimal? score, decimal max)
@@ -109,7 +127,7 @@ internal sealed class Export
 
     private string Worksheet(Week? week)
     {
-        var rows = _term.Students.Select(one => (string[])
+        var rows = _term.Students.Where(one => week is null || !_term.Lacks(one, week)).Select(one => (string[])
         [
             $"Participant {one.Id + 500}", one.Name, $"{one.Login}@uni.example", "No submission", OldCell(one, week),
             Marked($"{_possible}.00"), "Yes", "-", "-",

@@ -13,6 +13,12 @@ internal sealed record Term(int Seed, string Platform, string? Attempts, int Lat
 
     public IEnumerable<Student> Students => Teams.SelectMany(team => team.Members);
 
+    /// <summary>Whether a week's roster lacks a student, who has joined later or left earlier, and so has no total.</summary>
+    public bool Lacks(Student student, Week week) =>
+        Weeks.Length > 1 && (student.Id + Seed) % 3 > 0
+        && Teams[student.Id / 2] is { Members.Length: 1 } team && team.Histories[week.Index].Steps.Length == 0
+        && student.Weeks[week.Index] is { Added: null, Set: null, IsExcused: false, IsExcusedOnPlatform: false };
+
     public Term WithStudents(Func<Student, Student> change) =>
         this with { Teams = [.. Teams.Select(team => team with { Members = [.. team.Members.Select(change)] })] };
 

@@ -68,7 +68,7 @@ internal static class TermCheck
 
         // Beside the latest, eight commits compete. If none gets points, a few branches and earlier commits are tried.
         Assert.That(run.VersionsGraded(student, week), Is.AtMost(truth.IsPunctualWithPoints ? 1 : 14), $"the graded versions of {where}");
-        if (run.IsUploaded(week)) AssertUpload(run, student, week, score, truth.Max);
+        if (run.IsUploaded(week) && !run.Term.Lacks(student, week)) AssertUpload(run, student, week, score, truth.Max);
     }
 
     private static void AssertTotal(TermRun run, Student student)
@@ -77,7 +77,8 @@ internal static class TermCheck
         var (total, max) = TrueScore.TotalOf(term, student);
         string where = string.Join('\n', term.Weeks.Select(week => Describe(run, student, week)));
         bool isOrdinary = term.Weeks.All(week => new TrueScore(term, student, week).IsOrdinary);
-        bool isSettled = max > 0 && (isOrdinary || run.Score(student, null) is not null);
+        bool isInDoubt = term.Weeks.Any(week => term.Lacks(student, week) || new Export(term).IsCorrected(student, week));
+        bool isSettled = max > 0 && !isInDoubt && (isOrdinary || run.Score(student, null) is not null);
         decimal? right = isSettled ? Math.Round(total, 2, MidpointRounding.AwayFromZero) : null;
         Assert.That(run.Score(student, null), Is.EqualTo(right), $"the total with {term.LateDays} late days of {where}");
         AssertUpload(run, student, null, isSettled ? total : null, max);

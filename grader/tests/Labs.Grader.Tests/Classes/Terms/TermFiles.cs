@@ -145,7 +145,7 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
 
         var used = columns.Where(column => term.Students.Any(one => column.Cell(one) is not ("" or "-"))).ToArray();
         _random.Shuffle(used);
-        var rows = term.Students.Select(one => used.Select(column => column.Cell(one)));
+        var rows = term.Students.Where(one => !term.Lacks(one, week)).Select(one => used.Select(column => column.Cell(one)));
         return Spelling.Table(rows.Prepend(used.Select(column => column.Heading)), _random.OneOf(',', ';', '\t'));
     }
 

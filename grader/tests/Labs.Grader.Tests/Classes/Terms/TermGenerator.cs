@@ -25,7 +25,7 @@ internal sealed class TermGenerator(int seed)
         var (cost, isPercent, period) = _random.OneOf(
             (10m, true, "day"), (10, true, "day"), (100, true, "day"), (2.5m, false, "day"), (0.5m, true, "hour"), (0.25m, false, "hour"),
             (20, true, ""), (5, false, ""));
-        return new Week(index, Berlin.DaysAfter(first, 8 * index), _random.OneOf(10, 12.5m, 30))
+        var week = new Week(index, Berlin.DaysAfter(first, 8 * index), _random.OneOf(10, 12.5m, 30))
         {
             Cost = cost,
             IsPercent = isPercent,
@@ -36,6 +36,7 @@ internal sealed class TermGenerator(int seed)
             GraceMinutes = _random.OneOf(0, 0, 15),
             SecondScenario = _random.Sometimes(5, 0, 9),
         };
+        return week with { FreeDays = Math.Min(week.FreeDays, week.LastDay ?? week.FreeDays) };
     }
 
     private Team DrawTeam(int index, string platform, Week[] weeks)

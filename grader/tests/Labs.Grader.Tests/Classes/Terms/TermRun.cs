@@ -47,8 +47,7 @@ internal sealed class TermRun : IDisposable
             Folder.Write($"export-{week.Part}.csv", export.Text(week));
         }
 
-        Folder.Write("export.csv", export.Text(null));
-        var lines = term.Weeks.Select(week => $"{week.Part},{week.Weight},Week {week.Index + 1}");
+        var lines = term.Weeks.Select(week => $"{week.Part},{week.Weight},{export.NameOf(week)}");
         Folder.Write("course.csv", string.Join('\n', lines.Prepend("results,weight,name")));
     }
 
@@ -111,8 +110,17 @@ internal sealed class TermRun : IDisposable
     {
         Term = Term with { LateDays = lateDays };
         _columns.Clear();
+        var export = new Export(Term);
+        Folder.Write("export.csv", export.Text(
+            null, (student, week) => export.UploadedCell(student, week, Score(student, week), new TrueScore(Term, student, week).Max)));
         string[] arguments = ["course", "course.csv", "--out", "course", "--late-days", $"{lateDays}", "--grade-file", "export.csv"];
         var outcome = LabsProcess.RunWith([("LABS_ROOT", Releases.Root)], Folder.Path, arguments);
+        if (lateDays > 0 && Term.Weeks.All(week => week.LastDay <= week.FreeDays))
+        {
+            Assert.That(outcome.Error, Does.Contain("no late day can ever be spent"));
+            return Course(lateDays: 0);
+        }
+
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         return outcome.Output;
     }
@@ -120,9 +128,13 @@ internal sealed class TermRun : IDisposable
     /// <summary>Counts the versions of a student's submission that the last batch of a week has graded.</summary>
     public int VersionsGraded(Student student, Week week) => _graded[week.Part].Count(one => one.Name == Cell(student, week, "student"));
 
-    /// <summary>Returns a student's cell in the gradebook of a week, or in the totals.</summary>
-    public string Cell(Student student, Week? week, string column) =>
-        Column(week, column)[Array.IndexOf(Column(week, "login"), student.Login)];
+    /// <summary>Returns a student's cell in the gradebook of a week, or in the totals; empty if the rosters lack the student.</summary>
+    public string Cell(Student student, Week? week, string column)
+    {
+        int row = Array.IndexOf(Column(week, "login"), student.Login);
+        bool isMissing = (week is null ? Term.Weeks : [week]).All(one => Term.Lacks(student, one));
+        return isMissing && row < 0 ? "" : Column(week, column)[row];
+    }
 
     /// <summary>Returns a student's final score in a week, or the total; null if there is none.</summary>
     public decimal? Score(Student student, Week? week)
