@@ -43,7 +43,7 @@ internal static class TextTable
         }
         catch (FormatException error)
         {
-            throw new InputException($"{name} can't be read: {error.Message}; close it or remove it");
+            throw new InputException($"{name} can't be read: {error.Message}; add the closing mark, or remove the opening one");
         }
     }
 
@@ -51,6 +51,8 @@ internal static class TextTable
     {
         const string Fix = "save the file as \"CSV UTF-8\" or as an Excel workbook (.xlsx)";
         if (source.Text.StartsWith("%PDF-", StringComparison.Ordinal)) throw new InputException($"{name} is not a table; {Fix}");
+        if (source.Text.EndsWith("\0\0\0\0", StringComparison.Ordinal))
+            throw new InputException($"{name} is damaged, or is not a table: it ends with zero bytes; restore it from a backup, or {Fix}");
         if (source.Text.Contains('\0'))
             throw new InputException($"{name} is not a table, or is not UTF-8 from line 1 on; {Fix}, or pass --encoding with the file's encoding, such as utf-16");
         _ = source.RequireIntact(name, Fix, hasOption: true);

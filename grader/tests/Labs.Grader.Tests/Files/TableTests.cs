@@ -60,6 +60,10 @@ public sealed class TableTests
         Assert.That(() => Table.Parse("t.xlsx", Book("")[..100]), Throws.TypeOf<InputException>().With.Message.Contains("is damaged"));
 
     [Test]
+    public void A_table_whose_end_is_filled_with_zeros_is_damaged() =>
+        Assert.That(() => Parse("login\nana\0\0\0\0"), Throws.TypeOf<InputException>().With.Message.Contains("is damaged"));
+
+    [Test]
     public void The_end_mark_of_DOS_is_not_a_row() => Assert.That(Parse("id,name\n\u001A").Rows, Has.Count.EqualTo(1));
 
     [Test]
