@@ -7,9 +7,6 @@ namespace Labs.Grader;
 /// <remarks>Readers see the old file or the new one, never a part.</remarks>
 internal static class OutputFile
 {
-    /// <summary>The extension of an incomplete file.</summary>
-    public const string PartEnding = WholeFile.PartEnding;
-
     /// <summary>Checks that a file can be written, before any work begins.</summary>
     /// <exception cref="InputException">The folder does not exist, the path is a folder, or writing there is not permitted.</exception>
     public static void Check(UserPath path)

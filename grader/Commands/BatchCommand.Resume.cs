@@ -8,6 +8,9 @@ internal sealed partial class BatchCommand
 {
     private readonly Option<string[]> _forget = KeptOptions.Forget();
 
+    // The folder's options are read only once, because another shard may change them while this one starts.
+    private KeptOptions? _optionsAtStart;
+
     // The other options reveal seeds, or are meant for one run or one machine.
     private Symbol[] Remembered =>
     [
@@ -15,7 +18,12 @@ internal sealed partial class BatchCommand
         _seedSecret, _timeLimit, ReferenceOption, ModelOption, _requireIsolation,
     ];
 
-    private KeptOptions OptionsOf(UserPath folder, bool isQuiet = false) =>
+    private bool IsShortForm(ParseResult parsed) => parsed.GetValue(_class) is null && parsed.GetValue(_out) is null;
+
+    private UserPath? FolderOf(ParseResult parsed) =>
+        IsShortForm(parsed) ? Context.PathOf(parsed.GetResult(LabArgument)!.Tokens[0].Value) : PathOf(parsed, _out);
+
+    private KeptOptions OptionsOf(UserPath folder, bool isQuiet = false) => _optionsAtStart ??=
         new(Context, folder, Remembered, paths: [_class, _classOptions.RosterOption, _gradeFile, _feedback, _seedSecret])
         {
             TextOrFile = _deadline,
@@ -27,10 +35,8 @@ internal sealed partial class BatchCommand
     // 'batch LAB DIR --out RESULTS --resume'.
     private ParseResult Complete(ParseResult parsed)
     {
-        string firstWord = parsed.GetResult(LabArgument)!.Tokens[0].Value;
-        bool isShortForm = parsed.GetValue(_class) is null && parsed.GetValue(_out) is null;
-        var folder = isShortForm ? Context.PathOf(firstWord) : PathOf(parsed, _out);
-        if (folder is null) return parsed;
+        bool isShortForm = IsShortForm(parsed);
+        if (FolderOf(parsed) is not { } folder) return parsed;
 
         var remembered = OptionsOf(folder, parsed.GetValue(_quiet));
         bool hasBatch = new ResultsFolder(folder).HasBatch;
@@ -58,7 +64,7 @@ internal sealed partial class BatchCommand
         }
 
         List<string> arguments = [lab, download];
-        if (isShortForm) arguments.Add($"{_out.Name}={firstWord}");
+        if (isShortForm) arguments.Add($"{_out.Name}={folder.Shown}");
         if (isShortForm && parsed.GetResult(_resume) is not { Implicit: false }) arguments.Add(_resume.Name);
         return remembered.Complete(parsed, arguments, parsed.GetValue(_forget) ?? []);
     }

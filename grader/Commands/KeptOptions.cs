@@ -77,8 +77,14 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         RememberedButNotIn([.. ValuesIn(parsed, symbols)]),
         shown => $"This run has only the options that you gave it. These options of the last run don't apply: {shown}.");
 
-    /// <summary>Stores the options of a completed command line in the folder.</summary>
-    public void Save(ParseResult completed) => StoredOption.WriteAll(folder, ValuesIn(completed, symbols));
+    /// <summary>Stores the options of a completed command line in the folder, unless they are the ones that it remembered.</summary>
+    /// <remarks>Shards share their folder, and one that changes no option must not undo the change of another.</remarks>
+    public void Save(ParseResult completed)
+    {
+        StoredOption[] options = [.. ValuesIn(completed, symbols).OrderBy(option => option.Name, StringComparer.Ordinal)];
+        bool isSame = options.SelectMany(one => one.CellsIn(folder)).SequenceEqual(_remembered.SelectMany(one => one.CellsIn(folder)));
+        if (!isSame || options.Length == 0) StoredOption.WriteAll(folder, options);
+    }
 
     /// <summary>Lists the options of a command line that the folder would remember.</summary>
     public IReadOnlyList<StoredOption> GivenIn(ParseResult parsed) => [.. ValuesIn(parsed, symbols.OfType<Option>())];

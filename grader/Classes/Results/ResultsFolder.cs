@@ -1,5 +1,7 @@
 using System.Text;
 using Labs.Grader.Files;
+using Labs.Runtime;
+using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
@@ -21,6 +23,9 @@ internal sealed class ResultsFolder(UserPath path)
 
     /// <summary>The names in the folder.</summary>
     public ResultsLayout Layout { get; } = new(path);
+
+    /// <summary>The lock of the batch that uses the folder; null for other users.</summary>
+    public ResultsLock? Lock { get; init; }
 
     /// <summary>Whether the folder already has the results of a batch.</summary>
     public bool HasBatch => File.Exists(Path.Combine(path, ResultsLayout.SettingsFile));
@@ -44,7 +49,17 @@ internal sealed class ResultsFolder(UserPath path)
         bool hasBatch = HasBatch;
         if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
         if (!hasBatch && !isEmpty) throw new InputException($"{path} contains other files; name an empty folder for the results");
+        Lock?.BeginWriting();
         if (!hasBatch) WriteShared(ResultsLayout.SettingsFile, $"{settings}\n");
+    }
+
+    /// <summary>Refuses a record that has lost its content, as after a power failure. Labs never writes one without a header.</summary>
+    /// <exception cref="InputException">A record is empty, or has only zero bytes.</exception>
+    public void RefuseEmptyRecords()
+    {
+        var files = ResultsLayout.Records.Select(name => ResultsLayout.Find(path, name));
+        if (files.FirstOrDefault(file => File.Exists(file) && InputFile.Read(file).All(value => value == 0)) is { } empty)
+            throw new InputException($"{empty} is damaged: it has no content; restore it from a backup, or delete it to go on without what it recorded");
     }
 
     /// <summary>Records that another release or another version of the suite continues the batch.</summary>
@@ -59,7 +74,7 @@ internal sealed class ResultsFolder(UserPath path)
         : [];
 
     /// <summary>Writes a file atomically. The next run overwrites the incomplete file of a grader that was killed.</summary>
-    public void Write(string name, Action<Stream> write) => Write(ResultsLayout.Find(path, name), write, OutputFile.PartEnding);
+    public void Write(string name, Action<Stream> write) => Write(ResultsLayout.Find(path, name), write, WholeFile.PartEnding);
 
     /// <inheritdoc cref="Write(string, Action{Stream})"/>
     public void Write(string name, byte[] content) => Write(name, stream => stream.Write(content));
@@ -87,7 +102,7 @@ internal sealed class ResultsFolder(UserPath path)
     /// <summary>Deletes incomplete files of a grader that was killed.</summary>
     public void Tidy()
     {
-        foreach (string part in Directory.EnumerateFiles(path, $"*{OutputFile.PartEnding}")) File.Delete(part);
+        foreach (string part in Directory.EnumerateFiles(path, $"*{WholeFile.PartEnding}")) File.Delete(part);
     }
 
     private BatchSettings[] ReadBatches()
@@ -100,5 +115,17 @@ internal sealed class ResultsFolder(UserPath path)
     }
 
     private static void Write(UserPath file, Action<Stream> write, string? ending) =>
-        ResultsLayout.Change($"{file} can't be written", () => OutputFile.Replace(file, write, ending));
+        ResultsLayout.Change($"{file} can't be written", () => OutputFile.Replace(file, part => Fill(part, file, write), ending));
+
+    // A power failure can empty a file that was renamed before its content was on the disk. Flushing is slow, so it is only done for the
+    // files that a resumed batch can't make again.
+    private static void Fill(FileStream part, UserPath file, Action<Stream> write)
+    {
+        write(part);
+        if (!ResultsLayout.Records.Append(ResultsLayout.SettingsFile).Contains(Path.GetFileName(file), StringComparer.OrdinalIgnoreCase))
+            return;
+
+        part.Flush();
+        DiskFlush.Flush(part.SafeFileHandle, file);
+    }
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
@@ -57,6 +58,10 @@ internal sealed partial class ResultsLayout(UserPath path)
     private static readonly string[] Reserved =
         [SettingsFile, Inputs, Outputs, PageName, GradebookName, .. GradeSheet.FileNames, .. Early];
 
+    /// <summary>The tables with facts that no later run can find out again.</summary>
+    public static IReadOnlyList<string> Records { get; } =
+        [Decisions.FileName, Adjustments, Times, Versions, Attempts, Options, Dropped, Outputs];
+
     /// <summary>The sentence that follows each advice to grade the same class into a new folder, without the full stop.</summary>
     public static string CopyAdvice =>
         $"To keep your answers and the replaced attempts, first copy these into the new folder, if they exist: {string.Join(", ", ToCopy)}";
@@ -87,7 +92,7 @@ internal sealed partial class ResultsLayout(UserPath path)
         Reserved.Contains(name, StringComparer.OrdinalIgnoreCase) || IsPart(name);
 
     /// <summary>Whether a name is that of a file that is still being written.</summary>
-    public static bool IsPart(string name) => name.EndsWith(OutputFile.PartEnding, StringComparison.OrdinalIgnoreCase);
+    public static bool IsPart(string name) => name.EndsWith(WholeFile.PartEnding, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Changes a file of the results, and says how to continue if that fails.</summary>
     /// <exception cref="GraderException">It fails.</exception>

@@ -14,11 +14,11 @@ internal static class TimeRecord
     /// <exception cref="InputException">The header is missing, or a time can't be read.</exception>
     public static List<TimedRow> Read(UserPath path, Moment? deadline, bool needsTimes)
     {
-        if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return [];
+        if (!File.Exists(path)) return [];
         var table = Table.Read(path);
-        if (table.Rows.FirstOrDefault(row => !row.IsBlank) is not { } first) return [];
+        int firstLine = table.Rows.FirstOrDefault(row => !row.IsBlank)?.Line ?? 1;
         var columns = NamedColumns.Find(table, IsHeader)
-            ?? throw new InputException($"{path}, line {first.Line}: the header is missing or damaged; restore the file");
+            ?? throw new InputException($"{path}, line {firstLine}: the header is missing or damaged; restore the file");
         return RowsOf(columns, deadline, Parse);
 
         Moment? Parse(TableRow row, string text, DateOrder order)
