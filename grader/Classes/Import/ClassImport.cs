@@ -75,6 +75,9 @@ internal sealed record ImportSettings
 
     public Decisions Decisions { get; init; } = Decisions.None;
 
+    /// <summary>The names of the submissions that the results folder has seen, the oldest first.</summary>
+    public IReadOnlyList<EarlierName> EarlierNames { get; init; } = [];
+
     /// <summary>Finds the target of a submission's time override, as <see cref="OverrideTargetFinder.FindUnlessDefault"/> does.</summary>
     public Func<string, IReadOnlyList<string>, OverrideTarget?> FindOverrideTarget { get; init; } = (_, _) => null;
 

@@ -14,6 +14,13 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
     /// <summary>The names of the submissions that have counted for each login.</summary>
     public ILookup<string, string> ByLogin { get; } = entries.ToLookup(entry => entry.Login, entry => entry.Submission);
 
+    /// <summary>Lists the names of some submissions about which nothing more is known, and then those of the log.</summary>
+    public EarlierName[] NamesAfter(IEnumerable<string> others) =>
+    [
+        .. others.Select(name => new EarlierName(name)),
+        .. entries.Select(entry => new EarlierName(entry.Submission, entry.Login, entry.Label)),
+    ];
+
     /// <summary>Reads the log of a results folder. Before release 1.13.0, the gradebook had the attempts that counted.</summary>
     /// <param name="deadline">The deadline, which settles the order of day and month; null if there is none.</param>
     /// <exception cref="InputException">The file is damaged.</exception>

@@ -21,6 +21,9 @@ internal sealed class SeenWork
     /// <summary>The record of a folder that has seen nothing, so that its answers are about the current versions.</summary>
     public static SeenWork None { get; } = new();
 
+    /// <summary>The names of the submissions that were seen.</summary>
+    public IEnumerable<string> Submissions => _versions.Keys.Select(version => version.Submission).Distinct();
+
     /// <summary>Makes the record of a folder that has seen some sources in its first round.</summary>
     public static SeenWork Of(IEnumerable<(string Submission, string Fingerprint)> versions)
     {

@@ -10,13 +10,14 @@ internal sealed record GradescopePlatform() : Platform("gradescope", "an export 
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
         // If the class comes in several exports, such as one for each section, each has its own index.
-        var listed = entries.Where(IsIndex).SelectMany(index => GradescopeMetadata.Read(index.File));
+        var listed = entries.Where(IsIndex).SelectMany(index => GradescopeMetadata.Read(index.File))
+            .DistinctBy(submission => submission.Folder).ToList();
+        var names = new GradescopeNames(settings).Of([.. listed.Select(submission => (submission.Folder, submission.Authors))]);
         var named = entries.Where(entry => !IsIndex(entry)).ToLookup(entry => entry.Stem);
-        foreach (var (folder, authors, at) in listed.DistinctBy(submission => submission.Folder))
+        foreach (var (folder, authors, at) in listed)
         {
-            string name = authors is [var first, ..] ? first.IdOf(IdKind.Email)?.Split('@')[0] ?? first.Name : "";
             var missing = new ClassEntry(folder, folder, IsFolder: true, Files: []);
-            var upload = new Upload(missing, name.Length > 0 ? name : folder, authors.Count > 0 ? authors : [Person.Called(folder)])
+            var upload = new Upload(missing, names[folder], authors.Count > 0 ? authors : [Person.Called(folder)])
             {
                 Key = folder,
                 At = at,

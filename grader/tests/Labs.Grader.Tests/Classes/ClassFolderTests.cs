@@ -191,7 +191,9 @@ public sealed class ClassFolderTests
 
         var submissions = ClassFolder.List(At("export"), new ResultsFolder(At("out")).Layout).Submissions;
 
-        Assert.That(submissions.Select(one => (one.Name, one.First.At?.Clock.Day)), Is.EqualTo(new[] { ("ana", (int?)7), ("bo", 8) }));
+        Assert.That(
+            submissions.Select(one => (one.Name, one.First.At?.Clock.Day)),
+            Is.EqualTo(new[] { ("ana@example.org", (int?)7), ("bo@example.org", 8) }));
     }
 
     [Test]
@@ -287,7 +289,7 @@ public sealed class ClassFolderTests
         var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
         listing.Unpacker.Write();
 
-        Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { "arivera", "submission_8" }));
+        Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(["arivera@example.org", "submission_8"]));
         Assert.That(listing.Submissions[0].Authors.Select(author => author.IdOf(IdKind.Email)), Is.EqualTo(new[] { "arivera@example.org", "bo@example.org" }));
         Assert.That(listing.Submissions[0].First.At!.ToString(), Is.EqualTo("2026-10-15 23:59 -07:00"));
         Assert.That(File.ReadAllText(Path.Combine(listing.Submissions[1].First.Path, "src/Theirs.cs")), Is.EqualTo("others"));

@@ -206,8 +206,8 @@ public sealed class PlatformTests
 
         var import = imported.Read([Metadata, "submission_7/A.cs"]);
 
-        Assert.That(ImportedClass.Outcomes(import), Is.EqualTo("s01: S01 2026-10-16 06:59 +00:00 | s02: S01 2026-10-16 06:59 +00:00 | s03: unresolved"));
-        Assert.That(import.Warnings(), Has.One.EndsWith("are not on the roster, and get no points: Di Delta (S01)."));
+        Assert.That(ImportedClass.Outcomes(import), Is.EqualTo("s01: S01@example.edu 2026-10-16 06:59 +00:00 | s02: S01@example.edu 2026-10-16 06:59 +00:00 | s03: unresolved"));
+        Assert.That(import.Warnings(), Has.One.EndsWith("are not on the roster, and get no points: Di Delta (S01@example.edu)."));
     }
 
     [Test]

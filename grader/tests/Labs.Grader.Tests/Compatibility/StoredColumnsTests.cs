@@ -21,6 +21,31 @@ public sealed class StoredColumnsTests
     }
 
     [Test]
+    public void The_submissions_keep_their_names_if_the_next_export_has_another_order()
+    {
+        const string Index = "class/submission_metadata.yml";
+        using var folder = Unpacked();
+        var submissions = folder.Read(Index).Split("submission_")[1..].Reverse();
+        folder.Write(Index, string.Concat(submissions.Select(text => $"submission_{text}")));
+
+        var outcome = Run(folder, "batch", "results");
+
+        Assert.That(outcome.Status, Is.Zero, outcome.Output + outcome.Error);
+        AssertNothingHasChanged(folder);
+    }
+
+    [Test]
+    public void A_result_is_joined_with_the_attempt_that_was_logged_under_the_teams_former_name()
+    {
+        using var folder = Unpacked();
+        Replace(folder, "results/decisions.csv", "\"counts\"", "\"\"");
+
+        var outcome = Run(folder, "batch", "results");
+
+        Assert.That(outcome.Output, Does.Contain("gets 29 points").And.Not.Contain("gets 30 points"), outcome.Error);
+    }
+
+    [Test]
     public void The_course_has_the_same_totals_after_the_scores_were_uploaded()
     {
         using var folder = Unpacked();
