@@ -56,8 +56,9 @@ public sealed class ServiceScenarios
 
     /// <summary>A new backup gets all existing data, and has them when the primary crashes.</summary>
     /// <remarks>Usual bugs: a new backup gets only new operations; it gets the data only with the next operation; the primary pauses longer
-    /// and longer if the backup doesn't answer.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.9.0")]
+    /// and longer if the backup doesn't answer; it keeps what its previous backup has confirmed, and so sees nothing to send or to
+    /// acknowledge.</remarks>
+    [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.19.0")]
     public async Task A_new_backup_gets_all_data(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -93,6 +94,7 @@ public sealed class ServiceScenarios
         await CutOffNewBackupAsync(cluster, service);
         await client.GetsAsync("while it comes", "2", "lost");
 
+        await new SilentViewChanges(service, client).RunAsync();
         service.CheckHistory();
     }
 
