@@ -29,14 +29,19 @@ public sealed class KvDeployment : Deployment
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
         var address = ServerAddress(node.Id);
-        _ = subject.Create<IServer>(node, address, CoordinatorAddress, ReplicationMode.Synchronous);
+        // A view may name an earlier life at this address, whose data are gone. Only the server's pings show which life is running.
+        ServerId? self = null;
+        var watched = new WatchedNode(node, CoordinatorAddress, ping => self = ping.Server);
+        _ = subject.Create<IServer>(watched, address, CoordinatorAddress, ReplicationMode.Synchronous);
         var service = node.Connect(CoordinatorAddress);
         var view = View.None;
         node.Every(Pace.Ping, async () => view = await service.CallAsync(new GetView(), Pace.Death) ?? view);
         return () => view switch
         {
-            _ when view.Primary?.Address == address => new ServerStatus($"is the primary of view {view.Number}", IsLeader: true),
-            _ when view.Backup?.Address == address => new ServerStatus($"is the backup of view {view.Number}"),
+            { Primary: { } primary } when primary == self => new ServerStatus($"is the primary of view {view.Number}", IsLeader: true),
+            { Backup: { } backup } when backup == self => new ServerStatus($"is the backup of view {view.Number}"),
+            _ when view.Primary?.Address == address => new ServerStatus($"has restarted empty; view {view.Number} still has its earlier life as primary"),
+            _ when view.Backup?.Address == address => new ServerStatus($"has restarted empty; view {view.Number} still has its earlier life as backup"),
             _ => new ServerStatus($"is idle in view {view.Number}"),
         };
     }
