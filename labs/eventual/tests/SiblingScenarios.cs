@@ -13,7 +13,7 @@ public sealed class SiblingScenarios
     {
         for (var round = 0; round < 5; round++)
         {
-            cluster.World.Announce("a value is replaced on a server that gets it only later, when the links are repaired");
+            cluster.World.Announce("a client reads a value from one server, and replaces it on another that hasn't received it yet");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             cluster.ConnectOnly();
             await cluster.ReplaceAsync(servers[0], servers[0], Cart, $"{round}: first value");

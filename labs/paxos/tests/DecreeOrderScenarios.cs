@@ -53,7 +53,7 @@ public sealed class DecreeOrderScenarios
             cluster.ConnectOnly(older, early);
             await cluster.StartAsync([early]);
             await cluster.PassAsync(Late);
-            cluster.World.Announce("the first of three proposers restarts, and joins the third and the acceptor of its late phase 2");
+            cluster.World.Announce("the first proposer restarts; it can reach only the third proposer, and the acceptor that got its delayed phase 2");
             // After a restart, it still knows that its vote is older than this promise.
             older.Crash();
             older.Restart();

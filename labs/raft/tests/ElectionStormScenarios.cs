@@ -99,7 +99,7 @@ public sealed class ElectionStormScenarios
             if (kept >= Rules.ShortCuts.Limit || milliseconds == shortCut)
             {
                 var what = $"of 20 brief partitions ({milliseconds} ms) passed without an election";
-                Rules.ShortCuts.Check(cluster.World, kept, what, "check why a follower began an election");
+                Rules.ShortCuts.Check(cluster.World, kept, what, "check why a server began an election");
                 return;
             }
 
