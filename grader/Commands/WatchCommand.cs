@@ -20,7 +20,10 @@ internal sealed class WatchCommand(CommandContext context)
         var (suite, choice) = (OpenLab(parsed), ChoiceOf(parsed));
         var (parts, patterns, onlyOwnTests) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
         var scenarios = onlyOwnTests ? [] : ScenarioChoice.ChooseOfLab(Catalog, suite.Suite, parts, patterns);
-        var report = new WatchReport(Screen.Open(Context), Catalog, suite.Suite.Lab.Name);
+        var report = new WatchReport(Screen.Open(Context), Catalog, suite.Suite.Lab.Name)
+        {
+            Filter = new WatchFilter(parts, patterns ?? [], onlyOwnTests).Describe(scenarios.Count, suite.Suite.Scenarios.Count),
+        };
         using var session = new WatchSession(suite, choice, scenarios, report, Inputs.JobsIn(parsed, _jobs))
         {
             ChooseOwnTests = build => onlyOwnTests ? ScenarioChoice.Choose(build.Require(), parts, patterns) : build.Suite.Scenarios,

@@ -17,8 +17,10 @@ internal sealed class LabStatus
         _lab = lab;
         _staleness = new Staleness(catalog, lab);
         _parts = [.. lab.Parts.Select(part => PartStatus.Read(catalog, lab, part, _staleness))];
-        IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true
-            || _parts.Any(status => status.Grade is not null || status.Watched is not null || status.Tested is not null);
+        // Students grade the skeleton first, and may then use only watch or dotnet test for weeks. Those 0 points must not stay on top.
+        bool hasLaterResults = _parts.Any(status => status.Watched is not null || status.Tested is not null);
+        if (hasLaterResults) _parts = [.. _parts.Select(status => status.WithoutGradeOfSkeleton())];
+        IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true || hasLaterResults || Grades.Any();
     }
 
     public string Name => _lab.Name;

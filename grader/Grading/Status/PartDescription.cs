@@ -8,16 +8,18 @@ internal sealed class PartDescription(Staleness staleness)
 {
     public string Of(PartStatus status)
     {
-        if (status.Tested is { } tested) return PointsBeforeTests(status) + tested.Describe();
-        if (status.Watched is { } watched) return PointsOfEarlier(status.Grade) + DescribeWatch(watched);
+        if (status.Tested is { } tested) return EarlierPoints(status) + tested.Describe();
+        if (status.Watched is { Outcome: WatchOutcome.AllTrials } pass) return DescribeWatch(pass);
+        if (status.Watched is { } watched) return EarlierPoints(status) + DescribeWatch(watched);
         return status.Grade is { } grade ? DescribeGrade(grade) : "not graded";
     }
 
-    private static string PointsBeforeTests(PartStatus status) =>
-        status.Watched is { Points: > 0 and var points } ? $"{points} of {points} in watch; then " : PointsOfEarlier(status.Grade);
-
-    private static string PointsOfEarlier(LabResult? grade) =>
-        grade is { MaxScore: > 0 } ? $"{grade.Score} of {grade.MaxScore} in the last grade; then " : "";
+    private static string EarlierPoints(PartStatus status) => status switch
+    {
+        { WatchedPass.Points: > 0 and var points } => $"{points} of {points} in watch; then ",
+        { Grade: { MaxScore: > 0 } grade } => $"{grade.Score} of {grade.MaxScore} in the last grade; then ",
+        _ => "",
+    };
 
     private string DescribeWatch(WatchRecord watched)
     {

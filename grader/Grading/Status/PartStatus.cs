@@ -6,7 +6,7 @@ namespace Labs.Grader.Grading;
 
 /// <summary>What is known about one part of a lab, from three commands: the last grade, <c>watch</c>, and <c>dotnet test</c>.</summary>
 /// <remarks>
-/// <para>Each command stores one result for each part, without a time. Their order follows from which files exist: a grade deletes the
+/// <para>Each command stores its result for each part, without a time. Their order follows from which files exist: a grade deletes the
 /// other two (<see cref="LastGrades.Keep"/>), and <c>watch</c> usually deletes that of <c>dotnet test</c>
 /// (<see cref="WatchRecords.Keep"/>). So the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
 /// <para><see cref="Read"/> applies the results in that order, and drops each one that is not <i>news</i>. For example, if <c>watch</c> has
@@ -17,17 +17,21 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     /// <summary>The last grade; null if there is none, or if all trials have since passed in <c>watch</c>, which replaces it.</summary>
     public LabResult? Grade { get; private init; }
 
-    /// <summary>What <c>watch</c> has found; null if nothing, or nothing new.</summary>
+    /// <summary>The last pass of all trials in <c>watch</c>; null if there is none. Like a grade, it keeps its points after an
+    /// edit.</summary>
+    public WatchRecord? WatchedPass { get; private init; }
+
+    /// <summary>What <c>watch</c> has found last, which may be that pass; null if nothing, or nothing new.</summary>
     public WatchRecord? Watched { get; private init; }
 
     /// <summary>What <c>dotnet test</c> has found; null if nothing, or nothing new. It never gives points.</summary>
     public TestedPart? Tested { get; private init; }
 
     /// <summary>The points that the part has got, either in <c>watch</c> or in the grade. At most one of them has any.</summary>
-    public int Score => (Watched?.Points ?? 0) + (Grade?.Score ?? 0);
+    public int Score => (WatchedPass?.Points ?? 0) + (Grade?.Score ?? 0);
 
     /// <summary>The points that the part could have got; 0 if it was not graded.</summary>
-    public int GradedPoints => Grade?.MaxScore ?? Watched?.Points ?? 0;
+    public int GradedPoints => Grade?.MaxScore ?? WatchedPass?.Points ?? 0;
 
     /// <summary>The models that <c>watch</c> has used, or else the grade, or else those of the course.</summary>
     public string[] Models => Staleness.ExistingModels(Watched?.Models ?? Grade?.Models);
@@ -35,9 +39,20 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     public static PartStatus Read(LabCatalog catalog, Lab lab, LabPart part, Staleness staleness)
     {
         var graded = new PartStatus(part, staleness) { Grade = new LastGrades(catalog).Find(lab.Name, part.Name) };
+        var records = new WatchRecords(catalog, lab.Name);
         return graded
-            .AfterWatch(new WatchRecords(catalog, lab.Name).Find(part.Name))
+            .AfterWatch(records.FindEarlierPass(part.Name))
+            .AfterWatch(records.Find(part.Name))
             .AfterTests(TestedPart.Find(catalog, lab, part.Name));
+    }
+
+    /// <summary>Drops the grade if nothing passed because the part was not written yet, and the sources have changed since.</summary>
+    public PartStatus WithoutGradeOfSkeleton()
+    {
+        if (Grade is null || Staleness.HasSameSources(Grade)) return this;
+        bool wasUnwritten = Grade.Tests.Any(test => test.Failures is [{ IsUnwritten: true }, ..]);
+        bool hasPassedNothing = Grade.Tests.All(test => test.Verdict != TestVerdict.Passed);
+        return wasUnwritten && hasPassedNothing ? this with { Grade = null } : this;
     }
 
     /// <summary>Whether the latest result is a pass, even a stale one.</summary>
@@ -51,12 +66,12 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     /// <summary>Whether a grade today may give other points than <see cref="Score"/>.</summary>
     public bool HasStalePoints() =>
         (Grade is { MaxScore: not 0 } && (Staleness.IsStale(Grade) || Staleness.HasFewTrials(Grade)))
-        || (Watched is { Points: > 0 } && Staleness.IsStale(Watched));
+        || (WatchedPass is { Points: > 0 } && Staleness.IsStale(WatchedPass));
 
     private PartStatus AfterWatch(WatchRecord? watched)
     {
         if (watched is null) return this;
-        if (watched.Outcome == WatchOutcome.AllTrials) return this with { Grade = null, Watched = watched };
+        if (watched.Outcome == WatchOutcome.AllTrials) return this with { Grade = null, WatchedPass = watched, Watched = watched };
         return IsNews(watched) ? this with { Watched = watched } : this;
     }
 
@@ -64,8 +79,9 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
 
     private bool IsNews(WatchRecord watched)
     {
-        if (Grade is null || watched.SourceHash != Grade.SubmissionHash) return true;
         bool hasFailed = watched.Outcome is not WatchOutcome.OneTrial;
+        if (WatchedPass is { } pass) return hasFailed || (watched.SourceHash, watched.Release) != (pass.SourceHash, pass.Release);
+        if (Grade is null || watched.SourceHash != Grade.SubmissionHash) return true;
         bool hasGradeLeftWork = Grade.Tests.Any(test => test.IsOpen);
         return hasFailed && !hasGradeLeftWork;
     }

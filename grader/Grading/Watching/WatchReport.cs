@@ -28,7 +28,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>Whether the tests in <c>my-tests</c> are still those that came with the lab.</summary>
     public bool AreOwnTestsExamples { get; set; }
 
-    private string[] Standing => [.. Passed.Concat(_ownTestLines).Select(console.Fit)];
+    /// <summary>The line from <see cref="WatchFilter"/>, which is on each screen; null if all of the lab's scenarios are run.</summary>
+    public string? Filter { get; init; }
+
+    private string[] Standing => [.. Passed.Concat(_ownTestLines).Append(Filter).OfType<string>().Select(console.Fit)];
+
+    private string ScenarioNoun => Filter is null ? "scenario" : "chosen scenario";
 
     /// <summary>Starts the clock for the time that the screen shows.</summary>
     public void Begin()
@@ -36,6 +41,9 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         (_begin, _warnings, _ownTestLines) = (Stopwatch.GetTimestamp(), [], []);
         _screen.ShowMeanwhile($"{lab}: Compiling ...");
     }
+
+    /// <summary>Begins to show the progress of a run below the screen. Dispose of it before anything else is shown.</summary>
+    public WatchProgress BeginProgress(int trials, bool isLong) => new(console, trials, isLong);
 
     /// <summary>Puts the first warnings of a submission on the next screens.</summary>
     public void WarnOf(LoadedSubmission submission) => _warnings = [.. WarningLines.Of(submission, WarningsMax)];
@@ -67,8 +75,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>Adds a line about the lab's scenarios to a screen that shows the student's own tests.</summary>
     /// <param name="failure">The first failure; null if there is none.</param>
     public void AddLab(FailureReport? failure) => console.Print(failure is null
-        ? "The lab's scenarios: one trial of each passes."
-        : PlainText.Line($"The lab's scenarios: {failure.Title} fails: {failure.ReasonText}"));
+        ? $"The lab's {ScenarioNoun}s: one trial of each passes."
+        : PlainText.Line($"The lab's {ScenarioNoun}s: {failure.Title} fails: {failure.ReasonText}"));
 
     public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
 
@@ -104,13 +112,14 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     }
 
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
-    public void ShowQuickPass() => Show(["One trial of each scenario passes. Now all trials of a grade are run ..."], "");
+    public void ShowQuickPass() => Show([$"One trial of each {ScenarioNoun} passes. Now all trials of a grade are run ..."], "");
 
     /// <summary>Shows that all scenarios passed.</summary>
     /// <param name="leftOut">The optional parts that are not written yet.</param>
     public void ShowAllPassed(IEnumerable<string> leftOut, int notChecked, string gradeCommand) => Show(
         [
-            "Each scenario passes, with as many trials as in a grade." + (notChecked == 0 ? "" : $" Trials not checked: {notChecked:N0}."),
+            $"Each {ScenarioNoun} passes, with as many trials as in a grade."
+                + (notChecked == 0 ? "" : $" Trials not checked: {notChecked:N0}."),
             .. leftOut.Select(part => $"Part {part} is optional, and not written yet."),
             $"  next     {gradeCommand}",
         ],

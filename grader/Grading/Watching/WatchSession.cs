@@ -44,14 +44,14 @@ internal sealed class WatchSession : IDisposable
         (_suite, _choice, _scenarios, _report) = (suite, choice, scenarios, report);
         _compiler = CompilerClient.For(choice);
         _files = new SavedFiles(choice, suite.Suite.Lab);
-        _labTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name)
+        _labTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
             // A student who watches only an optional part wants to begin with it.
             IsLeftOut = (scenario, result) => _scenarios.Any(other => other.Points > 0) && FailureReport.IsLeftOut(scenario, result),
             LeftOut = scenario => _leftOutParts.Add(scenario.Part),
         };
         // A test that needs unwritten code is only news for a student who is working on it.
-        _ownTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name)
+        _ownTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
             IsLeftOut = (scenario, result) => !_areOwnTestsFirst && FailureReport.IsLeftOut(scenario, result),
         };
@@ -205,6 +205,7 @@ internal sealed class WatchSession : IDisposable
             var again = OutcomeOf(_labTrials.RunAgain(submission.Job, last, cancel));
             if (again is Failed failed) RecordParts(submission, [], isQuick: true, (failed.Scenario, failed.Result));
             if (again is not Passed) return again;
+            Records?.ForgetFailure(last, submission.SourceHash, isQuick: false);
             onFixed(last);
         }
 
@@ -224,10 +225,13 @@ internal sealed class WatchSession : IDisposable
         LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
     {
         if (_files.HaveChanged) return;
-        var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario).ToHashSet();
+        var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario)
+            .Where(scenario => !_leftOutParts.Contains(scenario.Part))
+            .ToHashSet();
+        foreach (var scenario in passed) Records?.ForgetFailure(scenario, submission.SourceHash, isQuick);
         foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
         {
-            if (!part.All(passed.Contains) || _leftOutParts.Contains(part.Key)) continue;
+            if (!part.All(passed.Contains)) continue;
             _passedParts.Add(part.Key, submission.SourceHash, isQuick);
             if (isQuick) Records?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
             else Records?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));

@@ -4,7 +4,7 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Runs the trials of some scenarios until one fails or a file is saved, and remembers the failure for the next time.</summary>
-internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
+internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, WatchReport report, string lab)
 {
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(100);
 
@@ -26,7 +26,7 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
     /// <summary>Runs the trial that failed last, and then all trials of its scenario.</summary>
     public (Scenario Scenario, TrialResult Result)? RunAgain(WorkerJob job, Scenario last, CancellationToken cancel)
     {
-        var failure = Run(job, Trials(last, last.Trials).Prepend((last, _last!.Value.Seed)), cancel);
+        var failure = RunTrials(job, [(last, _last!.Value.Seed), .. Trials(last, last.Trials)], isLong: false, cancel);
         if (failure is null && !files.HaveChanged) _last = null;
         return failure;
     }
@@ -35,17 +35,20 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
     /// <returns>The first failure; null if there is none, or if a file was saved.</returns>
     public (Scenario Scenario, TrialResult Result)? Run(
         WorkerJob job, IEnumerable<Scenario> scenarios, bool isQuick, CancellationToken cancel) =>
-        Run(job, scenarios.SelectMany(scenario => Trials(scenario, isQuick ? 1 : scenario.Trials)), cancel);
+        RunTrials(job, [.. scenarios.SelectMany(scenario => Trials(scenario, isQuick ? 1 : scenario.Trials))], isLong: !isQuick, cancel);
 
     // Stops when a file is saved, because the result would be outdated.
-    private (Scenario Scenario, TrialResult Result)? Run(
-        WorkerJob job, IEnumerable<(Scenario Scenario, ulong Seed)> trials, CancellationToken cancel)
+    private (Scenario Scenario, TrialResult Result)? RunTrials(
+        WorkerJob job, List<(Scenario Scenario, ulong Seed)> trials, bool isLong, CancellationToken cancel)
     {
+        using var progress = report.BeginProgress(trials.Count, isLong);
+        if (trials.Count > 0) progress.Show(done: 0, trials[0].Scenario);
         _unchecked = new UncheckedTrials();
         var sinceCheck = Stopwatch.StartNew();
         var results = pool.RunInOrder(job, trials.Select(trial => new TrialRequest(trial.Scenario.Name, 0, trial.Seed)), cancel);
-        foreach (var ((scenario, _), result) in trials.Zip(results))
+        foreach (var (index, result) in results.Index())
         {
+            var scenario = trials[index].Scenario;
             _unchecked.Add(scenario, result);
             if (!_unchecked.MayGoOn(scenario, result))
             {
@@ -58,6 +61,7 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
                 LeftOut?.Invoke(scenario);
             }
 
+            if (index + 1 < trials.Count) progress.Show(done: index + 1, trials[index + 1].Scenario);
             if (sinceCheck.Elapsed < CheckPeriod) continue;
             if (files.HaveChanged) return null;
             sinceCheck.Restart();

@@ -72,6 +72,70 @@ public sealed class StatusTests
     }
 
     [Test]
+    public void A_pass_in_watch_keeps_its_points_until_the_next_grade()
+    {
+        using var course = new KeeperCourse();
+        string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));
+        var records = new WatchRecords(new LabCatalog(course.Root), "keeper");
+        course.Write(KeeperCourse.Server, server.Replace("new Saved(value)", "new Saved(\"\")", StringComparison.Ordinal));
+        course.Grade("--trials", "1");
+
+        WatchFinds(server, WatchOutcome.AllTrials, points: 100);
+        WatchFinds($"{server}// one", WatchOutcome.OneTrial);
+        Expect("100 of 100 in watch; then one trial of each scenario passed in watch", "grade");
+        WatchFinds($"{server}// two", WatchOutcome.Failed, "Search_in_crashes");
+        Expect("100 of 100 in watch; then 'Search in crashes' failed in watch", "watch");
+        WatchFinds(server, WatchOutcome.OneTrial);
+        Expect("100 of 100, all scenarios passed in watch", "search");
+        course.Grade("--trials", "1");
+        Expect("100 of 100, with fewer trials than a grade", "grade");
+
+        void WatchFinds(string source, WatchOutcome outcome, string scenario = "", int points = 0)
+        {
+            course.Write(KeeperCourse.Server, source);
+            records.Keep("A", SourceHashOf(course), outcome, scenario, points);
+        }
+
+        void Expect(string part, string next) => Assert.That(
+            course.Run("status", "keeper").Output,
+            Is.EqualTo($"keeper: 100 of 100 points\n  A  A value that survives  {part}\n  next: ./lab {next} keeper\n\n"));
+    }
+
+    [Test]
+    public void The_grade_of_the_skeleton_is_dropped_once_later_work_has_run()
+    {
+        using var course = new KeeperCourse();
+        string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));
+        course.Write(KeeperCourse.Server, File.ReadAllText(Path.Combine(LabsProcess.Root, KeeperCourse.Server)));
+        course.Grade("--trials", "1");
+        course.Write(KeeperCourse.Server, server);
+        string before = course.Run("status").Output;
+
+        new WatchRecords(new LabCatalog(course.Root), "keeper").Keep("A", SourceHashOf(course), WatchOutcome.OneTrial);
+
+        Assert.That(before, Does.StartWith("keeper: 0 of 100 points\n"));
+        Assert.That(course.Run("status").Output, Does.StartWith(
+            "keeper: not graded yet\n  A  A value that survives  one trial of each scenario passed in watch\n"));
+    }
+
+    [TestCase("A_written_value_survives_a_crash", "failed", true, false)]
+    [TestCase("A_written_value_survives_a_crash", "failed", false, true)]
+    [TestCase("A_written_value_survives_a_crash", "edited", true, true)]
+    [TestCase("Search_in_crashes", "edited", false, false)]
+    public void A_failure_in_watch_ends_when_its_scenario_passes_all_trials_or_one_with_other_sources(
+        string passed, string sourceHash, bool isQuick, bool isForgotten)
+    {
+        using var course = new KeeperCourse();
+        var catalog = new LabCatalog(course.Root);
+        var records = new WatchRecords(catalog, "keeper");
+        records.Keep("A", "failed", WatchOutcome.Failed, "A_written_value_survives_a_crash");
+
+        records.ForgetFailure(catalog.Open("keeper").Suite.Find(passed)!, sourceHash, isQuick);
+
+        Assert.That(records.Find("A") is null, Is.EqualTo(isForgotten));
+    }
+
+    [Test]
     public void Labs_are_listed_in_the_order_of_the_course()
     {
         using var course = new KeeperCourse();
@@ -148,6 +212,12 @@ public sealed class StatusTests
 
         void Expect(string points, string part, string next) => Assert.That(
             course.Run("status", "keeper").Output, Is.EqualTo($"keeper: {points}\n  A  A value that survives  {part}\n  next: ./lab {next}\n\n"));
+    }
+
+    private static string SourceHashOf(KeeperCourse course)
+    {
+        var catalog = new LabCatalog(course.Root);
+        return ReadSubmission.HashOf(new SubmissionChoice(catalog, null, []), catalog.LabOf("keeper"));
     }
 
     // Only the framework knows how it hashes the sources.

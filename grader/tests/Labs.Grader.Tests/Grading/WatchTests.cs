@@ -1,3 +1,4 @@
+using Labs.Grader.Commands;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Spectre.Console;
@@ -54,6 +55,83 @@ public sealed class WatchTests
 
         watch.Wait("Each scenario passes");
         watch.Wait(" grade echo --submission ");
+    }
+
+    [Test]
+    public void A_terminal_shows_the_progress_in_one_line_and_erases_it()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        var choice = new SubmissionChoice(new LabCatalog(LabsProcess.Root), submission.PathOf(""), []);
+        using var watch = new Watching(choice, "echo", terminalRows: 24);
+        const string Last = "98 % of 65 trials done; part B: It comes back within a second";
+
+        watch.Wait("Now all trials of a grade are run");
+        watch.Wait("\r0 % of 65 trials done; part A: It says back what it hears\r");
+        watch.Wait($"\r{Last}\r\r{new string(' ', Last.Length)}\r");
+        watch.Wait("Each scenario passes");
+    }
+
+    [Test]
+    public void The_line_of_progress_never_wraps()
+    {
+        using var output = new StringWriter();
+        var console = TerminalOn(output, rows: 24);
+        console.Profile.Width = 40;
+        using var progress = new WatchProgress(console, total: 4, isLong: false);
+
+        progress.Show(done: 1, new LabCatalog(LabsProcess.Root).Open("echo").Suite.Scenarios[0]);
+
+        Assert.That(output.ToString(), Is.EqualTo("\r25 % of 4 trials done; part A: It sa...\r"));
+    }
+
+    [Test]
+    public void A_pipe_gets_a_line_after_each_quarter_of_the_long_round()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        using var watch = new Watching(new SubmissionChoice(new LabCatalog(LabsProcess.Root), submission.PathOf(""), []), "echo");
+
+        string screens = watch.Wait("Each scenario passes");
+
+        Assert.That(
+            screens.Split('\n').Where(line => line.Contains(" done", StringComparison.Ordinal)),
+            Is.EqualTo(["... 26 % of 65 trials done", "... 50 % of 65 trials done", "... 75 % of 65 trials done"]));
+    }
+
+    [TestCase("return text;", "Each chosen scenario passes")]
+    [TestCase("return \"no\";", "heard 'hello' and said 'no'")]
+    public void A_pass_and_a_failure_both_name_the_filter(string code, string outcome)
+    {
+        using var submission = EchoSubmission.Saying(code);
+        var choice = new SubmissionChoice(new LabCatalog(LabsProcess.Root), submission.PathOf(""), []);
+        using var watch = new Watching(choice, "echo", scenario: "It_says_back_what_it_hears");
+
+        watch.Wait(outcome);
+        watch.Wait("Filter: --scenario It_says_back_what_it_hears runs only 1 of the lab's 2 scenarios.\n");
+    }
+
+    [TestCase(null, false, 5, null)]
+    [TestCase("A,B", false, 5, null)]
+    [TestCase("A", false, 2, "Filter: --part A runs only 2 of the lab's 5 scenarios.")]
+    [TestCase("A", true, 0, "Filter: --mine --part A runs only tests in my-tests.")]
+    public void Options_are_a_filter_only_if_they_leave_scenarios_out(string? parts, bool onlyOwnTests, int chosen, string? line) =>
+        Assert.That(new WatchFilter(parts, [], onlyOwnTests).Describe(chosen, all: 5), Is.EqualTo(line));
+
+    [Test]
+    [Category("Thorough")]
+    public void The_status_forgets_a_failure_when_a_filtered_watch_has_passed_that_scenario()
+    {
+        using var course = new KeeperCourse();
+        string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));
+        course.Write(KeeperCourse.Server, server.Replace("new Saved(value)", "new Saved(\"\")", StringComparison.Ordinal));
+        var choice = new SubmissionChoice(new LabCatalog(course.Root), null, []);
+        using var watch = new Watching(choice, "keeper", scenario: "A_written_value_survives_a_crash");
+        watch.Wait("Save a file");
+        Assert.That(course.Run("status").Output, Does.Contain("failed in watch"));
+
+        course.Write(KeeperCourse.Server, server);
+        watch.Wait("Each chosen scenario passes");
+
+        Assert.That(course.Run("status", "keeper").Output, Does.Contain("  A  A value that survives  not graded\n"));
     }
 
     [Test]
@@ -192,25 +270,33 @@ public sealed class WatchTests
         private readonly Task _run;
         private int _read;
 
-        public Watching(SubmissionChoice choice, string lab, int? terminalRows = null)
+        public Watching(SubmissionChoice choice, string lab, int? terminalRows = null, string? scenario = null)
         {
             _output = TextWriter.Synchronized(_screen);
             var console = terminalRows is { } rows ? TerminalOn(_output, rows) : TestConsole.On(new AnsiConsoleOutput(_output));
             var suite = choice.Catalog.Open(lab);
-            _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab), jobs: 2)
+            string[] patterns = scenario is null ? [] : [scenario];
+            var chosen = ScenarioChoice.Choose(suite.Suite, parts: null, patterns);
+            var report = new WatchReport(console, choice.Catalog, lab)
+            {
+                Filter = new WatchFilter(Parts: null, patterns, OnlyOwnTests: false).Describe(chosen.Count, suite.Suite.Scenarios.Count),
+            };
+            _session = new WatchSession(suite, choice, chosen, report, jobs: 2)
             {
                 Records = choice.Given is null ? new WatchRecords(choice.Catalog, lab) : null,
             };
             _run = Task.Run(() => _session.Run(_end.Token));
         }
 
-        /// <summary>Waits for a text after the last one.</summary>
-        public void Wait(string text)
+        /// <summary>Waits for a text after the last one, and returns the output up to its end.</summary>
+        public string Wait(string text)
         {
             Assert.That(
                 () => _run.IsCompleted || Unread().Contains(text, StringComparison.Ordinal) ? Unread() : "",
                 Does.Contain(text).After((int)Patience.TotalMilliseconds, 50));
-            _read += Unread().IndexOf(text, StringComparison.Ordinal) + text.Length;
+            string read = Unread()[..(Unread().IndexOf(text, StringComparison.Ordinal) + text.Length)];
+            _read += read.Length;
+            return read;
         }
 
         public void Dispose()
@@ -225,7 +311,7 @@ public sealed class WatchTests
         private string Unread()
         {
             // The synchronized writer uses the same lock.
-            lock (_output) return _screen.ToString().ReplaceLineEndings("\n")[_read..];
+            lock (_output) return _screen.ToString().Replace(Environment.NewLine, "\n", StringComparison.Ordinal)[_read..];
         }
     }
 }
