@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Labs.Grader.Files;
 
 namespace Labs.Grader.Submissions;
 
@@ -123,11 +124,11 @@ internal sealed class HandedInFiles : IDisposable
         (ref FileSystemEntry entry) =>
         {
             string path = entry.ToFullPath();
-            return new SourceEntry(
-                Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/'),
-                Folders.IsLink(ref entry) ? 0 : entry.Length,
-                Folders.IsLink(ref entry),
-                () => File.OpenRead(path));
+            string relative = Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/');
+            if (HasLostName(ref entry) && !listsAll)
+                return new SourceEntry(relative, Length: 1, IsLink: false, () => throw LostName(relative));
+            bool isLink = Folders.IsLink(ref entry);
+            return new SourceEntry(relative, isLink ? 0 : entry.Length, isLink, () => File.OpenRead(path));
         },
         Everything)
     {
@@ -135,6 +136,19 @@ internal sealed class HandedInFiles : IDisposable
             !IsSkipped(entry.FileName)
             && (Folders.IsLink(ref entry)
                 || (!entry.IsDirectory && (listsAll || IsSource(entry.FileName) || Archive.IsArchive(entry.FileName)))),
-        ShouldRecursePredicate = (ref FileSystemEntry entry) => !Folders.IsLink(ref entry) && !IsSkipped(entry.FileName),
+        ShouldRecursePredicate = (ref FileSystemEntry entry) =>
+        {
+            if (Folders.IsLink(ref entry) || IsSkipped(entry.FileName)) return false;
+            if (!HasLostName(ref entry)) return true;
+            string relative = Path.GetRelativePath(root, entry.ToFullPath());
+            return relative.Split('/').Prepend(Path.GetFileName(root)).Contains("src") ? throw LostName(relative) : false;
+        },
     };
+
+    // Linux allows names that are not UTF-8, but .NET can't open them. Such a file or folder would seem to be empty, and the student
+    // would get a compile error.
+    private static bool HasLostName(ref FileSystemEntry entry) =>
+        entry.FileName.Contains(Encodings.Invalid) && !Path.Exists(entry.ToFullPath());
+
+    private static InputException LostName(string path) => new($"{path} can't be read, because its name is not UTF-8; rename it");
 }

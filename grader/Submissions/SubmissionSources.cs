@@ -52,7 +52,11 @@ internal sealed record SubmissionSources
 
     /// <summary>The files, sorted by path.</summary>
     /// <remarks>The paths are those of the lab's layout, so the same files have the same hash however they were packed.</remarks>
-    public IReadOnlyList<SourceFile> Files { get; }
+    public IReadOnlyList<SourceFile> Files { get; private init; }
+
+    /// <summary>Returns the same sources under other paths.</summary>
+    public SubmissionSources Renamed(Func<SourceFile, SourceFile> rename) =>
+        this with { Files = [.. Files.Select(rename).OrderBy(file => file.Path, StringComparer.Ordinal)] };
 
     // The size that an archive states may be wrong.
     private static string TooLarge(string path, long length) =>

@@ -9,12 +9,14 @@ namespace Labs.Grader.Classes;
 /// <see cref="SourceFolders"/> finds all folders that may have work. The first ten are read, and each one that differs from the skeleton
 /// and from the other versions becomes a version, too.</remarks>
 /// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
-internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
+/// <param name="recordedHashes">The hashes of the attempts that the results folder has recorded; null for none.</param>
+internal sealed class SourceInspector(
+    LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference, IReadOnlyCollection<string>? recordedHashes = null)
 {
     // The files of any further folders are only listed, in UngradedFiles.
     private const int FoldersReadMax = 10;
 
-    private readonly SourceVersionReader _reader = new(catalog, lab, withReference);
+    private readonly SourceVersionReader _reader = new(catalog, lab, withReference) { RecordedHashes = recordedHashes ?? [] };
 
     /// <summary>The files of the lab's skeleton.</summary>
     public IReadOnlyList<SourceFile> Skeleton => _reader.Skeleton;

@@ -7,6 +7,9 @@ namespace Labs.Grader.Classes;
 /// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
 internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
 {
+    /// <summary>The hashes of the attempts that the results folder has recorded.</summary>
+    public IReadOnlyCollection<string> RecordedHashes { get; init; } = [];
+
     /// <summary>The names of all labs of the course.</summary>
     public IReadOnlyList<string> LabNames { get; } = catalog.Labs();
 
@@ -46,10 +49,11 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
             byLab[lower.Name] = found[0];
         }
 
+        byLab = WithRecordedNames(byLab);
         return version with
         {
             Sources = byLab,
-            Hash = SourceHash.Of(byLab.Values.SelectMany(ofLab => ofLab.Files)),
+            Hash = HashOf(byLab),
             Origins = [.. byLab.Values.SelectMany(ofLab => ofLab.Origins)],
         };
     }
@@ -75,6 +79,15 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
             return SourceVersion.Unreadable(folder.Path.TrimEnd('/'), folder.Path, error);
         }
     }
+
+    private static string HashOf(Dictionary<string, SubmissionSources> byLab) =>
+        SourceHash.Of(byLab.Values.SelectMany(ofLab => ofLab.Files));
+
+    // If an earlier release has recorded these sources under other names, they keep those names, and thus their hash.
+    private Dictionary<string, SubmissionSources> WithRecordedNames(Dictionary<string, SubmissionSources> byLab) =>
+        FormerNames.For(byLab.Values.SelectMany(ofLab => ofLab.Files))
+            .Select(rename => byLab.ToDictionary(ofLab => ofLab.Key, ofLab => ofLab.Value.Renamed(rename)))
+            .FirstOrDefault(renamed => RecordedHashes.Contains(HashOf(renamed)), byLab);
 
     // The path ends in a slash, so the last of the three parts is empty.
     private static string TwoFoldersAbove(string folder) =>

@@ -44,6 +44,7 @@ public sealed class HandoutTests
             "framework/Labs.Framework/INode.cs", "framework/Labs.Framework/BannedSymbols.txt", "handout.json", "labs/README.md",
         ];
         Assert.That(_files.Keys, Is.SupersetOf(wanted));
+        Assert.That(File.ReadAllText(Path.Combine(Students, ".editorconfig")), Does.Contain("[*]\ncharset = utf-8\n"));
         Assert.That(File.ReadAllText(Path.Combine(Students, "Labs.sln")), Does.Contain(@"raft\README.md").And.Contain(@"\INode.cs"));
         Assert.That(_files.Keys, Is.SupersetOf(PackageSet.Ids.Except([PackageSet.ToolId]).Select(id => $"course/packages/{id}.0.nupkg")));
         Assert.That(CourseLayout.VersionIn(Students), Does.Match("-h[0-9a-f]{10}$"));
