@@ -14,7 +14,7 @@ internal sealed class MajorityWatch
     public bool DemandsSaves { get; set; }
 
     /// <summary>Records the first proposal of an instance.</summary>
-    public void NoteBeginning(PaxosServer? proposer, int sequence) => _beginnings[sequence] =
+    public void NoteBeginning(PaxosServer proposer, int sequence) => _beginnings[sequence] =
         new Beginning(proposer, [.. Servers.Select(server => server.Node.Turns)], [.. Servers.Select(server => server.Node.Saves)]);
 
     /// <summary>Checks the first report of an instance's decision.</summary>
@@ -25,8 +25,7 @@ internal sealed class MajorityWatch
             Check(server => server.Node.Saves > beginning.Saves[server.Id], "saved anything");
 
         // The proposer may accept the value in the very event in which its service starts the instance.
-        if (beginning.Proposer is not null)
-            Check(server => server == beginning.Proposer || server.Node.Turns > beginning.Turns[server.Id], "run any code");
+        Check(server => server == beginning.Proposer || server.Node.Turns > beginning.Turns[server.Id], "run any code");
 
         void Check(Func<PaxosServer, bool> hasTakenPart, string what)
         {
@@ -37,5 +36,5 @@ internal sealed class MajorityWatch
         }
     }
 
-    private sealed record Beginning(PaxosServer? Proposer, long[] Turns, long[] Saves);
+    private sealed record Beginning(PaxosServer Proposer, long[] Turns, long[] Saves);
 }

@@ -150,16 +150,6 @@ internal sealed class CommittedLog
         _entries.Add(new Entry(term, command, server, ServiceState.After(before, term, command)));
     }
 
-    /// <summary>Checks that a snapshot has the state of the commands up to its index, whoever has made it.</summary>
-    public void ApplySnapshot(RaftServer server, SnapshotMessage message)
-    {
-        var (index, term, snapshot) = message;
-        CheckSnapshotEnd(server, index, term);
-        Rules.Snapshots.Check(
-            ServiceState.Snapshot(index, this[index].State, snapshot.Length).Span.SequenceEqual(snapshot.Span),
-            $"{server} applied a snapshot up to index {index} whose {snapshot.Length} bytes differ from the state at that index");
-    }
-
     /// <summary>Checks that a snapshot ends with an applied entry.</summary>
     public void CheckSnapshotEnd(RaftServer server, int index, int term)
     {
