@@ -8,8 +8,7 @@ namespace Labs.Grader.Updating;
 /// student. An update can't be a Git merge, because a repository that was made from a template shares no history with the course. Instead,
 /// it compares three hashes of each file: as it was handed out, as it is on the disk, and as it is in the new handout.</para>
 /// <para>Planning changes nothing. <see cref="UpdateWriter"/> carries the plan out, and saves the new manifest first, as a <i>pending</i>
-/// one. So if an update is killed and run again, it recognizes the files of both handouts. <c>handout-1.1.0.json</c> is the manifest of the
-/// handouts that have none; never edit it.</para>
+/// one. So if an update is killed and run again, it recognizes the files of both handouts.</para>
 /// <para>A change must preserve this: an update never destroys a student's work. An edited file either stays, or a copy of it is
 /// kept.</para>
 /// </remarks>

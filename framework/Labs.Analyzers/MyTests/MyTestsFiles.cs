@@ -21,7 +21,7 @@ internal sealed class MyTestsFiles
         _originals = [.. sources.Where(source => !givenPaths.Contains(source.Path)).Select(source => Parse(source, options, cancel))];
         _cancel = cancel;
         Given = given;
-        Whole = OwnCodec.Qualify(given.AddSyntaxTrees(_originals), _originals, cancel);
+        Whole = given.AddSyntaxTrees(_originals);
     }
 
     /// <summary>The compilation with only the files that are compiled as they are.</summary>
@@ -32,12 +32,8 @@ internal sealed class MyTestsFiles
 
     /// <summary>Copies each file that <see cref="Given"/> lacks. Errors, stack traces and breakpoints refer to the original.</summary>
     /// <param name="textOf">Returns the text for a file of <see cref="Whole"/>. It must move no code to another line.</param>
-    public List<SourceText> Copies(Func<SyntaxTree, SourceText> textOf)
-    {
-        // OwnCodec may have replaced some of the added trees, but they keep their places after the given ones.
-        var added = Whole.SyntaxTrees.Skip(Given.SyntaxTrees.Count());
-        return [.. _originals.Zip(added, (original, file) => SourceText.From(HeadOf(original) + textOf(file), Encoding.UTF8))];
-    }
+    public List<SourceText> Copies(Func<SyntaxTree, SourceText> textOf) =>
+        [.. _originals.Select(file => SourceText.From(HeadOf(file) + textOf(file), Encoding.UTF8))];
 
     private static SyntaxTree Parse(AdditionalText file, ParseOptions options, CancellationToken cancel)
     {

@@ -43,13 +43,6 @@ public sealed class Subject
     /// <summary>The source of proxies for a submission that runs as real processes; null in the simulation.</summary>
     internal IStandIns? StandIns { get; }
 
-    /// <summary>Loads a submission from bytes.</summary>
-    /// <param name="symbols">The portable debug symbols; null if there are none.</param>
-    /// <param name="weave">Whether to add the checks that stop endless loops and recursions. Debuggers need the original code.</param>
-    /// <exception cref="SubjectException">The bytes are not a .NET assembly, or the symbols belong to another assembly.</exception>
-    public static Subject Load(byte[] assembly, byte[]? symbols = null, bool weave = true) =>
-        Load([new SubmissionAssembly(assembly, symbols)], weave);
-
     /// <summary>Loads a submission of several assemblies, such as a service and the student's Raft that it uses.</summary>
     /// <param name="images">The assemblies, which find each other by name. The lab's assembly comes first.</param>
     /// <param name="weave">Whether to add the checks that stop endless loops and recursions. Debuggers need the original code.</param>

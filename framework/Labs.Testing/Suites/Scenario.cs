@@ -113,10 +113,6 @@ public sealed class Scenario
     /// <summary>Returns the number of servers in the trial with a seed.</summary>
     public int ServersOf(ulong seed) => _sizes[DeterministicRandom.Mix(seed) % (ulong)_sizes.Length];
 
-    /// <summary>Returns how many of a number of trials may be unchecked before the scenario is inconclusive.</summary>
-    /// <remarks>If the scenario draws its plans, that is one in twenty, rounded up, but never all. Otherwise it is none.</remarks>
-    public int UncheckedMax(int trials) => HasDrawnTrials ? (int)Tolerance.UncheckedMax(trials) : 0;
-
     /// <summary>Creates a scenario from a method of the suite, or from a declaration, which has none.</summary>
     /// <exception cref="LabException">The method, its class or its parameter has the wrong form.</exception>
     internal static Scenario From(

@@ -15,9 +15,6 @@ public readonly record struct Tolerance(int Failures, int Trials)
     /// <summary>One in a hundred.</summary>
     public static Tolerance Default { get; } = new(1, 100);
 
-    /// <summary>Whether a number of failures is tolerated.</summary>
-    public bool Allows(long failures, long trials) => failures * Trials <= trials * Failures;
-
     /// <summary>Returns the largest number of tolerated failures.</summary>
     public long Most(long trials) => trials * Failures / Trials;
 

@@ -118,7 +118,7 @@ public sealed class PauseTests
         {
             Assert.That(answers, Is.EqualTo(new[] { " at 20" }));
             Assert.That(handled, Is.EqualTo(1));
-            Assert.That(world.Network.LateReplies, Is.EqualTo(1));
+            Assert.That(world.Network.Recorder.LateReplies, Is.EqualTo(1));
         }
     }
 
@@ -167,7 +167,7 @@ public sealed class PauseTests
         {
             Assert.That(answers, Is.EqualTo(1));
             Assert.That(result.Lines("answer"), Has.Count.EqualTo(1));
-            Assert.That(world.Network.LateReplies, Is.EqualTo(1));
+            Assert.That(world.Network.Recorder.LateReplies, Is.EqualTo(1));
         }
     }
 

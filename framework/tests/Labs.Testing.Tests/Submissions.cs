@@ -61,7 +61,7 @@ internal static class Submissions
         return new SubmissionAssembly(assembly.ToArray(), symbols.ToArray());
     }
 
-    public static Subject Load(SubmissionAssembly image, bool weave = true) => Subject.Load(image.Assembly, image.Symbols, weave);
+    public static Subject Load(SubmissionAssembly image, bool weave = true) => Subject.Load([image], weave);
 
     /// <summary>Compiles a submission of the toy lab: the correct one, or a faulty one.</summary>
     public static SubmissionAssembly Toy(string? bad = null) => Toys.GetOrAdd(

@@ -1,6 +1,5 @@
 using System.Text;
 using Basic.Reference.Assemblies;
-using Labs.Analyzers;
 using Labs.Framework;
 using Labs.Testing;
 using Microsoft.CodeAnalysis;
@@ -86,7 +85,7 @@ internal static class RoslynCompiler
             nullableContextOptions: NullableContextOptions.Enable,
             metadataImportOptions: MetadataImportOptions.Public);
         encoding ??= new SourceEncoding(files);
-        var compilation = CSharpCompilation.Create(
+        return CSharpCompilation.Create(
             name,
             [
                 Parse(UsingsPath, SourceText.From(ImplicitUsings, Encoding.UTF8)),
@@ -98,7 +97,6 @@ internal static class RoslynCompiler
                 .. (libraries ?? []).Select(bytes => MetadataReference.CreateFromImage(bytes)),
             ],
             options);
-        return (CSharpCompilation)OwnCodec.Qualify(compilation, compilation.SyntaxTrees, CancellationToken.None);
     }
 
     /// <summary>Compiles parsed sources; returns null and their errors if they don't compile.</summary>

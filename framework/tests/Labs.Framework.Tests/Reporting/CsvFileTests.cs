@@ -15,17 +15,6 @@ public sealed class CsvFileTests
     }
 
     [Test]
-    public void Changing_a_cell_leaves_the_rest_of_the_text_unchanged()
-    {
-        var table = CsvTable.Read("a;\"b\" ;c, d\r\n \"x\";;\n\n\"1\"", ';');
-
-        (table[0, 1], table[1, 1], table[1, 2], table[3, 2]) = ("B", "2,5", "3;4", "5");
-
-        Assert.That(table.ToString(), Is.EqualTo("a;\"B\";c, d\r\n \"x\";2,5;\"3;4\"\n\n\"1\";;5"));
-        Assert.That((table[0, 2], table[2, 7]), Is.EqualTo(("c, d", "")));
-    }
-
-    [Test]
     public void An_unclosed_quotation_is_refused() =>
         Assert.That(() => CsvTable.Read("a,\"b"), Throws.TypeOf<FormatException>());
 

@@ -21,9 +21,9 @@ public sealed class FailureRateTests
     public void The_upper_bound_is_described_without_rounding_down(int failures, int trials, string description) =>
         Assert.That(FailureRate.Describe(failures, trials), Is.EqualTo(description));
 
-    [TestCase(1, 100, "fails in more than 0.05 % of runs")]
-    [TestCase(2, 8, "fails in more than 4.6 % of runs")]
-    [TestCase(7, 8, "fails in more than 52 % of runs")]
-    public void The_lower_bound_is_described_without_rounding_up(int failures, int trials, string description) =>
-        Assert.That(FailureRate.DescribeLeast(failures, trials), Is.EqualTo(description));
+    [TestCase(1, 100, 0.0005)]
+    [TestCase(2, 8, 0.0464)]
+    [TestCase(7, 8, 0.5293)]
+    public void The_lower_bound_is_that_of_Clopper_and_Pearson(int failures, int trials, double bound) =>
+        Assert.That(FailureRate.LowerBound(failures, trials), Is.EqualTo(bound).Within(0.000_1));
 }

@@ -24,7 +24,7 @@ internal static class Output
     public static JsonElement ClassroomJson(StudentReport report) =>
         Json(Encoding.UTF8.GetString(Convert.FromBase64String(Classroom(report))));
 
-    public static JsonElement Gradescope(StudentReport report) => Json(Text(stream => GradescopeFile.Write(stream, report)));
+    public static JsonElement Gradescope(StudentReport report) => Json(Text(stream => GradescopeFile.Write(stream, report, false)));
 
     public static JsonElement Classroom50(StudentReport report, params (string Name, string Value)[] environment) => Json(Text(stream =>
     {

@@ -1,4 +1,7 @@
+extern alias wire;
+
 using System.Text.RegularExpressions;
+using WireEllipsis = wire::Labs.Wire.Ellipsis;
 
 namespace Labs.Wire.Tests;
 
@@ -12,13 +15,13 @@ public sealed class EllipsisTests
     [TestCase("Put { Id = 7, Stamp = 639028265228960478 }", "Put { Id = 7, ... }")]
     [TestCase("Put { Text = \"a text that is far too long\" }", "Put { Text = \"a text t...\", ... }")]
     public void The_end_is_cut_between_items_or_in_a_text(string text, string cut) =>
-        Assert.That(Ellipsis.AtEnd(text, 33), Is.EqualTo(cut));
+        Assert.That(WireEllipsis.AtEnd(text, 33), Is.EqualTo(cut));
 
     [TestCase("[1000, 2000, 3000, 4000, 5000]", "[1000, ..., 5000]")]
     [TestCase("\"a text that is far too long\"", "\"a text ...oo long\"")]
     [TestCase("170141183460469231731687303715884105727", "170141183460469231731687303715884105727")]
     public void The_middle_is_cut_between_items_or_in_a_text(string text, string cut) =>
-        Assert.That(Ellipsis.InMiddle(text, 8, 8), Is.EqualTo(cut));
+        Assert.That(WireEllipsis.InMiddle(text, 8, 8), Is.EqualTo(cut));
 
     [Test]
     public void Any_cut_value_is_shorter_and_closed_and_has_whole_numbers()
@@ -28,7 +31,7 @@ public sealed class EllipsisTests
         {
             string whole = Draw(random, depth: 3);
             int length = random.Next(5, 100);
-            foreach (string cut in new[] { Ellipsis.AtEnd(whole, length), Ellipsis.InMiddle(whole, length, length / 2) })
+            foreach (string cut in new[] { WireEllipsis.AtEnd(whole, length), WireEllipsis.InMiddle(whole, length, length / 2) })
             {
                 Assert.That(cut, Is.EqualTo(whole).Or.Length.LessThan(whole.Length));
                 Assert.That(cut.Replace(Number, "", StringComparison.Ordinal), Does.Not.Match(@"[\d-]"), cut);
@@ -45,8 +48,8 @@ public sealed class EllipsisTests
         {
             string text = random.GetString("([{}])\"'\\, u1\n", random.Next(200));
 
-            Assert.That(Ellipsis.AtEnd(text, 40), Has.Length.AtMost(40), text);
-            Assert.That(Ellipsis.InMiddle(text, 20, 20), Has.Length.AtMost(45), text);
+            Assert.That(WireEllipsis.AtEnd(text, 40), Has.Length.AtMost(40), text);
+            Assert.That(WireEllipsis.InMiddle(text, 20, 20), Has.Length.AtMost(45), text);
         }
     }
 

@@ -114,7 +114,7 @@ public sealed class RestartTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(answers, Is.EqualTo(new[] { new Echoed(0) }), "only the call of the second incarnation is answered");
-            Assert.That(world.Network.LateReplies, Is.EqualTo(1));
+            Assert.That(world.Network.Recorder.LateReplies, Is.EqualTo(1));
             Assert.That(result.Lines("late"), Is.EqualTo(new[] { "10.5 n/0 Echoed { Number = 0 } from n/1 arrives, but the caller no longer waits (the request was sent at 0.000 s)" }));
             Assert.That(result.Failure, Is.Null);
         }

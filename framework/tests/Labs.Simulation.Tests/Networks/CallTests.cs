@@ -137,7 +137,7 @@ public sealed class CallTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(answers, Is.EqualTo(new Echoed?[] { null }));
-            Assert.That(world.Network.LateReplies, Is.EqualTo(1));
+            Assert.That(world.Network.Recorder.LateReplies, Is.EqualTo(1));
         }
     }
 
@@ -162,7 +162,7 @@ public sealed class CallTests
         {
             Assert.That(handled, Is.EqualTo(2));
             Assert.That(answers, Is.EqualTo(new[] { "1 at 1" }));
-            Assert.That(world.Network.LateReplies, Is.EqualTo(1));
+            Assert.That(world.Network.Recorder.LateReplies, Is.EqualTo(1));
         }
     }
 
@@ -181,7 +181,7 @@ public sealed class CallTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(answers, Is.EqualTo(1));
-            Assert.That(world.Network.LateReplies, Is.EqualTo(1));
+            Assert.That(world.Network.Recorder.LateReplies, Is.EqualTo(1));
         }
     }
 

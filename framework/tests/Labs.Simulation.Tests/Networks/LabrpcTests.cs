@@ -89,7 +89,7 @@ public sealed class LabrpcTests
             Assert.That(traffic.LostRequests + traffic.LostReplies, Is.Zero);
             // Each request and each copy has a reply, and one reply in five has a copy. Only one of them is the answer.
             var copies = (1.2 * (Count + traffic.Duplicates)) - Count;
-            Assert.That(traffic.World.Network.LateReplies, Is.EqualTo(copies).Within(5 * Math.Sqrt(Count)));
+            Assert.That(traffic.World.Network.Recorder.LateReplies, Is.EqualTo(copies).Within(5 * Math.Sqrt(Count)));
         }
     }
 

@@ -13,7 +13,7 @@ public sealed class ClientHistoryTests
 
         SmallCluster.Run(1, cluster =>
         {
-            var history = new ClientHistory(cluster.World, anchor => anchor);
+            var history = new ClientHistory(cluster.World, model: null, AnyRule.For);
             history.End(history.Begin(cluster.Client, OperationKind.Put, "k", "new"), value: null);
             history.Begin(cluster.Client, OperationKind.Get, "k");
             waiting = history.DescribeWaiting();
@@ -30,7 +30,7 @@ public sealed class ClientHistoryTests
 
         SmallCluster.Run(1, cluster =>
         {
-            var history = new ClientHistory(cluster.World, anchor => anchor);
+            var history = new ClientHistory(cluster.World, model: null, AnyRule.For);
             history.End(history.Begin(cluster.Client, OperationKind.Put, "k", "new"), value: null);
             history.End(history.Begin(cluster.Servers[0], OperationKind.Get, "k"), value: "");
             isLinearizable = history.IsLinearizable(SequentialModel.Kv);
@@ -47,7 +47,7 @@ public sealed class ClientHistoryTests
 
         SmallCluster.Run(1, cluster =>
         {
-            var history = new ClientHistory(cluster.World, anchor => anchor);
+            var history = new ClientHistory(cluster.World, model: null, AnyRule.For);
             history.End(history.Begin(cluster.Client, OperationKind.Get, "k"), value: "first");
             history.End(history.Begin(cluster.Client, OperationKind.Get, "k"), value: "last");
             history.End(history.Begin(cluster.Servers[0], OperationKind.Get, "k"), value: "other");
@@ -63,7 +63,7 @@ public sealed class ClientHistoryTests
     {
         var run = SmallCluster.Run(1, cluster =>
         {
-            var history = new ClientHistory(cluster.World, anchor => anchor);
+            var history = new ClientHistory(cluster.World, model: null, AnyRule.For);
             history.Begin(cluster.Client, OperationKind.Put, "k", "new");
             history.End(history.Begin(cluster.Client, OperationKind.Get, "k"), value: "other");
             history.Check(SequentialModel.Kv);

@@ -7,6 +7,8 @@ namespace Labs.Testing.Tests.Clusters;
 /// <summary>Tests the methods that a cluster offers to its scenarios.</summary>
 public sealed class ClusterTests
 {
+    private static readonly TimeRule Election = Rule.Within("election", "A", "A leader is elected within {}.", 2.Seconds());
+
     [Test]
     public void The_end_of_faults_includes_clients_but_no_other_group()
     {
@@ -59,11 +61,11 @@ public sealed class ClusterTests
                     break;
             }
 
-            return cluster.UntilAsync(2.Seconds(), "a leader", servers, () => false, "see the handout");
+            return cluster.UntilAsync(Election, "a leader", servers, () => false);
         });
 
-        Assert.That(run.Failure?.Reason, Is.EqualTo(
-            isFair ? "timed out after 2 s, waiting for a leader (all 5 servers): nothing is known; see the handout" : null));
+        Assert.That(run.Failure?.Violation.Text, Is.EqualTo(
+            isFair ? "timed out after 2 s, waiting for a leader (all 5 servers): nothing is known" : null));
         Assert.That(run.Inconclusive, isFair ? Is.Null : Does.Contain("no majority of the 5 servers was up and connected"));
     }
 
@@ -107,8 +109,7 @@ public sealed class ClusterTests
     [Test]
     public void A_wait_for_a_minority_of_the_servers_is_inconclusive()
     {
-        var run = SmallCluster.Run(
-            3, cluster => cluster.UntilAsync(1.Seconds(), "a leader", [cluster.Servers[0]], () => false, "see the handout"));
+        var run = SmallCluster.Run(3, cluster => cluster.UntilAsync(Election, "a leader", [cluster.Servers[0]], () => false));
 
         Assert.That((run.Failure, run.Inconclusive), Is.EqualTo(((Failure?)null,
             "the scenario waited for a leader (server 0), but no majority of the 3 servers was up and connected")));

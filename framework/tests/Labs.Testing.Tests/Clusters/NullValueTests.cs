@@ -15,7 +15,7 @@ public sealed class NullValueTests
 
         SmallCluster.Run(1, cluster =>
         {
-            var history = new VersionedHistory(cluster.World, anchor => anchor);
+            var history = new VersionedHistory(cluster.World, AnyRule.For);
             try
             {
                 history.EndGet(history.BeginGet(cluster.Client, "k"), isFound, null, isFound ? 1 : 0, reply);

@@ -42,7 +42,6 @@ public sealed class SharedCheckTests
         ["a missing key is the empty string"] = client => client.Plain.End(client.Plain.Begin(client, OperationKind.Get, "k"), null),
         ["a false condition"] = _ => Expect.Safety(holds: false, "a false condition"),
         ["a false condition of client"] = client => Expect.Safety(holds: false, $"a false condition of {client}"),
-        ["a failure that isn't thrown"] = client => Expect.Unsafe(client.Node.World, "a failure that isn't thrown"),
     };
 
     private static readonly Dictionary<string, Func<Client, Task>> WrongAnswers = new()
@@ -61,13 +60,10 @@ public sealed class SharedCheckTests
         ["8 calls, but at most 7"] = Now((world, over) => AtMost.Times(2).Plus(1).Check(world, 7 + over, "calls")),
         ["only 2 puts, but at least 3"] = Now((world, over) => AtLeast.Check(world, 3 - over, "puts")),
         ["4 bytes, but at most 3"] = Now((world, over) => Expect.Budget(world, 3 + over, 3, "bytes")),
-        ["only 2 gets, but at least 3"] = Now((world, over) => Expect.Progress(world, 3 - over, 3, "gets", "look")),
         ["waiting for a task"] = (cluster, over) => cluster.WithinAsync(InTime, "a task", "all", cluster.PassAsync(Due(over))),
         ["waiting for a state"] = (cluster, over) => cluster.UntilAsync(InTime, "a state", "all", () => cluster.World.Now >= Due(over)),
         ["waiting for an answer"] = (cluster, over) =>
             cluster.UntilAsync(InTime, "an answer", () => Task.FromResult(cluster.World.Now), now => now >= Due(over)),
-        ["waiting for a probe"] = (cluster, over) =>
-            Expect.Within(cluster.World, 1.Seconds(), "a probe", () => Task.FromResult(cluster.World.Now >= Due(over) ? "" : null)),
     };
 
     private static IEnumerable<string> WrongCases => WrongHistories.Keys.Concat(WrongAnswers.Keys);
@@ -105,7 +101,7 @@ public sealed class SharedCheckTests
 
     private static RunResult RunWrong(string words) => SmallCluster.Run(1, async cluster =>
     {
-        var client = new Client(cluster, new VersionedHistory(cluster.World, anchor => anchor) { ChecksClerks = true });
+        var client = new Client(cluster, new VersionedHistory(cluster.World, AnyRule.For) { ChecksClerks = true });
         if (WrongHistories.TryGetValue(words, out var record))
             record(client);
         else
@@ -130,7 +126,7 @@ public sealed class SharedCheckTests
 
         public VersionedHistory History { get; } = history;
 
-        public ClientHistory Plain { get; } = new(cluster.World, anchor => anchor);
+        public ClientHistory Plain { get; } = new(cluster.World, model: null, AnyRule.For);
 
         public override Task<string> GetAsync(string key) => Task.FromResult("a");
 

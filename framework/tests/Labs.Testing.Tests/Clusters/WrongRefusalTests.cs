@@ -14,7 +14,7 @@ public sealed class WrongRefusalTests
 
         SmallCluster.Run(1, cluster =>
         {
-            var history = new VersionedHistory(cluster.World, anchor => anchor);
+            var history = new VersionedHistory(cluster.World, AnyRule.For);
             history.EndPut(history.BeginPut(cluster.Client, "k", "first", 0), OperationResult.Ok, "Ok");
             history.EndPut(history.BeginPut(cluster.Client, "k", "second", 1), OperationResult.Maybe, "Maybe");
             text = history.WrongRefusal("k", found);

@@ -57,7 +57,7 @@ public sealed class RealRunTests
             public async Task A_wait_is_long(StoreCluster cluster)
             {
                 await cluster.UntilAsync(1.Milliseconds(), "the end", "it", () => cluster.World.Now > 9.Milliseconds(), "the handout");
-                Expect.Progress(cluster.World, 0, 1, "operations", "see the handout");
+                Rule.AtLeast("work", "A", "At least {} operation returns.", 1).Check(cluster.World, 0, "operations");
             }
         }
         """,

@@ -105,7 +105,8 @@ public sealed class DebugTests
     public void A_shrunk_run_is_preferred_until_another_run_is_shown()
     {
         var last = Shown.Last()!;
-        Shown.Show(last with { Attempt = new Attempt(0x7, 3, new Schedule([])), ShrunkFrom = last.TraceHash, TraceHash = 1 });
+        var shrunk = last with { Attempt = new Attempt(0x7, 3, new Schedule([])), ShrunkFrom = last.TraceHash, TraceHash = 1 };
+        Shown.StartWith(Shown.Keep(shrunk));
 
         _run.Run(Subject, "LABS_SEED=0x2a", "LABS_TRIALS=1");
         Debug();

@@ -79,7 +79,7 @@ public sealed class AnnouncementTests
 
         Assert.That(announced.Trace, Is.EqualTo(plain.Trace).And.Count.LessThan(200));
         Assert.That(announced.TraceHash, Is.EqualTo(plain.TraceHash));
-        Assert.That(new FailureReport("A", "Steps", "safety", "") { Diagnosis = Diagnosis.Of(announced) }.During, Is.EqualTo("early"));
+        Assert.That(new FailureReport("A", "Steps", "safety", new("")) { Diagnosis = Diagnosis.Of(announced) }.During, Is.EqualTo("early"));
 
         static RunResult Run(bool announces)
         {

@@ -181,7 +181,7 @@ public sealed class CallTreeTests
             _ = client.CallAsync(node => stillWaits ? RepeatAsync(node, "first") : node.Delay(Patience));
             return toy.LateAsync(client.CallAsync(node => RepeatAsync(node, "second")));
         });
-        var report = new FailureReport("A", "Gets", "liveness", "") { ModelAdvice = new(["raft"], "./lab grade") };
+        var report = new FailureReport("A", "Gets", "liveness", new("")) { ModelAdvice = new(["raft"], "./lab grade") };
 
         string text = $"{report.WithEventsOf(new TrialResult(1, Verdict.Failed, run))}";
 
@@ -232,7 +232,7 @@ public sealed class CallTreeTests
             }
         }));
 
-        string report = $"{new FailureReport("A", "Asks", "safety", "").WithEventsOf(new TrialResult(1, Verdict.Failed, run))}";
+        string report = $"{new FailureReport("A", "Asks", "safety", new("")).WithEventsOf(new TrialResult(1, Verdict.Failed, run))}";
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(report, Does.Not.Contain("this round").And.Not.Contain("Round=15").And.Contain("facts are left out"));

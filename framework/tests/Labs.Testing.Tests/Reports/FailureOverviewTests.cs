@@ -1,3 +1,4 @@
+using Labs.Simulation;
 using NUnit.Framework;
 
 namespace Labs.Testing.Tests.Reports;
@@ -35,8 +36,8 @@ public sealed class FailureOverviewTests
     [Test]
     public void Failures_with_other_words_or_another_line_are_not_called_the_same()
     {
-        static FailureReport Budget(string name, string what) => new("A", name, "budget", $"{what}; see labs/toy/README.md#budget");
-        static FailureReport Thrown(string name, int line) => new("A", name, "exception", "toy/0 threw")
+        static FailureReport Budget(string name, string what) => new("A", name, "budget", new(what, "labs/toy/README.md#budget"));
+        static FailureReport Thrown(string name, int line) => new("A", name, "exception", new("toy/0 threw"))
         {
             Details = $"System.NullReferenceException\n   at Labs.Toy.Toy.Greet() in toy/src/Toy.cs:line {line}",
         };
@@ -52,7 +53,7 @@ public sealed class FailureOverviewTests
     [Test]
     public void A_line_that_throws_is_one_bug_whoever_has_called_it()
     {
-        static FailureReport Thrown(string caller, int line) => new("A", caller, "exception", $"toy/0 threw from {caller}")
+        static FailureReport Thrown(string caller, int line) => new("A", caller, "exception", new($"toy/0 threw from {caller}"))
         {
             Details = "System.NullReferenceException\n   at Labs.Toy.Toy.Last() in toy/src/Toy.cs:line 7\n"
                 + $"   at Labs.Toy.Toy.{caller}() in toy/src/Toy.cs:line {line}",
@@ -66,8 +67,8 @@ public sealed class FailureOverviewTests
     [Test]
     public void A_failure_with_a_hint_comes_before_a_bare_hang_but_unwritten_code_does_not()
     {
-        var hang = new FailureReport("A", "One", "hang", "the trial did not end") { Share = 1 };
-        var budget = new FailureReport("B", "Two", "budget", "46 calls, but at most 45 are allowed") { Share = 0.1, At = TimeSpan.Zero };
+        var hang = new FailureReport("A", "One", "hang", new("the trial did not end")) { Share = 1 };
+        var budget = new FailureReport("B", "Two", "budget", new("46 calls, but only 45 are allowed")) { Share = 0.1, At = TimeSpan.Zero };
 
         Assert.That(new FailureOverview([hang, budget]).First, Is.SameAs(budget));
         Assert.That(new FailureOverview([hang, Hole with { Part = "B" }]).First, Is.SameAs(hang));
@@ -76,7 +77,7 @@ public sealed class FailureOverviewTests
     [Test]
     public void The_overview_of_an_unwritten_lab_starts_with_the_first_scenario()
     {
-        var first = Hole with { Reason = "Toy.Wave: part A is not written yet" };
+        var first = Hole with { Violation = Hole.Violation with { Text = "Toy.Wave: part A is not written yet" } };
 
         Assert.That(new FailureOverview([first, Hole, Unwritten("A", "Next")]).First, Is.SameAs(first));
     }
@@ -87,16 +88,16 @@ public sealed class FailureOverviewTests
         var many = "abcde".Select(name => Failure("B", $"Rule_{name}", $"#{name}", seconds: 1));
         FailureReport[] failures = [Slow, Other, Quick, Other with { Scenario = "Again" }, Later, .. many, Unwritten("C", "One")];
 
-        Approved.Check(string.Join('\n', new FailureOverview(failures).Lines().Append("")), "Overview");
+        Approved.Check(string.Join('\n', new FailureOverview(failures).Others().Append("")), "Overview");
     }
 
     private static FailureReport Failure(string part, string name, string place, int seconds) =>
-        new(part, name, "liveness", $"timed out; see labs/toy/README.md{place}") { At = TimeSpan.FromSeconds(seconds) };
+        new(part, name, "liveness", new("timed out", $"labs/toy/README.md{place}")) { At = TimeSpan.FromSeconds(seconds) };
 
-    private static FailureReport Unwritten(string part, string name) =>
-        new(part, name, "exception", $"Toy.Greet: part {part} is not written yet")
-        {
-            Details = $"toy/1: System.NotImplementedException: Toy.Greet: part {part} is not written yet",
-            At = TimeSpan.Zero,
-        };
+    private static FailureReport Unwritten(string part, string name)
+    {
+        string reason = $"Toy.Greet: part {part} is not written yet";
+        string details = $"toy/1: System.NotImplementedException: {reason}";
+        return new(part, name, "exception", Violation.Read(reason, details)) { Details = details, At = TimeSpan.Zero };
+    }
 }

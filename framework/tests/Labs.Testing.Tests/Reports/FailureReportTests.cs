@@ -89,8 +89,8 @@ public sealed class FailureReportTests
     [Test]
     public void An_explained_failure_refers_to_the_section_about_its_cause()
     {
-        var report = new FailureReport(
-            "A", "One", "safety", "server 1 voted twice; see labs/toy/README.md#votes. After that: two leaders; see labs/toy/README.md#leaders");
+        var cause = new Violation("server 1 voted twice", "labs/toy/README.md#votes");
+        var report = new FailureReport("A", "One", "safety", new("two leaders", "labs/toy/README.md#leaders") { Cause = cause });
 
         Assert.That(report.ToString(), Is.EqualTo("""
             One (part A)
@@ -102,7 +102,7 @@ public sealed class FailureReportTests
     [Test]
     public void Without_a_timeline_a_report_shows_the_first_lines_of_the_details()
     {
-        var report = new FailureReport("A", "One", "safety", "no order of the operations explains what the clients saw")
+        var report = new FailureReport("A", "One", "safety", new("no order of the operations explains what the clients saw"))
         {
             Details = string.Join('\n', Enumerable.Range(1, 40).Select(line => $"operation {line}")),
             Commands = ["./lab shrink toy", "./lab replay toy"],
@@ -115,7 +115,7 @@ public sealed class FailureReportTests
     [TestCase("liveness", "what-failures-mean")]
     public void A_failure_without_its_own_section_refers_to_a_general_one(string kind, string section)
     {
-        var report = new FailureReport("A", "One", kind, "the greetings were wrong") { Handout = "labs/toy/README.md" };
+        var report = new FailureReport("A", "One", kind, new("the greetings were wrong")) { Handout = "labs/toy/README.md" };
 
         Assert.That(report.Lines(), Has.Member($"  read     labs/toy/README.md#{section}"));
     }
@@ -123,9 +123,11 @@ public sealed class FailureReportTests
     [Test]
     public void Unwritten_code_is_not_reported_as_an_exception()
     {
-        var report = new FailureReport("B", "One", "exception", "Toy.Greet: part B is not written yet")
+        const string Reason = "Toy.Greet: part B is not written yet";
+        const string Thrown = $"toy/1: System.NotImplementedException: {Reason}\n   at Labs.Toy.Toy.Greet() in Toy.cs:line 20";
+        var report = new FailureReport("B", "One", "exception", Violation.Read(Reason, Thrown))
         {
-            Details = "toy/1: System.NotImplementedException: Toy.Greet: part B is not written yet\n   at Labs.Toy.Toy.Greet() in Toy.cs:line 20",
+            Details = Thrown,
             Handout = "labs/toy/README.md",
             Commands = ["./lab watch toy"],
         };

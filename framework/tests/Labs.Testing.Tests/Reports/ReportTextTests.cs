@@ -27,7 +27,7 @@ public sealed class ReportTextTests
     {
         const string Reason = "stamp 1917084671927306095 is not higher than 1917084672127346060";
 
-        Assert.That($"{new FailureReport("B", "Puts", "safety", Reason)}", Does.Contain(Reason));
+        Assert.That($"{new FailureReport("B", "Puts", "safety", new(Reason))}", Does.Contain(Reason));
     }
 
     [Test]

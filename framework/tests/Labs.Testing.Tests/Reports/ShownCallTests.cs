@@ -52,7 +52,7 @@ public sealed class ShownCallTests
     {
         var run = Run((_, nodes) => nodes[1].InvokeAsync((IToy toy) => toy.Ask("")));
 
-        var report = new FailureReport("A", "Asks", "exception", "").WithEventsOf(new TrialResult(1, Verdict.Failed, run));
+        var report = new FailureReport("A", "Asks", "exception", new("")).WithEventsOf(new TrialResult(1, Verdict.Failed, run));
 
         Assert.That($"{report}", Does.Contain("server 1  runs Ask(question: \"\")\n  code     Subject.cs:14 in Toy.Ask"));
     }
@@ -84,7 +84,8 @@ public sealed class ShownCallTests
             long Read() => counter switch { "calls" => world.Network.Calls, "bytes" => world.Network.Bytes, _ => nodes[1].Calls };
         });
 
-        var report = new FailureReport("A", "Quiet", "budget", run.Failure!.Reason).WithEventsOf(new TrialResult(1, Verdict.Failed, run));
+        var report = new FailureReport("A", "Quiet", "budget", run.Failure!.Violation)
+            .WithEventsOf(new TrialResult(1, Verdict.Failed, run));
         Assert.That(run.Traffic!.Rows.Sum(row => counter == "bytes" ? row.Bytes : row.Count), Is.EqualTo(used));
         Assert.That($"{report}", Does.Match($"\n> .*{firstRow}"));
     }

@@ -120,6 +120,6 @@ public sealed class ShownFailureTests
     {
         var image = Submissions.Compile(Thrower.Replace("LINES", $"{logLines}", StringComparison.Ordinal), Submissions.ToyServer);
         var subject = Submissions.Load(image);
-        return TrialRunner.Replay(_scenario, subject, TrialRunner.Run(_scenario, subject, seed: 1));
+        return Replays.Traced(_scenario, subject, TrialRunner.Run(_scenario, subject, seed: 1));
     }
 }

@@ -127,7 +127,7 @@ public sealed class TrueRowTests
         {
             await AskAsync(server, "sleep");
             server.SetClockDrift(slowsDown ? -500_000 : 0);
-            await Expect.Within(server.World, 5.Seconds(), "a leader", () => Task.FromResult<string?>(null));
+            await Polling.WithinAsync(server.World, 5.Seconds(), "a leader", () => Task.FromResult<string?>(null));
         });
 
         var end = report.Diagnosis!.Scene.Index.Events.Single(happened => happened.Variant == EventVariant.LastTimer);
@@ -156,7 +156,7 @@ public sealed class TrueRowTests
         {
             await AskAsync(server, "note");
             await AskAsync(server, "sleep");
-            await Expect.Within(server.World, 5.Seconds(), "the other server", () => Task.FromResult<string?>(null));
+            await Polling.WithinAsync(server.World, 5.Seconds(), "the other server", () => Task.FromResult<string?>(null));
         });
 
         Assert.That(report.Diagnosis!.Lead, Is.Null);

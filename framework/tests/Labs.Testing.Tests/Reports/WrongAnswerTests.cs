@@ -224,7 +224,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
 
     private static string AnswerOf(RunResult run)
     {
-        var report = new FailureReport("A", "Gets", "safety", "") { TextOf = place => Source.Split('\n')[place.Line - 1] };
+        var report = new FailureReport("A", "Gets", "safety", new("")) { TextOf = place => Source.Split('\n')[place.Line - 1] };
         return report.WithEventsOf(new TrialResult(1, Verdict.Failed, run)) + "\n";
     }
 

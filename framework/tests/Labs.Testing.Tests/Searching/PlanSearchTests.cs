@@ -126,7 +126,7 @@ public sealed class PlanSearchTests
     [Test]
     public void Only_the_first_of_equal_heartbeats_is_listed()
     {
-        var run = Run(new Schedule([.. Plan("wait 2 s").Keys!, PlanStep.ListChoices]), harms: Harm.Lose);
+        var run = Run(Plan("wait 2 s") with { ListsChoices = true }, harms: Harm.Lose);
 
         Assert.That(run.Search!.Choices, Has.Count.EqualTo(2).And.All.StartWith("at the 1st "));
     }

@@ -10,7 +10,7 @@ public sealed class StallTests
 {
     [Test]
     public void The_chains_have_the_approved_text() =>
-        Approved.Check(string.Concat(Bugs.Select(bug => $"{bug}: {string.Join('\n', Stall.In(Run(bug))!.Lines())}\n\n")), "Chains");
+        Approved.Check(string.Concat(Bugs.Select(bug => $"{bug}:\n{string.Join('\n', Stall.In(Run(bug))!.Lines())}\n\n")), "Chains");
 
     [TestCase("declines", "pauses calls pushes declines")]
     [TestCase("hurries", "pauses calls")]
@@ -52,7 +52,7 @@ public sealed class StallTests
     {
         var traced = new TrialResult(1, Verdict.Failed, Run("tells-once"));
 
-        var report = new FailureReport("A", "Numbers", "liveness", "timed out").WithEventsOf(traced);
+        var report = new FailureReport("A", "Numbers", "liveness", new("timed out")).WithEventsOf(traced);
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(report.Lines(), Has.Some.Contains("no request is sent").And.None.StartsWith(">"));
@@ -233,7 +233,7 @@ public sealed class StallTests
         var fields = new FieldLog([], []) { TimeOfDayReaders = isRead ? ["client/0"] : ["toy/0"] };
         var traced = new TrialResult(1, Verdict.Failed, Run("sleeps", hasJump: hasJump) with { Fields = fields });
 
-        string report = new FailureReport("A", "Numbers", "liveness", "timed out").WithEventsOf(traced).ToString();
+        string report = new FailureReport("A", "Numbers", "liveness", new("timed out")).WithEventsOf(traced).ToString();
 
         Assert.That(report.Contains("client 0  its time of day jumps", StringComparison.Ordinal), Is.EqualTo(hasJump && isRead), report);
     }
@@ -257,12 +257,11 @@ public sealed class StallTests
     public void The_report_prints_the_chain_with_paths_that_the_reader_can_open()
     {
         var traced = new TrialResult(1, Verdict.Failed, Run("declines"));
-        var report = new FailureReport("A", "Numbers", "liveness", "timed out") { PathFor = path => $"labs/{path}" };
+        var report = new FailureReport("A", "Numbers", "liveness", new("timed out")) { PathFor = path => $"labs/{path}" };
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(report.WithEventsOf(traced).ToString(), Does.Contain("client 0  begins its operation")
             .And.Contain($" labs/{LineOf("calls")}"));
-        Assert.That(report.WithEventsOf(traced).Why!.Source, Is.EqualTo(LineOf("declines")));
         Assert.That(report.WithEventsOf(traced.WithoutCode()).ToString(), Does.Contain("client 0  sends").And.Not.Contain(".cs"));
     }
 
@@ -272,7 +271,7 @@ public sealed class StallTests
         var diagnosis = Diagnosis.Create(
             Run("declines"), WaitChain.Of, [_ => throw new InvalidOperationException(), scene => scene.Chain!.Clues]);
 
-        var report = new FailureReport("A", "Numbers", "liveness", "timed out") { Diagnosis = diagnosis };
+        var report = new FailureReport("A", "Numbers", "liveness", new("timed out")) { Diagnosis = diagnosis };
 
         Assert.That(report.ToString(), Does.Contain("client 0  begins its operation")
             .And.Contain("incomplete because of a bug in Labs (InvalidOperationException)"));
@@ -284,7 +283,7 @@ public sealed class StallTests
         var diagnosis = Diagnosis.Create(
             Run("declines"), _ => throw new InvalidOperationException(), [scene => [new Evidence("another fact", scene.FailureEvent)]]);
 
-        var report = new FailureReport("A", "Numbers", "liveness", "timed out") { Diagnosis = diagnosis };
+        var report = new FailureReport("A", "Numbers", "liveness", new("timed out")) { Diagnosis = diagnosis };
 
         Assert.That(report.ToString(), Does.Contain("another fact").And.Contain("incomplete because of a bug in Labs"));
     }

@@ -36,6 +36,7 @@ public sealed class StuckClientTests
         }
         """;
 
+    private static readonly AmountRule OnePut = Rule.AtLeast("puts", "A", "At least {} put returns.", 1);
     private static readonly Subject Toy = Subject.Load([FieldLab.Compile(Source)]);
 
     private static int RepeatedLine => SourceLines.Of(Source, "repeats").Line + FieldLab.FirstLine - 1;
@@ -45,10 +46,9 @@ public sealed class StuckClientTests
     {
         var run = Run(asksPeer, _ => { });
 
-        var report = new FailureReport("A", "Puts", "liveness", "timed out").WithEventsOf(new TrialResult(1, Verdict.Failed, run));
+        var report = new FailureReport("A", "Puts", "liveness", new("timed out")).WithEventsOf(new TrialResult(1, Verdict.Failed, run));
 
         Assert.That(Stall.In(run)!.Clues.Last(clue => clue.Source is not null).Source!.Line, Is.EqualTo(RepeatedLine));
-        Assert.That(report.Why!.Source!.Line, Is.EqualTo(RepeatedLine));
     }
 
     [Test]
@@ -56,7 +56,7 @@ public sealed class StuckClientTests
     {
         var plain = Run(asksPeer: false, _ => { });
 
-        var run = Run(asksPeer: false, world => world.AtAnyEnd(() => Expect.Progress(world, 0, 1, "puts", "see the handout")));
+        var run = Run(asksPeer: false, world => world.AtAnyEnd(() => OnePut.Check(world, 0, "puts")));
 
         Assert.That(run.Failure?.Reason, Is.EqualTo(plain.Failure!.Reason));
         Assert.That(Stall.In(run)!.Lines(), Is.EqualTo(Stall.In(plain)!.Lines()));
@@ -75,7 +75,7 @@ public sealed class StuckClientTests
                 await world.Tester.Delay(1.Seconds());
             _ = server.InvokeAsync((IToy _) => new TaskCompletionSource().Task);
             await server.InvokeAsync((IToy _) => 0);
-            Expect.Progress(world, 0, 1, "puts", "see the handout");
+            OnePut.Check(world, 0, "puts");
         });
 
         var openCall = run.Trace.Single(happened => happened.Event == EventKind.Pending);

@@ -90,7 +90,7 @@ public sealed class SourceLineTests(OptimizationLevel level)
         var subject = Submissions.Load(Submissions.Compile("Labs.Toy", level, [Source]));
         var scenario = Suite.Load(typeof(ToyCluster).Assembly).Scenarios.Single(one => one.Name == "Servers_greet_each_other");
         _plain = TrialRunner.Run(scenario, subject, 1);
-        _traced = TrialRunner.Replay(scenario, subject, _plain);
+        _traced = Replays.Traced(scenario, subject, _plain);
     }
 
     [Test]

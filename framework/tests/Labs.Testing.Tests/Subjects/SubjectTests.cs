@@ -97,7 +97,7 @@ public sealed class SubjectTests
     public void Bytes_that_are_not_an_assembly_are_refused([Values(0, 10, 5000)] int length, [Values] bool weave)
     {
         Assert.That(
-            () => Subject.Load(Encoding.ASCII.GetBytes(new string('x', length)), weave: weave),
+            () => Subject.Load([new(Encoding.ASCII.GetBytes(new string('x', length)), null)], weave: weave),
             Throws.InstanceOf<SubjectException>().With.Message.StartsWith("The submission is not a .NET assembly: "));
     }
 
@@ -110,7 +110,7 @@ public sealed class SubjectTests
 
         try
         {
-            Subject.Load(bytes);
+            Subject.Load([new(bytes, null)]);
         }
         catch (SubjectException error)
         {
@@ -125,7 +125,7 @@ public sealed class SubjectTests
         var other = Submissions.Compile("public class Other { }");
 
         Assert.That(
-            () => Subject.Load(image.Assembly, other.Symbols),
+            () => Subject.Load([image with { Symbols = other.Symbols }]),
             Throws.InstanceOf<SubjectException>().With.Message.StartsWith("The submission's symbols don't belong to its assembly"));
     }
 
@@ -134,7 +134,7 @@ public sealed class SubjectTests
     {
         var image = Submissions.Compile("public class Mine : Labs.Toy.IToy { public string Ask(string q) => q; }");
 
-        Assert.That(Subject.Load(image.Assembly, weave: weave).Create<IToy>().Ask("x"), Is.EqualTo("x"));
+        Assert.That(Subject.Load([image with { Symbols = null }], weave).Create<IToy>().Ask("x"), Is.EqualTo("x"));
     }
 
     [Test]

@@ -84,5 +84,5 @@ public sealed class LabTests
     [TestCase(2, 199, false)]
     [TestCase(2, 200, true)]
     public void A_tolerance_is_exact(int failures, int trials, bool isAllowed) =>
-        Assert.That(Tolerance.Default.Allows(failures, trials), Is.EqualTo(isAllowed));
+        Assert.That(failures <= Tolerance.Default.Most(trials), Is.EqualTo(isAllowed));
 }

@@ -34,7 +34,7 @@ public sealed class EndlessLoopTests
         var subject = Load($"for (int round = 0; ; round++) {{ if (round % 1000 == 0) Console.WriteLine(round);\n{round} }}");
 
         var plain = TrialRunner.Run(_scenario, subject, seed: 1);
-        var replayed = TrialRunner.Replay(_scenario, subject, plain);
+        var replayed = Replays.Traced(_scenario, subject, plain);
 
         Assert.That(plain.Run.Failure?.Kind, Is.EqualTo(FailureKind.BusyLoop));
         Assert.That(plain.Run.Failure?.Place?.Line, Is.EqualTo(LineOfCode));
@@ -49,7 +49,7 @@ public sealed class EndlessLoopTests
     {
         var subject = Load("await Node.Delay(TimeSpan.Zero); while (true) Node.Clock.GetTimestamp();");
 
-        var replayed = TrialRunner.Replay(_scenario, subject, TrialRunner.Run(_scenario, subject, seed: 1));
+        var replayed = Replays.Traced(_scenario, subject, TrialRunner.Run(_scenario, subject, seed: 1));
 
         Assert.That(replayed.Run.Failure?.Kind, Is.EqualTo(FailureKind.BusyLoop));
         Assert.That(replayed.Run.Deviations.Select(deviation => deviation.Text), Is.Not.Empty.And.None.Empty);
@@ -77,7 +77,7 @@ public sealed class EndlessLoopTests
     {
         var subject = Load(code);
 
-        var replayed = TrialRunner.Replay(_scenario, subject, TrialRunner.Run(_scenario, subject, seed: 1));
+        var replayed = Replays.Traced(_scenario, subject, TrialRunner.Run(_scenario, subject, seed: 1));
 
         Assert.That(replayed.Verdict, Is.EqualTo(Verdict.Passed));
     }

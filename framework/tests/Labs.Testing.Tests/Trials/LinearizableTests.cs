@@ -66,7 +66,7 @@ public sealed class LinearizableTests
         {
             world.Network.Isolate(nodes[0]);
             await world.Tester.Delay(1.Milliseconds());
-            Expect.Linearizable(world, SequentialModel.Kv, operations, "see the handout", statesMax);
+            Expect.Linearizable(world, SequentialModel.Kv, operations, seen => Violation.Read($"{seen}; see the handout"), statesMax);
         });
     }
 }

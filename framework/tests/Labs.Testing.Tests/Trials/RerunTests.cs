@@ -90,7 +90,7 @@ public sealed class RerunTests
         var ticker = new Ticker { IsSlow = isSlow, HasCostlyProbe = true, Fails = true };
 
         var probed = ticker.Run(Probing.AfterFailure);
-        var traced = TrialRunner.Replay(ticker.Scenario, Toy, probed);
+        var traced = Replays.Traced(ticker.Scenario, Toy, probed);
 
         Assert.That(new[] { LoadCutoffOf(probed), LoadCutoffOf(traced) }, Is.All.EqualTo(LoadCutoffOf(unprobed)));
         Assert.That(ticker.Runs, Is.EqualTo([Unprobed, Probed, Probed]));

@@ -111,7 +111,7 @@ public sealed class SlowCodeTests
     [TestCase(20, 1)]
     [TestCase(350, 18)]
     public void A_search_tolerates_a_few_unchecked_trials(int trials, int expected) =>
-        Assert.That(Search.UncheckedMax(trials), Is.EqualTo(expected));
+        Assert.That(Tolerance.UncheckedMax(trials), Is.EqualTo(expected));
 
     private static long Asked(RunResult run) => run.Margins.Single(margin => margin.What == "asked").Used;
 

@@ -119,7 +119,7 @@ public sealed class SuiteExceptionTests
         var result = Run(scenario);
 
         Assert.That(result.Run.Failure?.Reason, Does.Match(reason), result.Run.Inconclusive);
-        Assert.That(TrialRunner.Replay(Find(scenario), Toy, result).Run.Failure?.Reason, Does.Match(reason));
+        Assert.That(Replays.Traced(Find(scenario), Toy, result).Run.Failure?.Reason, Does.Match(reason));
     }
 
     [TestCase("Odd_result", "in the operation 'read' of client/0, after ReadAsync returned .*odd.*; FormatException")]

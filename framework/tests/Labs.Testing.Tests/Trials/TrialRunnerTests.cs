@@ -37,7 +37,7 @@ public sealed class TrialRunnerTests
         var subject = Submissions.Load(Submissions.Toy("../side-effects/LogsWithASideEffect"));
 
         var untraced = TrialRunner.Run(_suite.Scenarios[0], subject, 3);
-        var traced = TrialRunner.Replay(_suite.Scenarios[0], subject, untraced);
+        var traced = Replays.Traced(_suite.Scenarios[0], subject, untraced);
 
         Assert.That(traced.Verdict, Is.EqualTo(Verdict.Failed));
         Assert.That(traced.Run.Failure!.Kind, Is.EqualTo(FailureKind.Nondeterministic));
@@ -51,7 +51,7 @@ public sealed class TrialRunnerTests
         var scenario = _suite.Scenarios.First(scenario => scenario.Name == "A_restarted_server_greets_again");
         var subject = Submissions.Load(Submissions.Toy());
 
-        var result = TrialRunner.Replay(scenario, subject, TrialRunner.Run(scenario, subject, 3));
+        var result = Replays.Traced(scenario, subject, TrialRunner.Run(scenario, subject, 3));
 
         Assert.That(Story.Sentences(result.Run).Select(sentence => sentence.Text), Does.Contain("server 0 crashes"));
     }
@@ -78,7 +78,7 @@ public sealed class TrialRunnerTests
         var subject = Submissions.Load(Submissions.Compile(LogsLengthOfNull, Submissions.ToyServer));
 
         var untraced = TrialRunner.Run(_suite.Scenarios[0], subject, 3);
-        var traced = TrialRunner.Replay(_suite.Scenarios[0], subject, untraced);
+        var traced = Replays.Traced(_suite.Scenarios[0], subject, untraced);
 
         Assert.That(untraced.Verdict, Is.EqualTo(Verdict.Passed));
         Assert.That(traced.Run.Failure!.Details, Does.Match(@"^With the log it failed with: toy/\d threw NullReferenceException"));
@@ -107,7 +107,7 @@ public sealed class TrialRunnerTests
                 public Task Undecided(ToyCluster cluster) => throw new Labs.Simulation.InconclusiveException("too many states");
 
                 [Scenario(Part = "A")]
-                public async Task Misuses(ToyCluster cluster) => await Task.FromResult(Labs.Simulation.StudentFrames.Has(null!));
+                public async Task Misuses(ToyCluster cluster) => await Task.FromResult(cluster.World.RandomFor(null!));
             }
             """,
             ["Throws", "Undecided", "Misuses"]);
@@ -125,7 +125,7 @@ public sealed class TrialRunnerTests
         Assert.That(undecided.Run.Inconclusive, Is.EqualTo("too many states"));
         Assert.That(
             TrialRunner.Run(suite.Scenarios[2], subject, 1).Run.Inconclusive,
-            Does.Contain("ArgumentNullException").And.Match(@", at [^/\n]+:\d+").And.Not.Contains("StudentFrames.cs"));
+            Does.Contain("ArgumentNullException").And.Match(@", at [^/\n]+:\d+").And.Not.Contains("World.cs"));
     }
 
     [Test]
@@ -133,7 +133,7 @@ public sealed class TrialRunnerTests
     {
         var subject = Submissions.Load(Submissions.Toy("ThrowsInADroppedTask"));
 
-        var result = TrialRunner.Replay(_suite.Scenarios[0], subject, TrialRunner.Run(_suite.Scenarios[0], subject, 3));
+        var result = Replays.Traced(_suite.Scenarios[0], subject, TrialRunner.Run(_suite.Scenarios[0], subject, 3));
 
         Assert.That(FailureReport.Of(_suite.Scenarios[0], result).ToString(), Does.Match(
             @"server \d  throws InvalidOperationException, which is caught or never awaited\s+Subject.cs:\d+"));

@@ -26,7 +26,7 @@ public sealed partial class WrongSubmissionTests
         var subject = Submissions.Load(Submissions.Toy(name));
 
         var first = TrialRunner.Run(scenario, subject, 0x1234);
-        var traced = TrialRunner.Replay(scenario, subject, first);
+        var traced = Replays.Traced(scenario, subject, first);
         TestContext.Out.WriteLine(FailureReport.Of(scenario, traced));
 
         Assert.That(first.Verdict, Is.EqualTo(Verdict.Failed));

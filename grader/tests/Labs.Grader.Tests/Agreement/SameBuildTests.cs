@@ -40,11 +40,8 @@ public sealed class SameBuildTests
     public void The_compiler_gets_the_files_and_the_options_of_a_grade()
     {
         string problems = Build(edits: "", code: """
-            using Labs.Framework;
-            using Tools;
             /// <summary>This is no <see cref="Task.Delay(int)"/>.</summary>
-            class Pause { public int Length => LabCodec.Own; }
-            namespace Tools { static class LabCodec { public const int Own = 1; } }
+            class Pause { public int Length => 1; }
             """);
 
         Assert.That(problems, Is.Empty);

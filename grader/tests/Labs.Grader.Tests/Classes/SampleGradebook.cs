@@ -41,7 +41,7 @@ internal sealed class SampleGradebook
     {
         var table = CsvTable.Read(text);
         int column = table.Row(0).ToList().IndexOf(name);
-        return [.. Enumerable.Range(1, table.Count - 1).Select(row => table[row, column])];
+        return [.. Enumerable.Range(1, table.Count - 1).Select(row => table.Row(row).ElementAtOrDefault(column) ?? "")];
     }
 
     /// <summary>Returns the cells of a column of the gradebook.</summary>

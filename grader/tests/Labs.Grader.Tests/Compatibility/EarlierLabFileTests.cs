@@ -18,7 +18,8 @@ public sealed class EarlierLabFileTests
         using var folder = new ScratchFolder();
         string path = Path.Combine(folder.Path, Lab.FileName);
         var offered = Promised.Where(other => !Release.IsBefore(release, other))
-            .SelectMany(other => SurfaceItem.Parse(File.ReadAllText(Releases.PathOf(other, "surface.txt"))))
+            .Select(other => Releases.PathOf(other, "scenarios.txt")).Where(File.Exists)
+            .SelectMany(file => SurfaceItem.Parse(File.ReadAllText(file)))
             .ToLookup(item => item.Group, item => item.Name);
         string[] labs = [.. Catalog.Labs().Where(lab => offered.Contains($"lab {lab}"))];
         Assert.That(labs, Is.Not.Empty);
@@ -33,22 +34,5 @@ public sealed class EarlierLabFileTests
             Assert.That(() => BuiltSuite.Load(built.Files with { Lab = path }), Throws.Nothing, "A new scenario needs AddedIn.");
             Assert.That(built.Suite.Warnings, Is.Empty, "The current lab.json must list all scenarios.");
         }
-    }
-
-    [Test]
-    public void A_suite_knows_when_its_searches_have_changed_without_its_file()
-    {
-        foreach (var built in Catalog.Labs().Select(Catalog.Open))
-        {
-            using var folder = new ScratchFolder();
-            var kept = File.ReadLines(built.Files.Lab).Where(line => !line.Contains("\"searchesSince\"", StringComparison.Ordinal));
-            folder.Write(Lab.FileName, string.Join('\n', kept));
-
-            var earlier = BuiltSuite.Load(built.Files with { Lab = Path.Combine(folder.Path, Lab.FileName) });
-
-            Assert.That(Marks(earlier), Is.EqualTo(Marks(built.Suite)), "Set ChangedIn in the attributes of the searches, too.");
-        }
-
-        static string[] Marks(Suite suite) => [.. suite.Scenarios.Select(scenario => $"{scenario.Name}: {scenario.DrawnSince}")];
     }
 }

@@ -95,7 +95,8 @@ public sealed class AdviceTests
 
     private static string[] FilesOf(StudentReport report)
     {
-        Action<Stream, StudentReport>[] formats = [MarkdownFile.Write, TextFile.Write, HtmlFile.Write, GradescopeFile.Write];
+        Action<Stream, StudentReport>[] formats =
+            [MarkdownFile.Write, TextFile.Write, HtmlFile.Write, (file, shown) => GradescopeFile.Write(file, shown, false)];
         return Array.ConvertAll(formats, write =>
         {
             using var file = new MemoryStream();

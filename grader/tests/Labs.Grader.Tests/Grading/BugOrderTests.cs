@@ -30,7 +30,7 @@ public sealed class BugOrderTests
         string[] texts =
         [
             Text(MarkdownFile.Write, report).Replace("\\", ""), Text(HtmlFile.Write, report), Text(TextFile.Write, report),
-            $"{JsonNode.Parse(Text(GradescopeFile.Write, report))!["output"]}",
+            $"{JsonNode.Parse(Text((file, shown) => GradescopeFile.Write(file, shown, false), report))!["output"]}",
         ];
 
         const string Order = "(?s)A: Saying back.*not written yet.*Start here: Late .*--seed 0x0+1 .*Then: Throws .*Then: Search in votes ";

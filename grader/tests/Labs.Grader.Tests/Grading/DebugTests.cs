@@ -139,7 +139,8 @@ public sealed class DebugTests
     {
         using var folder = new ScratchFolder();
         var trials = new ShownTrials(folder.Path);
-        trials.Show(new ShownTrial("upper", "It_works", new Attempt(1, 3, Schedule.Everything), 7) { References = ["lower"] });
+        var shown = new ShownTrial("upper", "It_works", new Attempt(1, 3, Schedule.Everything), 7) { References = ["lower"] };
+        trials.StartWith(trials.Keep(shown));
         var given = new SubmissionChoice(new LabCatalog(folder.Path), null, []) { WithModel = model is null ? null : [model] };
 
         var choice = given.OnCodeOf(trials.Last(), _ => { });

@@ -28,7 +28,6 @@ public sealed class PlainTestsTests
         internal static class Expect { public const int Own = 1; }
         internal sealed class Queue<T>;
         internal sealed class Journal { public int Last => 1; }
-        internal static class Tools { internal class LabCodec(Labs.Framework.INode node) { public const int Own = 1; } }
         internal static class Times { public static int Seconds(this int count) => count; }
         """;
 
@@ -72,17 +71,8 @@ public sealed class PlainTestsTests
                 [TestCaseSource(nameof(All))] public void It_is(KeeperCluster own) => Assert.AreEqual(own.Size, own.Size);
             }
             """),
-        Case("an own LabCodec", "using Labs.Framework; using static Labs.KeeperLab.Tools;" + Mine("_ = LabCodec.Own;"), AnyTest),
         Case("a classic assertion in a scenario", Mine("Assert.AreEqual(1, 1);")),
         Case("a scenario that uses a class of the student", Mine("Expect.Safety(new Journal().Last == 1, \"no\");"), AnyTest),
-        Case(
-            "a test that means the suite's class",
-            Mine(""),
-            "public class Units { [Test] public void It_is() => Expect.Safety(true, \"\"); }"),
-        Case(
-            "a scenario that means the student's class",
-            Mine("_ = Expect.Own;").Replace("(KeeperCluster c)", "(Tests.KeeperCluster c)", StringComparison.Ordinal),
-            AnyTest),
     ];
 
     private static IEnumerable<TestCaseData> Banned =>

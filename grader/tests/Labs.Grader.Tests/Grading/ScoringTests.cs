@@ -13,13 +13,13 @@ public sealed class ScoringTests
         .Load(typeof(ToyCluster).Assembly, Path.Combine(Releases.Root, "framework/tests/Labs.BadSubjects/toy", Lab.FileName))
         .Scenarios.First(scenario => scenario is { Points: > 0, IsSearch: false });
 
-    [TestCase("ppp", TestVerdict.Passed)]
-    [TestCase("ppf", TestVerdict.Failed)]
-    [TestCase("ppl", TestVerdict.Inconclusive)]
-    [TestCase("", TestVerdict.Inconclusive)]
-    public void Only_a_scenario_that_has_passed_gives_points(string trials, TestVerdict verdict)
+    [TestCase("ppp", nameof(TestVerdict.Passed))]
+    [TestCase("ppf", nameof(TestVerdict.Failed))]
+    [TestCase("ppl", nameof(TestVerdict.Inconclusive))]
+    [TestCase("", nameof(TestVerdict.Inconclusive))]
+    public void Only_a_scenario_that_has_passed_gives_points(string trials, string name)
     {
-        var test = Combine(trials);
+        var (test, verdict) = (Combine(trials), Enum.Parse<TestVerdict>(name));
 
         Assert.That((test.Verdict, test.Score), Is.EqualTo((verdict, verdict == TestVerdict.Passed ? Staged.Points : 0)));
     }

@@ -230,32 +230,25 @@ internal sealed class UpdateTests
     }
 
     [Test]
-    public void A_repository_from_before_the_manifest_gets_the_new_form()
+    public void A_repository_without_a_manifest_needs_force_and_keeps_every_file_of_the_student()
     {
-        _course.Edit(("handout.json", null), ("grader/Labs.Grader.csproj", "edited"), ("grader/bin/labs.dll", "built"));
-        var first = RepositoryState.Read(_course.Repository, force: false).Current;
-        var skeletons = first.Files.Where(file => file.Owner == Owner.Student).ToLookup(file => HandoutPath.LabOf(file.Path)!);
-        var (begun, withheld) = (skeletons.First(), skeletons.Last());
-        var (edited, untouched) = (begun.First().Path, begun.Last().Path);
-        _course.Edit([($"labs/{begun.Key}/lab.json", "the instructor's points"),
-            .. begun.Select(file => (file.Path, file.Skeleton)), (edited, "mine")]);
-        string handout = _course.Release(
-        2,
-        [
-            .. new[] { begun, withheld }.SelectMany(lab => lab.Select(file => (file.Path, (string?)(file.Skeleton + "// new\n")))
-                .Append(($"labs/{lab.Key}/lab.json", LabFile(lab.Key)))),
-        ]);
+        // Release 1.1.0 wrote no manifest, and handed out the grader's sources.
+        _course.Edit(("handout.json", null), ("grader/Labs.Grader.csproj", "edited"), ("Labs.sln", ""));
+        _course.Edit((Server, "mine"), ("labs/a/src/Own.cs", "own"), ("notes.txt", "notes"), (Suite, "edited suite"));
+        string handout = _course.Release(2, (Server, NewServer), (Suite, "fixed"));
+        var before = Files;
 
         // The student runs the new handout's program in the old repository.
-        _course.Edit(("Labs.sln", ""));
-        var (status, output, error) = LabsProcess.RunWith([("LABS_ROOT", handout)], _course.Repository, "update", handout);
+        var refused = LabsProcess.RunWith([("LABS_ROOT", handout)], _course.Repository, "update", handout);
+        Assert.That(refused.Error, Does.Contain("add --force"));
+        Assert.That(Files, Is.EqualTo(before));
+        var forced = LabsProcess.RunWith([("LABS_ROOT", handout)], _course.Repository, "update", handout, "--force");
 
-        Assert.That(status, Is.Zero, error);
-        var expected = Snapshot(handout);
-        expected[edited] = "mine";
-        Assert.That(Files, Is.EqualTo(expected));
-        Assert.That(output, Does.Contain($"{untouched} gets its new skeleton").And.Contain("+// new"));
-        Assert.That(_course.Copies("grader/"), Is.EqualTo(["edited"]));
+        Assert.That(forced.Status, Is.Zero, forced.Error);
+        string[] kept = [Server, "labs/a/src/Own.cs", "notes.txt", "grader/Labs.Grader.csproj"];
+        Assert.That(kept.Select(path => Files[path]), Is.EqualTo(kept.Select(path => before[path])));
+        Assert.That(Files[Suite], Is.EqualTo("fixed"));
+        Assert.That(_course.Copies(Suite), Is.EqualTo(["edited suite"]));
     }
 
     [Test]

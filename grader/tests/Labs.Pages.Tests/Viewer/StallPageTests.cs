@@ -191,7 +191,7 @@ public sealed class StallPageTests
         int[] counts = new int[3];
         world.AddGroup("server", 3, (node, _) => Start(node, counts));
         world.ShowState(node => [new("count", counts[node.Id].ToString(CultureInfo.InvariantCulture))]);
-        var run = world.Run(() => Testing.Expect.Within(world, 2.Seconds(), "equal counts", () => Task.FromResult<object?>(null)));
+        var run = world.Run(() => Polling.WithinAsync(world, 2.Seconds(), "equal counts", () => Task.FromResult<object?>(null)));
         // Only woven code has lines.
         var lines = run.Trace.Select(happened => happened.Kind == "reply" ? happened with { Source = new("Server.cs", 2) } : happened);
         return new TrialResult(1, Verdict.Failed, run with { Trace = [.. lines] });

@@ -43,7 +43,7 @@ public sealed class GreetingTests
         await ExpectGreetings(cluster, 0, 1, cluster.Greetings(0, 1) + 2);
     }
 
-    private static Task<object> ExpectGreetings(ToyCluster cluster, int from, int to, int count) => Expect.Within(
+    private static Task<object> ExpectGreetings(ToyCluster cluster, int from, int to, int count) => Polling.WithinAsync(
         cluster.World,
         5.Seconds(),
         $"greeting {count} of server {from} at server {to}",

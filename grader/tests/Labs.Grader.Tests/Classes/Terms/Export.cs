@@ -95,7 +95,7 @@ internal sealed class Export
         int column = table.Row(0).ToList().FindIndex(heading => heading == "Grade" || heading.StartsWith(name, StringComparison.Ordinal));
         int row = Enumerable.Range(1, table.Count - 1)
             .Single(line => table.Row(line).Any(cell => cell.Contains(student.Login, StringComparison.Ordinal)));
-        return table[row, column];
+        return table.Row(row).ElementAtOrDefault(column) ?? "";
     }
 
     /// <summary>Returns Moodle's worksheet of a week, with the teams, the extensions and the time of each team's latest upload.</summary>

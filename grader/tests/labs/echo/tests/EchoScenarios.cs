@@ -20,7 +20,7 @@ public sealed class EchoScenarios
     {
         ArgumentNullException.ThrowIfNull(cluster);
         await cluster.PassAsync();
-        await Expect.Within(
+        await Polling.WithinAsync(
             cluster.World,
             1000.Milliseconds(),
             "an echo",

@@ -18,7 +18,8 @@ public sealed class KeeperScenarios
             await cluster.PassAsync(random.Between(10.Milliseconds(), 500.Milliseconds()));
             server.Restart();
             var read = await server.ReadAsync();
-            Expect.Safety(read == value, $"{server} says '{read}' after a crash, but '{value}' was written; {Handout.See("forgotten")}");
+            Expect.Safety(
+                read == value, $"{server} says '{read}' after a crash, but '{value}' was written; see labs/keeper/README.md#forgotten");
         }
     }
 

@@ -57,7 +57,8 @@ internal sealed class KeeperSearch : PlanSearch
     private async Task ReadAsync()
     {
         var read = await _server.ReadAsync();
-        Expect.Safety(_possible.Contains(read), $"{_server} says '{read}', but '{_possible[0]}' was written; {Handout.See("forgotten")}");
+        Expect.Safety(
+            _possible.Contains(read), $"{_server} says '{read}', but '{_possible[0]}' was written; see labs/keeper/README.md#forgotten");
         _possible = [read];
     }
 }

@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
+using Described = System.ComponentModel.DescriptionAttribute;
 
-namespace Labs.Reporting;
+namespace Labs.Reporting.Tests;
 
 /// <summary>Writes the JSON schema of result files, for programs that read them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ResultSchema
+internal static class ResultSchema
 {
     /// <summary>Writes the schema, in the dialect 2020-12.</summary>
     public static void Write(Stream stream)
@@ -33,8 +33,8 @@ public static class ResultSchema
         }
 
         var owner = context.PropertyInfo?.AttributeProvider ?? type;
-        var attributes = owner.GetCustomAttributes(typeof(DescriptionAttribute), inherit: false);
-        if (attributes is [DescriptionAttribute attribute]) node.AsObject().Insert(0, "description", attribute.Description);
+        var attributes = owner.GetCustomAttributes(typeof(Described), inherit: false);
+        if (attributes is [Described attribute]) node.AsObject().Insert(0, "description", attribute.Description);
         return node;
     }
 }
