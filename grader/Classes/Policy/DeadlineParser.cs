@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -44,9 +45,22 @@ internal static partial class DeadlineParser
         }
 
         if (deadline is { Cap: not null, Cost.Amount: 0 }) throw new FormatException("'at most' limits a penalty; add one, such as '10% a day'");
+        RefuseUnspendableFreeDays(deadline);
         return deadline.Cost is { IsPercent: true, Amount: > 100 and var percent }
             ? throw new FormatException($"a penalty can't be {percent} %; write at most 100%")
             : deadline;
+    }
+
+    // A free day removes one day's penalty, but doesn't move the last day. Without a penalty, '2 free days, 2 days' is still clear.
+    private static void RefuseUnspendableFreeDays(Deadline deadline)
+    {
+        if (deadline.FreeDays == 0) return;
+        string free = Quantity.Count(deadline.FreeDays, "free day");
+        string fix = $"to give no points after the free days, write '{free}, 100% a day'";
+        if (deadline.DaysMax is { } lastDay && deadline.FreeDays > lastDay)
+            throw new FormatException($"'{free}' can never be spent, because work gets no points after '{Quantity.Count(lastDay, "day")}'; raise that limit, or, {fix}");
+        if (deadline.Cost.Amount == 0 && deadline.FreeDays != deadline.DaysMax)
+            throw new FormatException($"'{free}' can never be spent, because no late day has a penalty; add one, such as '10% a day', or, {fix}");
     }
 
     private static string[] TermsOf(string text)

@@ -121,14 +121,14 @@ public sealed class DeadlineTests
         var rules = Gen.Select(
             Gen.OneOf("2026-10-24 23:59 Europe/Berlin", "2026-03-28 02:30 Europe/Berlin", "2026-10-03 12:00 Australia/Lord_Howe", Due),
             Gen.OneOf("", ", 10% a day", ", 12.5% a day", ", 100% a day", ", 0.75% an hour", ", 2.5 points a day, at most 50%", ", 20%"),
-            Gen.OneOf("", ", 2 free days"),
+            Gen.OneOf(0, 2),
             Gen.OneOf("", ", 0 days", ", 1 day", ", 4 days"),
             Gen.OneOf("", ", 15 minutes grace", ", 36 hours grace"),
-            (due, cost, free, last, grace) => due + cost + free + last + grace);
+            (due, cost, free, last, grace) => (Text: due + cost + last + grace, FreeDays: free));
         Seeded.Check(Gen.Select(rules, Gen.Int[0, 200], Gen.Int[0, 3], Gen.Int[1, 4000]), sample =>
         {
-            var (rule, score, extraDays, seconds) = sample;
-            var deadline = Deadline.Read(rule) with { ExtraDays = extraDays };
+            var ((rule, freeDays), score, extraDays, seconds) = sample;
+            var deadline = Deadline.Read(rule).WithLateDays(freeDays) with { ExtraDays = extraDays };
             var first = deadline.Due.In(deadline.Zone).AddDays(extraDays).AddSeconds(-seconds);
             decimal[] scores = [.. Enumerable.Range(0, 300).Select(step => deadline.ScoreOf(score, first.AddMinutes(step * 37)))];
             Assert.That(scores.Zip(scores.Skip(1)).All(pair => pair.Second <= pair.First && pair.Second >= 0), Is.True, rule);
@@ -164,6 +164,10 @@ public sealed class DeadlineTests
     [TestCase(Due + ", 10% a day, 1% an hour", "'10% a day' and '1% an hour' are rules for the same thing; ")]
     [TestCase(Due + " 10% a day", $"'{Due} 10% a day' needs a comma between the date and each rule")]
     [TestCase(Due + ", 110% a day", "a penalty can't be 110 %; ")]
+    [TestCase(Due + ", 2 free days, 0 days", "'2 free days' can never be spent, because work gets no points after '0 days'; ")]
+    [TestCase(Due + ", 10% a day, 3 free days, 2 days", "'3 free days' can never be spent, because work gets no points after '2 days'; ")]
+    [TestCase(Due + ", 1 free day", "'1 free day' can never be spent, because no late day has a penalty; ")]
+    [TestCase(Due + ", 2 free days, 5 days", "'2 free days' can never be spent, because no late day has a penalty; ")]
     [TestCase(Due + ", at most 50%", "'at most' limits a penalty; ")]
     [TestCase("2026年10月15日 晚上12点 Asia/Shanghai", "'晚上12点' may be in the night before or after that day; ")]
     [TestCase("2026-10-15 23:59 -2,5% a day", "the comma in '-2,5' may be a decimal comma; ")]
