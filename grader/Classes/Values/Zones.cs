@@ -9,7 +9,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>The rules of the zones come with the grader, so they are the same on all machines.</remarks>
 internal static partial class Zones
 {
-    private const string Advice = "write a name such as Europe/Berlin, or an offset such as +02:00";
+    private const string Advice =
+        "write a name such as America/New_York, America/Los_Angeles, Europe/Berlin or Asia/Kolkata, or an offset such as +02:00";
 
     // Each zone with the abbreviations that stand for it. Those that are used in several parts of the world are left out.
     private static readonly (string Zone, string[] Names)[] Abbreviations =
@@ -43,8 +44,8 @@ internal static partial class Zones
         if (Ambiguous.Any(one => Is(name, one))) throw new FormatException($"'{name}' stands for several time zones; {Advice}");
         string[] ids = [.. DateTimeZoneProviders.Tzdb.Ids.Where(one => one.Contains('/', StringComparison.Ordinal))];
         if (ids.FirstOrDefault(one => Is(one, name.Replace(' ', '_'))) is { } found) return DateTimeZoneProviders.Tzdb[found];
-        string hint = name.Length is > 4 and < 40 ? Nearest.Hint(name, ids, Advice) : Advice;
-        throw new FormatException($"'{name}' is not a time of day or a time zone; {hint}");
+        // A zone with a similar spelling may be hours away, as Pacific/Niue is from 'Pacific Time'. So none is suggested.
+        throw new FormatException($"'{name}' is not a time of day or a time zone; {Advice}");
     }
 
     private static DateTimeZone OfOffset(Match offset)
