@@ -111,10 +111,14 @@ internal sealed class CourseRules
         int? points = scoreQuestion is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
         string stateWithoutScore = row.Absence ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
-        var grades =
-            from author in authors
-            select StudentGrade.Of(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore);
-        return row with { Grades = [.. grades.Select(grade => WithBetterWork(grade, work))] };
+        return row with
+        {
+            Grades = [.. authors.Select(GradeOf)],
+            TeamGrade = authors.Count > 1 ? GradeOf(AsOneRecipient(authors, row)) : null,
+        };
+
+        StudentGrade GradeOf(Recipient author) => WithBetterWork(
+            StudentGrade.Of(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore), work);
     }
 
     /// <summary>Returns the place from which a version's failures can be replayed, even after the next download.</summary>
@@ -133,6 +137,12 @@ internal sealed class CourseRules
             .DistinctBy(question => question.Problem),
         .. WithoutSubmission.Questions.Except(Authorship.Questions),
     ];
+
+    private static Recipient AsOneRecipient(List<Recipient> team, GradedSubmission row) =>
+        new(new Person(row.Names, []), Member: null, row.Submission)
+        {
+            Adjustments = [.. team[0].Adjustments.Where(adjustment => team.TrueForAll(member => member.Adjustments.Contains(adjustment)))],
+        };
 
     private bool HasTime(ClassSubmission submission) =>
         submission.First is { At: not null } or { Git: not null }

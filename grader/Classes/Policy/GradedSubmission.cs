@@ -39,6 +39,10 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The final score of each author; none if it is not settled who they are.</summary>
     public IReadOnlyList<StudentGrade> Grades { get; init; } = [];
 
+    /// <summary>The grade in the report that several authors share; null unless there are several.</summary>
+    /// <remarks>It leaves out each adjustment or excuse that is not for all of them, because that is private.</remarks>
+    public StudentGrade? TeamGrade { get; init; }
+
     /// <summary>Why the points don't count yet; null if they do.</summary>
     public OpenQuestion? Question { get; init; }
 

@@ -4,24 +4,26 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Tells a student which points count, and why.</summary>
+/// <remarks>All members of a team read the same report. So it must not show, even by its wording, whether one member has an adjustment or
+/// an excuse.</remarks>
 internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, LabResult result)
 {
+    // Null if it is not settled who the authors are.
+    private readonly StudentGrade? _grade = graded.TeamGrade ?? graded.Grades.SingleOrDefault();
+
     /// <summary>The points that count, for the report's heading.</summary>
     public string Heading
     {
         get
         {
-            bool haveAuthorsOneScore = graded.Grades.DistinctBy(grade => grade.Score).Count() <= 1;
-            if (!haveAuthorsOneScore)
-                return string.Join("; ", graded.Grades.Select(grade => $"{PointsOrExcuse(grade)} for {grade.Recipient.Name}"));
+            if (graded.Question is not null || _grade?.State == GradeState.Unresolved)
+                return "no final score yet";
 
-            if (graded.Question is not null)
-                return Points(null);
-
-            if (graded.Grades is [{ State: GradeState.Excused }, ..])
+            if (_grade?.State == GradeState.Excused)
                 return GradeState.Excused;
 
-            return Points(graded.FinalScore ?? graded.Lateness.ScoreOf(result.Score));
+            string points = PointsText.Write(_grade?.Score ?? graded.Lateness.ScoreOf(result.Score));
+            return $"{points} of {result.MaxScore} points{(graded.IsIncomplete ? " without the hidden scenarios" : "")}";
         }
     }
 
@@ -31,21 +33,13 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
         if (graded.Authors.Count > 0) yield return $"This result counts for {graded.Names}.";
         if (graded.Question is { Kind: not QuestionKind.Content })
             yield return $"The scenarios give {result.Score} of {result.MaxScore} points. The instructor still has to confirm whose work this is, which version counts, or how late it is.";
-        var explained = graded.Grades.Where(grade => grade is { Score: not null, Facts.Count: > 0 });
-        foreach (var same in explained.GroupBy(grade => grade.Arithmetic))
-            yield return $"{string.Join("; ", same.Select(grade => grade.Recipient.Name))}: {same.Key}.";
+        if (_grade is { Score: not null, Facts.Count: > 0 }) yield return $"{_grade.Recipient.Name}: {_grade.Arithmetic}.";
+        if (graded.TeamGrade is not null)
+            yield return "This is the team's score. A team's report never shows changes for a single member, so look up your own score in the course's gradebook.";
         if (result.Commit is { } id) yield return $"The commit that was graded is {id[..Math.Min(12, id.Length)]}.";
         if (rules.Deadline is not null) yield return rules.Deadline.ToString();
         foreach (string sentence in rules.Rubric.Explain(result)) yield return sentence;
         if (result.Framework != Release.Current)
             yield return $"This was graded with release {result.Framework} of Labs. Other releases may have different scenarios, points and trials.";
-    }
-
-    private string PointsOrExcuse(StudentGrade grade) => grade.State == GradeState.Excused ? GradeState.Excused : Points(grade.Score);
-
-    private string Points(decimal? score)
-    {
-        if (score is not { } known) return "no final score yet";
-        return $"{PointsText.Write(known)} of {result.MaxScore} points{(graded.IsIncomplete ? " without the hidden scenarios" : "")}";
     }
 }

@@ -83,9 +83,24 @@ public sealed class CourseRulesTests
         var sample = new SampleGradebook(members, [Work("reds")], adjustments: "Reds,-2,,Both.\nben,-8,,One.\ncy,,12,By mail.");
 
         Assert.That(sample.Column("final_score"), Is.EqualTo(new[] { "28", "20", "12", "" }));
-        Assert.That(sample.Report(0)[0], Is.EqualTo("28 of 30 points for ANA; 20 of 30 points for BEN"));
-        Assert.That(sample.Report(0),
-            Has.One.StartsWith("BEN: 20 = 30 - 2 - 8 (the points of reds (team: Reds); 2 points taken off: Both ("));
+        Assert.That(sample.Report(0)[0], Is.EqualTo("28 of 30 points"));
+        Assert.That(sample.Report(0), Has.One.StartsWith("ANA; BEN: 28 = 30 - 2 (2 points taken off: Both ("));
+    }
+
+    [TestCase("ben,-8,,Copied.", false)]
+    [TestCase("ana,,0,Copied.", false)]
+    [TestCase("ben,,excused,In hospital.", false)]
+    [TestCase("ana,2,,Found a bug.\nben,2,,Helped others.", false)]
+    [TestCase("", true)]
+    public void A_team_s_report_is_the_same_whatever_concerns_one_member(string adjustments, bool isExcusedInLms)
+    {
+        var (ana, ben) = (Member("ana", group: "Reds"), Member("ben", group: "Reds"));
+        var plain = new SampleGradebook([ana, ben], [Work("reds")]);
+
+        var changed = new SampleGradebook([ana, ben with { IsExcused = isExcusedInLms }], [Work("reds")], adjustments: adjustments);
+
+        Assert.That(changed.Column("final_score"), Is.Not.EqualTo(plain.Column("final_score")));
+        Assert.That(changed.Report(0), Is.EqualTo(plain.Report(0)));
     }
 
     [TestCase("anna,3,,Why.", "line 2: 'anna' is not exactly one student, group or submission; did you mean 'ana'?")]
