@@ -23,8 +23,11 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             GradedSubmission[] rows = [.. reports.Select(one => one.Row)];
             var canvas = new CanvasComments(rows, roster);
             var comments = new List<(string, byte[])>();
+            var misaddressed = rows.Where(row => MoodleFeedback.MayReachOthers(row, roster)).ToList();
             foreach (var (row, report) in reports)
             {
+                DeleteOld(folder.Combine(row.Submission.Name));
+                if (misaddressed.Contains(row)) continue;
                 var files = Write(row.Submission, report, report.Visible(results.Of(row.Submission).PicturesOf(report.Result)));
                 if (canvas.AddressOf(row) is { } download) comments.Add((download.Name, CommentOf(download, files)));
             }
@@ -35,9 +38,16 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             string archive = comments.Count == 0 ? "" : $" {folder.Combine(CommentsName)} has those for Canvas: {comments.Count}.";
             return
             [
-                $"Reports to hand back in {folder}: {reports.Count}.{archive}",
+                $"Reports to hand back in {folder}: {reports.Count - misaddressed.Count}.{archive}",
                 .. NoteOnUnreached($"{CommentsName} has no report for these students", canvas.Unreached()),
                 .. NoteOnUnreached("Moodle would skip these students because of their folders' names", MoodleFeedback.Unreached(rows)),
+                .. NoteOnUnreached(
+                    $"{folder} has no report for these students, because Moodle would give it to the account that uploaded the work",
+                    misaddressed.SelectMany(MoodleFeedback.StudentsOf),
+                    $"report.txt from their folders in {results.Folder}"),
+                .. NameList.Note(
+                    "A team's report doesn't show a member's own adjustment or excuse, so tell these students yourself",
+                    rows.SelectMany(WithPrivateChanges)),
             ];
         });
 
@@ -45,17 +55,22 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
     public IEnumerable<string> Reported() => new DirectoryInfo(folder).EnumerateDirectories().Select(own => own.Name)
         .Where(name => File.Exists(folder.Combine(name, "report.md"))).Order(StringComparer.Ordinal);
 
+    private static IEnumerable<string> WithPrivateChanges(GradedSubmission row) =>
+        from grade in row.Grades
+        where row.TeamGrade is { } team
+            && (grade.State != team.State || grade.Recipient.Adjustments.Count > team.Recipient.Adjustments.Count)
+        select grade.Recipient.Name;
+
     // The list is never shortened, because the instructor needs each name.
-    private static IEnumerable<string> NoteOnUnreached(string problem, IEnumerable<string> students)
+    private static IEnumerable<string> NoteOnUnreached(string problem, IEnumerable<string> students, string what = "their folders")
     {
         string names = string.Join("; ", students.Select(name => PlainText.Line(name)));
-        return names.Length == 0 ? [] : [$"{problem}, so send them their folders yourself: {names}."];
+        return names.Length == 0 ? [] : [$"{problem}, so send them {what} yourself: {names}."];
     }
 
     private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
         var own = folder.Combine(submission.Name);
-        if (Directory.Exists(own)) DeleteOld(own);
         Directory.CreateDirectory(own);
         var named = report with { Pictures = pictures.ToDictionary(picture => picture.Key, picture => Path.GetFileName(picture.Value)) };
         foreach (string picture in pictures.Values.Distinct()) File.Copy(picture, Path.Combine(own, Path.GetFileName(picture)));
@@ -67,6 +82,7 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
     // The folder could be the one with the submissions or the results.
     private static void DeleteOld(UserPath own)
     {
+        if (!Directory.Exists(own)) return;
         var names = new DirectoryInfo(own).EnumerateFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal);
         if (names.FirstOrDefault(name => !IsFeedback(name)) is { } other)
             throw new InputException($"{own} contains {PlainText.Line(other)}, which is not a report; choose another folder with --feedback");

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the feedback folders that Moodle's upload of feedback files skips without a message.</summary>
+/// <summary>Finds the feedback folders that Moodle's upload of feedback files would skip, or give to the wrong student.</summary>
 /// <remarks>Moodle finds the student by the folder's name. That is the submission's name, which may differ from the name in the download
 /// (see <see cref="SubmissionNames"/>).</remarks>
 internal static partial class MoodleFeedback
@@ -14,7 +14,23 @@ internal static partial class MoodleFeedback
         return isMoodle ? rows.Where(row => !Accepted().IsMatch(row.Submission.Name)).SelectMany(StudentsOf) : [];
     }
 
-    private static IEnumerable<string> StudentsOf(GradedSubmission row)
+    /// <summary>Whether the account in a folder's name may belong to somebody for whom the submission doesn't count.</summary>
+    public static bool MayReachOthers(GradedSubmission row, Roster roster)
+    {
+        var students = row.Grades.Select(grade => grade.Recipient).ToList();
+        return Accepted().IsMatch(row.Submission.Name) && !row.Submission.Authors.All(IsAmongStudents);
+
+        bool IsAmongStudents(Person uploader)
+        {
+            if (students.Exists(student => uploader.Ids.Any(student.Person.Ids.Contains))) return true;
+            var match = roster.Index.Find(uploader);
+            var members = match.IsCertain ? match.Rows : roster.Group(uploader.Name);
+            return members.Count > 0 && members.All(member => students.Exists(student => student.Member?.Login == member.Login));
+        }
+    }
+
+    /// <summary>Names the students of a submission, each with the submission's name.</summary>
+    public static IEnumerable<string> StudentsOf(GradedSubmission row)
     {
         string name = row.Submission.Name;
         return row.Grades.Count == 0 ? [$"the author of {name}"] : row.Grades.Select(grade => $"{grade.Recipient.Name} ({name})");

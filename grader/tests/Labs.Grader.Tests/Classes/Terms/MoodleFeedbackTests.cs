@@ -1,6 +1,6 @@
 namespace Labs.Grader.Tests.Terms;
 
-/// <summary>Tests that a batch names the students whose reports Moodle would skip.</summary>
+/// <summary>Tests that a batch names the students whose reports Moodle would skip, or give to another student.</summary>
 [Parallelizable(ParallelScope.Children)]
 public sealed class MoodleFeedbackTests
 {
@@ -22,6 +22,28 @@ public sealed class MoodleFeedbackTests
     [TestCase("ana", "other")]
     public void Nobody_is_named_if_Moodle_takes_all_folders_or_is_not_used(string first, string second) =>
         Assert.That(Output("Zoë O'Neil", first, second), Does.Contain("Reports to hand back in back: 2.").And.Not.Contain(Warning));
+
+    [TestCase("login,name\nana,Ana Roth\nben,Ben Ito", "ben", false)]
+    [TestCase("login,name\nben,Ben Ito", "ben", false)]
+    [TestCase("Identifier,login,name\nParticipant 501,ana,Ana Roth\nParticipant 502,ben,Ana Roth", "ben", false)]
+    [TestCase("login,name\nben,Ben Ito", "", false)]
+    [TestCase("login,name\nana,Ana Roth\nben,Ben Ito", "ana ben", true)]
+    [TestCase("login,name\nana,Ana Maria Roth", "counts", true)]
+    public void A_report_is_left_out_unless_the_work_counts_for_the_account_that_Moodle_gives_it_to(
+        string roster, string decision, bool isKept)
+    {
+        const string Entry = "Ana Roth_501_assignsubmission_file";
+        using var ana = new OneStudent();
+        ana.Download(($"{Entry}/Server.cs", 1));
+        ana.Folder.Write($"back/{Entry}/report.md", "The report of an earlier run.");
+        ana.Folder.Write("roster.csv", string.Join('\n', roster.Split('\n').Select((row, i) => $"{row},{(i == 0 ? "submitted" : "2026-11-05")}")));
+        ana.Decide($"{Entry},{decision}");
+
+        ana.Run("--feedback", "back");
+
+        Assert.That(Directory.Exists($"{ana.Folder.Path}/back/{Entry}"), Is.EqualTo(isKept));
+        Assert.That(ana.Output.Contains("Moodle would give it to the account", StringComparison.Ordinal), Is.EqualTo(!isKept));
+    }
 
     private static string Output(string name, params string[] entries)
     {
