@@ -92,10 +92,8 @@ internal sealed class LabGradebook
     {
         try
         {
-            var file = ResultsLayout.Find(_results.Folder, ResultsLayout.Options);
-            var options = NamedColumns.Find(Table.Read(file), head => head.IndexOf("option") is not null);
-            if (options?.Rows.FirstOrDefault(row => options.Cell(row, "option") == "deadline") is not { } row) return null;
-            return Deadline.Read(options.Text(row, "path") is [_, ..] path ? _results.Folder.Resolve(path) : options.Text(row, "value"));
+            var stored = StoredOption.Find(_results.Folder, "deadline");
+            return stored is null ? null : Deadline.Read(stored.Path ?? (UserPath)stored.Value);
         }
         catch (InputException)
         {

@@ -10,9 +10,9 @@ namespace Labs.Grader.Classes;
 internal sealed record StoredOption(string Name, string Value, UserPath? Path)
 {
     /// <summary>Reads the options of a folder; none if it has no such file.</summary>
-    /// <param name="names">The names that the file may have.</param>
+    /// <param name="names">The names that the file may have; null for any.</param>
     /// <exception cref="InputException">The file is damaged.</exception>
-    public static IEnumerable<StoredOption> ReadAll(UserPath folder, IEnumerable<string> names, string fileName = ResultsLayout.Options)
+    public static IEnumerable<StoredOption> ReadAll(UserPath folder, IEnumerable<string>? names, string fileName = ResultsLayout.Options)
     {
         const string Fix = "correct the file, or delete it and give all options again";
         var file = ResultsLayout.Find(folder, fileName);
@@ -24,7 +24,7 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
             string name = columns.Cell(row, "option");
             var path = columns.Text(row, "path") is [_, ..] relative ? folder.Resolve(relative) : null;
             string value = path?.Shown ?? columns.Text(row, "value");
-            if (!names.Contains(name)) throw new InputException($"{file}, line {row.Line}: '{PlainText.Line(name)}' is not an option that this command keeps; {Fix}");
+            if (names?.Contains(name) == false) throw new InputException($"{file}, line {row.Line}: '{PlainText.Line(name)}' is not an option that this command keeps; {Fix}");
             if (value.Length == 0) throw new InputException($"{file}, line {row.Line}: {name} has no value; {Fix}");
             yield return new(name, value, path);
         }
@@ -32,13 +32,13 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
 
     /// <summary>Returns a results folder's path with the <c>--encoding</c> that its batch remembers, if any.</summary>
     /// <remarks>Another command thus reads the folder's tables as the batch did, even if its own files have another encoding.</remarks>
-    public static UserPath WithEncodingOf(UserPath folder)
-    {
-        var file = ResultsLayout.Find(folder, ResultsLayout.Options);
-        var columns = File.Exists(file) ? NamedColumns.Find(Table.Read(file), head => head.IndexOf("option") is not null) : null;
-        if (columns?.Rows.FirstOrDefault(row => columns.Cell(row, "option") == "encoding") is not { } stored) return folder;
-        return folder with { Encoding = Encodings.Named(columns.Text(stored, "value")) };
-    }
+    public static UserPath WithEncodingOf(UserPath folder) =>
+        Find(folder, "encoding") is { } stored ? folder with { Encoding = Encodings.Named(stored.Value) } : folder;
+
+    /// <summary>Reads one option of another command's folder; null if the folder doesn't remember it.</summary>
+    /// <exception cref="InputException">The file is damaged.</exception>
+    public static StoredOption? Find(UserPath folder, string name) =>
+        ReadAll(folder, names: null).FirstOrDefault(option => option.Name == name);
 
     /// <summary>Writes the options of a folder. Paths begin at the folder, so that it can move together with its inputs.</summary>
     public static void WriteAll(UserPath folder, IEnumerable<StoredOption> options, string fileName = ResultsLayout.Options)
