@@ -97,6 +97,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         ReportQuestions(import, results);
         import.Listing.Unpacker.Write();
 
+        if (ProcessSandbox.WarningFor(ProcessSandbox.Probe()) is { } warning) Context.Print(warning);
         int done = 0, made = 0, empty = 0;
         var printing = new Lock();
         Context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");

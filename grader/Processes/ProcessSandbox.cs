@@ -60,6 +60,13 @@ internal static class ProcessSandbox
         return active;
     }
 
+    /// <summary>Warns an instructor who is about to run students' code; returns null if the system has all expected features.</summary>
+    /// <param name="offered">The features of the system; see <see cref="Probe"/>.</param>
+    public static string? WarningFor(SandboxFeatures offered) => (Expected & ~offered) is var missing and not SandboxFeatures.None
+        ? $"This system lacks parts of the sandbox: {SandboxFeatureNames.Of(missing)}. In their place, only the compile-time checks protect "
+            + "your machine and your files from submissions. A current Linux has all parts."
+        : null;
+
     private static SandboxFeatures RestrictThread(SandboxAccess access)
     {
         // Without this, only root may use Landlock and filters.
