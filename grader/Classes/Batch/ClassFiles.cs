@@ -22,6 +22,9 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     /// <summary>The warning about the options of an earlier run that this one lacks.</summary>
     public IReadOnlyList<string> DroppedOptions { get; set; } = [];
 
+    /// <summary>The warnings about the decisions that have no effect, for the list to check.</summary>
+    public IReadOnlyList<string> IneffectiveDecisions { get; set; } = [];
+
     /// <summary>The warnings about the command's options, for the top of the overview.</summary>
     public IEnumerable<string> Warnings =>
         DroppedOptions.Concat(_undue is { IsWarning: true } ? [_undue.Text] : []).Concat(GradeFile?.Warnings ?? []);
@@ -135,7 +138,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     }
 
     private string[] Checks(FilledGradeFile? filled) =>
-        [.. FewerTrials(), .. Coverage(), .. Disclosures(), .. WhereScoresGo(filled), AboutLateness()];
+        [.. IneffectiveDecisions, .. FewerTrials(), .. Coverage(), .. Disclosures(), .. WhereScoresGo(filled), AboutLateness()];
 
     private IEnumerable<string> FewerTrials()
     {

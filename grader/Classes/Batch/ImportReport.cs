@@ -19,6 +19,9 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     /// <summary>All that the instructor must decide.</summary>
     public IReadOnlyList<OpenQuestion> Questions { get; } = rules.Questions(rows);
 
+    /// <summary>The rows of the decisions that don't do what they say.</summary>
+    public IneffectiveDecisions Ineffective => new(import, rules.Stored, rows, Questions);
+
     /// <summary>Sentences that name the platform, the encodings and the columns, and the deadline with its time zone.</summary>
     public IEnumerable<string> Facts => rules.Deadline is { } deadline
         ? import.Facts().Append($"Times without a zone are in {ZoneOf(deadline)}.").Append($"{deadline}")
@@ -33,7 +36,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         var byNoteOfClone = rows.Where(row => row.Counted.Git?.Value.Note is not null)
             .GroupBy(row => row.Counted.Git!.Value.Note, row => row.Submission.Name);
         warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.Of(names)}: {names.Key}"));
-        warnings.AddRange(new IneffectiveDecisions(import, rules.Stored, rows, Questions).Warnings());
+        warnings.AddRange(Ineffective.Warnings());
         return warnings;
     }
 

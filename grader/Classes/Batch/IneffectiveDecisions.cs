@@ -1,8 +1,11 @@
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Warns about the rows of <c>decisions.csv</c> that don't do what they say, for example because a name is misspelled.</summary>
+/// <summary>Finds the rows of <c>decisions.csv</c> that don't do what they say.</summary>
+/// <remarks>A row with a name that no download has had is refused: the name is probably misspelled or a login, and the student would keep
+/// a penalty that the instructor has forgiven. Any other row may just have been overtaken by events, and gets a warning.</remarks>
 /// <param name="rows">The submissions that this run grades.</param>
 internal sealed class IneffectiveDecisions(
     ClassImport import, StoredWork? stored, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<OpenQuestion> questions)
@@ -14,7 +17,38 @@ internal sealed class IneffectiveDecisions(
         where problem is not null
         select $"{decision.Place} {problem}.";
 
+    /// <exception cref="InputException">Some rows name nothing. The message lists all of them.</exception>
+    public void RefuseUnknownNames()
+    {
+        // If the download has nothing similar, an 'ignore' has already had its way.
+        var refused =
+            from decision in import.Settings.Decisions.All
+            where !IsKnown(decision)
+            let meant = MeantBy(decision.Submission)
+            where !decision.Ignores || meant is not null
+            let fix = meant is null ? $"write a name from {MatchingTable.FileName}, or delete the row" : $"write '{PlainText.Line(meant)}' if you mean that, or delete the row"
+            select $"{decision.Place}: no submission or version is called '{PlainText.Line(decision.Submission)}'; {fix}";
+        if (string.Join('\n', refused) is [_, ..] message) throw new InputException(message);
+    }
+
     private static bool IsAbout(Decision decision, IEnumerable<string> names) => names.Any(name => name.Trim() == decision.Submission);
+
+    private bool IsKnown(Decision decision) =>
+        IsAbout(decision, NamesInDownload()) || NamesDownloadedAttemptByHash(decision) || NamesCommit(decision)
+        || IsAbout(decision, questions.SelectMany(question => question.Rows)) || NamesReplacedUpload(decision)
+        || IsAbout(decision, stored?.NamesOfAll() ?? []);
+
+    private string? MeantBy(string name)
+    {
+        var student = import.Settings.Roster.Index.Find(Person.Called(name)).Rows is [var only] ? only : null;
+        var own = import.Submissions.FirstOrDefault(one => import.Authorship.StudentsOf(one).Any(author => author.Login == student?.Login));
+        return own?.Name ?? Spelling.Nearest(name, [.. NamesInDownload()]);
+    }
+
+    private IEnumerable<string> NamesInDownload() => import.Listing.Submissions.Concat(import.Submissions)
+        .SelectMany(submission => submission.Names.Concat(submission.Labels))
+        .Concat(import.Listing.LeftOut.Select(leftOut => leftOut.Name))
+        .Concat(import.Listing.IgnoredNames);
 
     // The problem depends on what the row names, and the first kind of name that fits decides. Null means that the row has its effect.
     private string? ProblemOf(Decision decision)
@@ -64,12 +98,8 @@ internal sealed class IneffectiveDecisions(
         if (isOfAnotherShare || (decision.Ignores && IsAbout(decision, stored?.NamesOfRemoved() ?? [])))
             return null;
 
-        var listing = import.Listing;
-        var namesInDownload = listing.Submissions.SelectMany(submission => submission.Names.Concat(submission.Labels))
-            .Concat(listing.LeftOut.Select(leftOut => leftOut.Name))
-            .Concat(listing.IgnoredNames);
         string shown = PlainText.Line(decision.Submission);
-        if (!IsAbout(decision, namesInDownload))
+        if (!IsAbout(decision, NamesInDownload()))
             return $"has no effect: the download has no '{shown}'";
 
         return decision.Ignores ? null : $"has no effect: {shown} is not graded";

@@ -33,6 +33,8 @@ internal sealed class CourseFile
 
     private List<CourseLab> ReadLabs()
     {
+        WrittenTable.Check(
+            _path.Shown, _columns, ["results", "weight", "name", RepeatedParts.Column], cell => new ResultsFolder(FolderAt(cell)).HasBatch);
         TableRow[] rows = [.. _columns.Rows];
         if (rows.Length is 0 or > LabsMax)
             throw new InputException($"{_path} has {rows.Length:N0} labs; write 1 to {LabsMax} below its header");
@@ -67,9 +69,11 @@ internal sealed class CourseFile
         }
     }
 
+    private UserPath FolderAt(string cell) => _path.Change(file => Path.GetDirectoryName(file) ?? "").Combine(cell.Replace('\\', '/'));
+
     private CourseLab ReadLab(TableRow row)
     {
-        var folder = _path.Change(file => Path.GetDirectoryName(file) ?? "").Combine(_columns.Cell(row, "results").Replace('\\', '/'));
+        var folder = FolderAt(_columns.Cell(row, "results"));
         var results = new ResultsFolder(folder);
         if (!results.HasBatch)
             throw Wrong(row, $"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");

@@ -38,6 +38,7 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         var columns = NamedColumns.Find(
             table, head => head.IndexOf("student", "scenario") is not null && head.IndexOf("add", "set") is not null)
             ?? throw new InputException($"{path} has no header; write {Header} in its first line");
+        WrittenTable.Check(path, columns, Header.Split(','));
         if (columns.Head.Cells.FirstOrDefault(IsOfPercent) is { } heading)
             throw file.Wrong(columns.Head.Line, $"'{PlainText.Line(heading)}' asks for percentages, but adjustments are points; remove the %, and write points");
         return file with { Rows = [.. columns.Rows.Select(row => file.Read(columns, row))] };

@@ -62,6 +62,10 @@ internal sealed class StoredWork(
         log.BySubmission.Select(attempts => attempts.Key).Where(IsRemoved).SelectMany(name => PastWorkOf([name]))
             .SelectMany(past => past.RowNames);
 
+    /// <summary>Lists the names by which a decision can refer to any work that an earlier run has seen.</summary>
+    public IEnumerable<string> NamesOfAll() =>
+        log.BySubmission.Select(attempts => attempts.Key).SelectMany(name => PastWorkOf([name])).SelectMany(past => past.RowNames);
+
     private bool IsRemoved(string submission) => !_downloaded.Contains(submission);
 
     // If a team's submission gets a new name, an attempt that is logged under the old name may be graded under the new one. Its result

@@ -52,11 +52,14 @@ internal sealed class Decisions
     private static Decisions Read(UserPath folder, SeenWork seen, Func<IEnumerable<string>, DateOrder> dateOrderOf)
     {
         var path = ResultsLayout.Find(folder, FileName);
+        if (folder.Combine(Path.ChangeExtension(FileName, "xlsx")) is var workbook && File.Exists(workbook))
+            throw new InputException($"{workbook} would not count, because Labs reads and writes only {FileName}; save the workbook as CSV under that name, and delete it");
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
         var table = Table.Read(path);
         if (table.Rows.FirstOrDefault(row => !row.IsBlank) is not { } first) return None;
         var columns = NamedColumns.Find(table, head => head.IndexOf("submission") is not null && head.IndexOf("student") is not null)
             ?? throw new InputException($"{path}, line {first.Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
+        WrittenTable.Check(path.Shown, columns, Header);
         var decisions = new Decisions(columns);
         var dateOrder = dateOrderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
         foreach (var row in columns.Rows) decisions.ReadRow(path.Shown, row, dateOrder, seen);
@@ -149,9 +152,10 @@ internal sealed class Decisions
         string name = _columns.Text(row, "submission");
         string studentCell = _columns.Text(row, "student");
         string time = _columns.Text(row, "submitted");
+        string place = $"{path}, line {row.Line}";
+        if (time.Length == 0) RefuseMisplacedTime(row, place, hasAnswer: studentCell.Length > 0);
         if (studentCell.Length == 0 && time.Length == 0) return;
 
-        string place = $"{path}, line {row.Line}";
         var decision = new Decision(place, name, studentCell, time.Length == 0 ? null : ReadTime(time, dateOrder, place))
         {
             AnswersWithTime = studentCell.Length == 0 && _columns.Cell(row, "question").Length > 0,
@@ -163,6 +167,19 @@ internal sealed class Decisions
         }
 
         _decisionsByName[name] = decision with { Round = seen.RoundOf(decision) };
+    }
+
+    // Other columns may have remarks. But a time or a number of days there is no remark if the row says nothing else, and neither is a
+    // time in a table that has no column for times.
+    private void RefuseMisplacedTime(TableRow row, string place, bool hasAnswer)
+    {
+        if (hasAnswer && _columns.IndexOf("submitted") is not null) return;
+        var others = row.Cells.Where((_, column) => column != _columns.IndexOf("submission") && column != _columns.IndexOf("student"));
+        if (others.FirstOrDefault(cell => IsTime(cell) || (!hasAnswer && PointsText.Read(cell) is not null)) is { } cell)
+            throw new InputException($"{place}: '{PlainText.Line(cell)}' would not count in its column; write a time in a column 'submitted', an extension in the roster, and points in {ResultsLayout.Adjustments}");
+
+        static bool IsTime(string cell) =>
+            (Moment.TryParse(cell, DateOrder.DayFirst) ?? Moment.TryParse(cell, DateOrder.MonthFirst)) is not null;
     }
 
     private Moment ReadTime(string time, DateOrder dateOrder, string place)

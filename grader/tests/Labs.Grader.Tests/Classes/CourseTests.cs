@@ -325,6 +325,8 @@ public sealed class CourseTests
     [TestCase("results,weight\none,0.3\ntwo,70%", "course.csv, line 2: the weight '0.3' may be a share or a percentage, ")]
     [TestCase("results,wieght\none,1", "course.csv has numbers in the column 'wieght'; ")]
     [TestCase("results\none\none", "course.csv, line 3: one is listed twice; ")]
+    [TestCase("one,1\nresults,weight\ntwo,1", "course.csv, line 1: this row is above the header, ")]
+    [TestCase("one\nresults\ntwo", "course.csv, line 1: this row is above the header, ")]
     [TestCase("results\nnowhere", "course.csv, line 2: 'nowhere' has no results; ")]
     public void A_wrong_course_file_is_refused_with_its_line(string course, string message)
     {

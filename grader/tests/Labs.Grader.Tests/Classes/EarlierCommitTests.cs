@@ -62,16 +62,19 @@ public sealed class EarlierCommitTests
     }
 
     [Test]
-    public void A_decision_can_name_any_commit_and_a_wrong_name_gets_a_warning()
+    public void A_decision_can_name_any_commit_and_a_wrong_name_is_refused()
     {
         using var echo = ClassOf("half 14; git rev-parse HEAD > ../../../../../id; right 15");
         Directory.CreateDirectory(echo.PathOf("out"));
-        File.WriteAllText(echo.PathOf("out/decisions.csv"), $"submission,student\nana~{echo.Read("id").Trim()},counts\nana~main,counts");
+        string right = $"submission,student\nana~{echo.Read("id").Trim()},counts";
+        File.WriteAllText(echo.PathOf("out/decisions.csv"), $"{right}\nana~main,counts");
 
-        var outcome = echo.Grade("out", "--deadline", Due);
+        Assert.That(echo.Grade("out", "--deadline", Due).Error, Does.Contain("line 3: no submission").And.Not.Contain("line 2"));
+
+        File.WriteAllText(echo.PathOf("out/decisions.csv"), right);
+        echo.Grade("out", "--deadline", Due);
 
         Assert.That(echo.Column("final_score"), Is.EqualTo(new[] { "3" }));
-        Assert.That(outcome.Output, Does.Contain("line 3 has no effect").And.Not.Contain("line 2 has no effect"));
     }
 
     [Test]
