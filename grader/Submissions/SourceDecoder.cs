@@ -24,18 +24,24 @@ internal static class SourceDecoder
         return SourceText.From(text, decoded.HasMark ? decoded.Encoding : new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
     }
 
-    /// <summary>Returns the advice for the files that have lost characters outside their comments; null if there are none.</summary>
-    public static string? AdviceOn(Compilation compilation)
+    /// <summary>Returns the advice for the files whose lost characters may matter; null if there are none.</summary>
+    /// <remarks>They may matter if the file has an error, or if they are outside its comments.</remarks>
+    public static string? AdviceOn(Compilation compilation, IEnumerable<Diagnostic> diagnostics)
     {
-        string[] paths = [.. compilation.SyntaxTrees.Where(HasLostCode).Select(tree => tree.FilePath)];
+        var withErrors = diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error).Select(found => found.Location.SourceTree);
+        string[] paths =
+        [
+            .. from tree in compilation.SyntaxTrees
+               where HasLostCharacter(tree.ToString()) && (withErrors.Contains(tree) || HasLostCode(tree))
+               select tree.FilePath,
+        ];
         if (paths.Length == 0) return null;
         var (verb, files) = paths.Length == 1 ? ("is", "the file") : ("are", "the files");
-        return $"{string.Join(", ", paths)} {verb} not valid UTF-8, so some characters in the code were lost. Save {files} as UTF-8.";
+        return $"{string.Join(", ", paths)} {verb} not valid UTF-8, so some characters were lost. Save {files} as UTF-8.";
     }
 
-    // UTF-16 without a byte order mark is read as UTF-8 with many zeros.
-    private static bool HasLostCode(SyntaxTree tree) => HasLostCharacter(tree.ToString())
-        && tree.GetRoot().DescendantTokens(descendIntoTrivia: true).Any(token => HasLostCharacter(token.Text));
+    private static bool HasLostCode(SyntaxTree tree) => tree.GetRoot().DescendantTokens().Any(token => HasLostCharacter(token.Text));
 
+    // UTF-16 without a byte order mark is read as UTF-8 with many zeros.
     private static bool HasLostCharacter(string text) => text.AsSpan().ContainsAny(Encodings.Invalid, '\0');
 }

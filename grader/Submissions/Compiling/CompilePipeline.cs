@@ -84,7 +84,7 @@ internal static class CompilePipeline
         if (lab.Note is { } note) yield return note;
         string added = string.Join(", ", compiledFiles.Skip(lab.Files.Count).Select(file => file.Path));
         if (added.Length > 0) yield return $"The submission lacks some files, which were taken from the original lab: {added}.";
-        if (compiled.EncodingGuess is { } guess) yield return guess;
+        if (compiled.EncodingNote is { } advice) yield return advice;
     }
 
     // The missing code may be in a linked file, which was not read.

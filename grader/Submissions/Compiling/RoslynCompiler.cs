@@ -62,20 +62,15 @@ internal static class RoslynCompiler
         IReadOnlyList<SourceFile> files,
         IEnumerable<string> references,
         IEnumerable<byte[]>? libraries,
-        out CompileErrors? errors)
-    {
-        var encoding = new SourceEncoding(files);
-        return TryEmit(Parse(name, files, references, libraries, encoding), encoding, out errors);
-    }
+        out CompileErrors? errors) =>
+        TryEmit(Parse(name, files, references, libraries), out errors);
 
     /// <summary>Parses the sources of one assembly.</summary>
-    /// <param name="encoding">The encoding of the files, if it is already known.</param>
     public static CSharpCompilation Parse(
         string name,
         IReadOnlyList<SourceFile> files,
         IEnumerable<string> references,
-        IEnumerable<byte[]>? libraries,
-        SourceEncoding? encoding = null)
+        IEnumerable<byte[]>? libraries)
     {
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
@@ -84,12 +79,11 @@ internal static class RoslynCompiler
             deterministic: true,
             nullableContextOptions: NullableContextOptions.Enable,
             metadataImportOptions: MetadataImportOptions.Public);
-        encoding ??= new SourceEncoding(files);
         return CSharpCompilation.Create(
             name,
             [
                 Parse(UsingsPath, SourceText.From(ImplicitUsings, Encoding.UTF8)),
-                .. files.Select(file => Parse(file.Path, encoding.TextOf(file))),
+                .. files.Select(file => Parse(file.Path, TextOf(file))),
             ],
             [
                 .. Net100.References.All,
@@ -100,22 +94,23 @@ internal static class RoslynCompiler
     }
 
     /// <summary>Compiles parsed sources; returns null and their errors if they don't compile.</summary>
-    public static CompiledSubmission? TryEmit(CSharpCompilation compilation, SourceEncoding encoding, out CompileErrors? errors)
+    public static CompiledSubmission? TryEmit(CSharpCompilation compilation, out CompileErrors? errors)
     {
         using var assembly = new MemoryStream();
         using var symbols = new MemoryStream();
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         var emitted = compilation.Emit(assembly, symbols, options: portable);
-        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = encoding.Explanation };
+        string? advice = SourceDecoder.AdviceOn(compilation, emitted.Diagnostics);
+        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = advice };
         if (errors is not null) return null;
         return new CompiledSubmission(compilation, assembly.ToArray(), symbols.ToArray())
         {
             Warnings = [.. emitted.Diagnostics.Where(IsWarning).Select(CompileErrors.ProblemOf)],
-            EncodingGuess = encoding.IsGuess ? encoding.Explanation : null,
+            EncodingNote = advice,
         };
     }
 
-    public static SourceText TextOf(SourceFile file) => new SourceEncoding([file]).TextOf(file);
+    public static SourceText TextOf(SourceFile file) => SourceDecoder.TextOf(file);
 
     private static SyntaxTree Parse(string path, SourceText text) => CSharpSyntaxTree.ParseText(text, ParseOptions, path);
 
@@ -129,8 +124,8 @@ internal sealed record CompiledSubmission(CSharpCompilation Compilation, byte[] 
 {
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
-    /// <summary>A sentence on the code page that was guessed for some files; null if there was no need to guess.</summary>
-    public string? EncodingGuess { get; init; }
+    /// <summary>The advice for files whose strings have lost characters, because they are not UTF-8; null if there are none.</summary>
+    public string? EncodingNote { get; init; }
 
     /// <summary>The assembly and its symbols, without the compilation.</summary>
     public SubmissionAssembly Image => new(Assembly, Symbols);
