@@ -21,6 +21,9 @@ internal sealed class SourceInspector(
     /// <summary>The files of the lab's skeleton.</summary>
     public IReadOnlyList<SourceFile> Skeleton => _reader.Skeleton;
 
+    /// <summary>Returns an inspector that recognizes the attempts with some hashes, even if their files had other names.</summary>
+    public SourceInspector Knowing(IReadOnlyCollection<string> hashes) => new(catalog, lab, withReference, hashes);
+
     /// <summary>Lists the different sets of sources: the default ones, then other folders, and last what can't be read.</summary>
     /// <param name="name">The submission's name, for messages.</param>
     /// <returns>At least one version. If there are no sources, it has the reason.</returns>
