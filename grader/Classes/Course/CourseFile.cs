@@ -78,6 +78,7 @@ internal sealed class CourseFile
         if (!results.HasBatch)
             throw Wrong(row, $"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
 
+        using var held = new ResultsLock(folder, isShared: true);
         decimal? weight = HasWeights ? WeightIn(row) : null;
         string name = PlainText.Line(_columns.Cell(row, "name"));
         return LabGradebook.Read(results, name.Length > 0 ? name : results.Batches[0].Lab, weight, _problems) with

@@ -19,6 +19,7 @@ public sealed class ResultsLockTests
     [TestCase("batch out --dry-run --shard 1/2")]
     [TestCase("batch out")]
     [TestCase("batch out --shard 1/2")]
+    [TestCase("course course.csv --out totals")]
     public void A_command_is_refused_while_a_batch_grades(string command)
     {
         using var folder = Class();
@@ -32,6 +33,7 @@ public sealed class ResultsLockTests
     }
 
     [TestCase("batch out --dry-run")]
+    [TestCase("course course.csv --out totals")]
     public void A_command_is_refused_while_a_batch_reads_its_options(string command)
     {
         using var folder = Graded();
