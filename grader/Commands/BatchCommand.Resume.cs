@@ -80,6 +80,7 @@ internal sealed partial class BatchCommand
         string lab = completed.GetRequiredValue(LabArgument);
         var last = options.ValueOf(LabArgument) == lab ? options.Remembered : null;
         var dropped = new DroppedOptions(results.Folder, last, options.GivenIn(completed), completed.GetValue(_forget) ?? []);
+        results.Lock?.BeginWriting();
         dropped.Save();
         options.Save(completed);
         return dropped.Warning(lab, completed.GetRequiredValue(_class), results.HasBatch);

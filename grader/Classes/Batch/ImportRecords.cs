@@ -12,7 +12,6 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
     {
         OutputFile.CreateFolder(results.Folder);
         RefuseOtherFiles();
-        results.Lock?.BeginWriting();
 
         // The instructor may have edited the file during the grading.
         var decisions = Decisions.ReadToCompare(results.Folder);

@@ -49,7 +49,6 @@ internal sealed class ResultsFolder(UserPath path)
         bool hasBatch = HasBatch;
         if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
         if (!hasBatch && !isEmpty) throw new InputException($"{path} contains other files; name an empty folder for the results");
-        Lock?.BeginWriting();
         if (!hasBatch) WriteShared(ResultsLayout.SettingsFile, $"{settings}\n");
     }
 
@@ -114,8 +113,11 @@ internal sealed class ResultsFolder(UserPath path)
             : throw new InputException($"{file} is damaged, or from a later release; restore it, or name a new folder for the results. {ResultsLayout.CopyAdvice}");
     }
 
-    private static void Write(UserPath file, Action<Stream> write, string? ending) =>
+    private void Write(UserPath file, Action<Stream> write, string? ending)
+    {
+        Lock?.BeginWriting();
         ResultsLayout.Change($"{file} can't be written", () => OutputFile.Replace(file, part => Fill(part, file, write), ending));
+    }
 
     // A power failure can empty a file that was renamed before its content was on the disk. Flushing is slow, so it is only done for the
     // files that a resumed batch can't make again.
