@@ -14,7 +14,8 @@ internal static class TimeRecord
     /// <exception cref="InputException">The header is missing, or a time can't be read.</exception>
     public static List<TimedRow> Read(UserPath path, Moment? deadline, bool needsTimes)
     {
-        if (!File.Exists(path)) return [];
+        // A batch refuses a file without any bytes before it reads its records.
+        if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return [];
         var table = Table.Read(path);
         int firstLine = table.Rows.FirstOrDefault(row => !row.IsBlank)?.Line ?? 1;
         var columns = NamedColumns.Find(table, IsHeader)
