@@ -22,9 +22,8 @@ internal static class TextDecoder
 
         // A valid text may contain the replacement character itself. Then it converts back to the same bytes.
         int invalid = text.IndexOf(Encodings.Invalid);
-        if (invalid < 0 || decoded.BytesOf(text).AsSpan().SequenceEqual(content)) return decoded;
-        var before = text.AsSpan(0, invalid);
-        return decoded with { InvalidLine = 1 + Math.Max(before.Count('\n'), before.Count('\r')) };
+        bool isIntact = invalid < 0 || decoded.BytesOf(text).AsSpan().SequenceEqual(content);
+        return isIntact ? decoded : decoded with { InvalidLine = decoded.LineAt(invalid) };
     }
 
     /// <summary>Whether some bytes are a text in UTF-8. Zero bytes would be valid, but only UTF-16 and binary files contain them.</summary>
@@ -36,8 +35,7 @@ internal static class TextDecoder
 /// <param name="HasMark">Whether the bytes began with a byte order mark.</param>
 internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark)
 {
-    /// <summary>The cure for a file of a command that has the option <c>--encoding</c>, as the end of a sentence.</summary>
-    public const string OptionFix = "pass --encoding with the file's encoding, such as windows-1252 or gbk";
+    private const string OptionFix = "pass --encoding with the file's encoding, such as windows-1252 or gbk";
 
     /// <summary>The number of the first line with bytes that are invalid in the encoding; null if there are none.</summary>
     public int? InvalidLine { get; init; }
@@ -57,6 +55,9 @@ internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark)
             IsAboutEncoding = true,
         };
     }
+
+    /// <summary>Returns the number of the line that contains a character of the text. Old Macs end a line with only CR.</summary>
+    public int LineAt(int index) => 1 + Math.Max(Text.AsSpan(0, index).Count('\n'), Text.AsSpan(0, index).Count('\r'));
 
     /// <summary>Encodes another text in the same way, with the same byte order mark.</summary>
     public byte[] BytesOf(string text) => [.. HasMark ? Encoding.Preamble : [], .. Encoding.GetBytes(text)];

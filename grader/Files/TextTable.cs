@@ -53,8 +53,8 @@ internal static class TextTable
         if (source.Text.StartsWith("%PDF-", StringComparison.Ordinal)) throw new InputException($"{name} is not a table; {Fix}");
         if (source.Text.EndsWith("\0\0\0\0", StringComparison.Ordinal))
             throw new InputException($"{name} is damaged, or is not a table: it ends with zero bytes; restore it from a backup, or {Fix}");
-        if (source.Text.Contains('\0'))
-            throw new InputException($"{name} is not a table, or is not UTF-8 from line 1 on; {Fix}, or pass --encoding with the file's encoding, such as utf-16");
+        if (source.Text.IndexOf('\0') is >= 0 and var at)
+            throw new InputException($"{name}, line {source.LineAt(at)}: there is a zero byte, so this is not a table in {Encodings.NameOf(source.Encoding)}; {Fix}, or pass --encoding with the file's encoding, such as utf-16");
         _ = source.RequireIntact(name, Fix, hasOption: true);
     }
 

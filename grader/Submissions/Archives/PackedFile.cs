@@ -20,7 +20,10 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     public const int StartBytes = TarMagicOffset + 5;
 
     private const int TarMagicOffset = 257;
+    private const int TarHeaderBytes = 512;
     private const int SignatureBytesMax = 6;
+
+    private static readonly Range TarChecksumField = 148..156;
 
     /// <summary>Reads the entries of an archive; returns null if it has none of these formats.</summary>
     /// <param name="start">The first bytes.</param>
@@ -55,6 +58,7 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         using var tar = new TarReader(metered);
         while (tar.GetNextEntry() is { } entry)
         {
+            if (unpacked == archive && entry.Length > 0) CheckHeader(archive, entry);
             yield return new PackedFile(
                 entry.Name,
                 entry.Length,
@@ -71,6 +75,20 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         {
             // Some versions of tar add zeros after the compressed data. The library has compared all checksums before it stumbles on them.
         }
+    }
+
+    // Without compression, the only checksum of a tar archive is the sum of each header's bytes, which TarReader doesn't compare. The
+    // sum counts its own field as spaces, and some old programs add the bytes as signed numbers.
+    private static void CheckHeader(Stream archive, TarEntry entry)
+    {
+        long position = archive.Position;
+        byte[] header = new byte[TarHeaderBytes];
+        archive.Position = entry.DataOffset - TarHeaderBytes;
+        archive.ReadExactly(header);
+        archive.Position = position;
+        header.AsSpan(TarChecksumField).Fill((byte)' ');
+        if (entry.Checksum != header.Sum(one => one) && entry.Checksum != header.Sum(one => (sbyte)one))
+            throw new InvalidDataException($"the header of {entry.Name} doesn't match its checksum");
     }
 
     private static bool IsAllZeros(Stream rest)

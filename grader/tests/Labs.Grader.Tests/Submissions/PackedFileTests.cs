@@ -124,6 +124,22 @@ public sealed class PackedFileTests
         }
     }
 
+    [Test]
+    public void A_changed_name_in_a_tar_archive_is_noticed()
+    {
+        using var bytes = new MemoryStream();
+        using (var tar = new TarWriter(bytes, leaveOpen: true))
+        {
+            using var source = new MemoryStream([.. "class Theirs;"u8]);
+            tar.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, "src/A.cs") { DataStream = source });
+        }
+
+        byte[] content = bytes.ToArray();
+        content["src/A.c".Length] ^= 1;
+
+        Assert.That(() => Read(content), Throws.TypeOf<InputException>().With.Message.Contains("checksum"));
+    }
+
     // Some versions of tar fill their output up to a whole block.
     [Test]
     public void Zeros_after_the_compressed_data_are_no_damage([Values("xz", "bzip2", "gzip")] string format) =>
