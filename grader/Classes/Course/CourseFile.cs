@@ -74,7 +74,7 @@ internal sealed class CourseFile
     private CourseLab ReadLab(TableRow row)
     {
         var folder = FolderAt(_columns.Cell(row, "results"));
-        var results = new ResultsFolder(folder);
+        var results = new ResultsFolder(StoredOption.WithEncodingOf(folder));
         if (!results.HasBatch)
             throw Wrong(row, $"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
 
