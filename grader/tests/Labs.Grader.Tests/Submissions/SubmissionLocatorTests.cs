@@ -191,14 +191,14 @@ public sealed class SubmissionLocatorTests
     }
 
     [Test]
-    public void A_decompression_bomb_is_refused_or_read_only_to_its_stated_length()
+    public void A_decompression_bomb_is_refused_whatever_length_it_states()
     {
         Zip("honest.zip", ("echo/src/Theirs.cs", new string(' ', 100_000_000)));
         Zip("liar.zip", ("echo/src/Theirs.cs", new string(' ', 100_000_000)));
         SetStatedLength(PathOf("liar.zip"), 1000);
 
         Assert.That(Refusal("honest.zip"), Is.EqualTo("echo/src/Theirs.cs has 100,000,000 bytes; a file can have at most 262,144"));
-        Assert.That(Read("liar.zip").Files.Single().Content, Has.Length.EqualTo(1000), "only the stated length is read");
+        Assert.That(Refusal("liar.zip"), Does.Contain("checksum"), "only the stated length is read");
     }
 
     [Test]
