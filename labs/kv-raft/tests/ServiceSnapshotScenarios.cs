@@ -142,7 +142,7 @@ public sealed class ServiceSnapshotScenarios
         Rules.EarlySnapshots.Check(
             cluster.World,
             cluster.Servers.Sum(server => server.Snapshots) - before,
-            "snapshots although the logs are far below the limit",
+            "snapshots taken while the logs were far below their size limit",
             "pass logLimit on to the replicated state machine");
     }
 

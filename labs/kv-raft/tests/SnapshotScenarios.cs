@@ -96,7 +96,7 @@ public sealed class SnapshotScenarios
         Rules.EarlySnapshots.Check(
             cluster.World,
             cluster.Servers.Sum(server => server.Snapshots) - before,
-            "snapshots although the logs are far below the limit",
+            "snapshots taken while the logs were far below their size limit",
             "compare the size of the saved state with logLimit");
         cluster.World.Announce("all servers restart with a logLimit of one command, and then commands are always under way");
         await KeepLogsShortUnderLoadAsync(cluster);
