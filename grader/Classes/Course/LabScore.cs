@@ -17,6 +17,9 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
     /// <summary>Whether the student needn't do the lab, so that the total leaves it out.</summary>
     public bool IsExcused => Note == GradeState.Excused;
 
+    /// <summary>Whether the student has handed in work, but was excused by a mark in the LMS.</summary>
+    public bool HasWorkDespiteMark { get; init; }
+
     /// <summary>The student's name, or else an id.</summary>
     public string Name =>
         new[] { Member.Name, Member.Login, Member.Email }.Concat(Member.Numbers).FirstOrDefault(name => name.Length > 0, "");
@@ -54,7 +57,10 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
         if (Cell("final_score").Length == 0)
         {
             string note = StateOf(columns, row) is (GradeState.NoSubmission or GradeState.Excused) and var state ? state : "no final score";
-            return new LabScore(member, note == GradeState.NoSubmission ? [0] : [], MaxScore: 0, note);
+            return new LabScore(member, note == GradeState.NoSubmission ? [0] : [], MaxScore: 0, note)
+            {
+                HasWorkDespiteMark = note == GradeState.Excused && Cell("student").Length > 0 && Cell("adjustments").Length == 0,
+            };
         }
 
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];

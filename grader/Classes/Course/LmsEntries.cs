@@ -33,6 +33,13 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
             string[] cells = [.. rows.Select(row => PlainText.Line(row[column.Index]).Trim())];
             if (isCertain && cells.Any(cell => Excuses(cell, score))) return Excuse(lab, score, name);
 
+            // A gradebook from before release 1.19.0 takes N/A for an excuse, whatever the student has handed in.
+            if (score.HasWorkDespiteMark && cells.Any(IsNotAssigned))
+            {
+                _remarks.Add(($"No total until you run \"{lab.ResumeCommand}\", because N/A doesn't excuse a student with work", name));
+                return score with { Note = "work despite N/A" };
+            }
+
             // The old entries in the totals' own column are about to be replaced.
             bool getsTotals = PlainText.Line(column.Heading) == file.Heading;
             bool isSettled = score.Scores.Count > 0 || score.IsExcused;

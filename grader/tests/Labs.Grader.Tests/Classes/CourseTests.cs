@@ -199,6 +199,20 @@ public sealed class CourseTests
         Assert.That(Totals("percent"), Is.EqualTo(["100", percent]));
     }
 
+    [TestCase("EX", "100")]
+    [TestCase("N/A", "")]
+    public void A_gradebook_that_excuses_work_because_of_N_A_gives_no_total(string cell, string percent)
+    {
+        AddLab("one", new([Member("ana")], Submissions("ana")));
+        AddLab("two", new([Member("ana") with { IsExcused = true }], Submissions("ana")));
+        _folder.Write("course.csv", "results\none\ntwo\n");
+        _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,two (8),Labs (7)\nANA,1,ana,{cell},\n");
+
+        Run("--grade-file", "canvas.csv");
+
+        Assert.That(Totals("percent"), Is.EqualTo([percent]));
+    }
+
     [Test]
     public void One_message_has_the_problems_of_all_labs_and_of_the_grade_file()
     {

@@ -31,6 +31,18 @@ public sealed class DroppedRowTests
         Assert.That(ana.Folder.Read($"out/{file}"), Is.EqualTo(content));
     }
 
+    [Test]
+    public void A_second_sheet_of_adjustments_is_refused()
+    {
+        using var folder = new ScratchFolder();
+        string header = $"<row r='1'>{Cell("A1", "student")}{Cell("B1", "add")}</row>";
+        File.WriteAllBytes($"{folder.Path}/adjustments.xlsx", TableTests.Book(header, cover: header));
+
+        Assert.That(() => Classes.AdjustmentFile.In(folder.Path), Throws.Exception.With.Message.Contains("a further sheet, 'Class'"));
+
+        static string Cell(string place, string text) => $"<c r='{place}' t='inlineStr'><is><t>{text}</t></is></c>";
+    }
+
     [TestCase($"Decisions for lab 1,,\n{Header}cs1-lab-ana,,{Time}", "30")]
     [TestCase($"submission,student,submitted,decided on\ncs1-lab-ana,ana,,{Time}", "28")]
     [TestCase($"{Header}template,ignore,", "28")]
