@@ -6,7 +6,7 @@ namespace Labs.Grader.Submissions;
 /// <summary>Decodes the names in a zip archive that are not marked as UTF-8.</summary>
 /// <remarks>macOS writes such names in UTF-8, but Windows writes them in the code page of its language, and doesn't say which one that is.
 /// A file's name must not cost a student any points. So if the user has named no encoding, the name's bytes are <i>escaped</i> as in a URL:
-/// <c>Bär.cs</c> from a German Windows becomes <c>B%E4%72.cs</c>. Different names thus stay different, and are valid on every disk.</remarks>
+/// <c>Bär.cs</c> from a German Windows becomes <c>B%E4%72.cs</c>. Different names thus stay different on every disk.</remarks>
 internal sealed class ZipNames
 {
     // Bytes outside ASCII are parked in the private use area, where they can be told from the letters of marked names.
