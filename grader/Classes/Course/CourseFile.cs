@@ -46,9 +46,9 @@ internal sealed class CourseFile
         {
             if (_problems.Try(() => ReadLab(row)) is not { } lab) continue;
             if (labs.Exists(other => other.Name == lab.Name))
-                _problems.Add(Wrong(row, $"{lab.Name} is listed twice; if that is right, add a column 'name' with different names").Message);
+                _problems.Add($"{_path}, line {row.Line}: {lab.Name} is listed twice; if that is right, add a column 'name' with different names");
             if (!HasWeights && lab.MaxScore == 0)
-                _problems.Add(Wrong(row, $"{lab.Name} has no result that shows its maximum points; add a column 'weight'").Message);
+                _problems.Add($"{_path}, line {row.Line}: {lab.Name} has no result that shows its maximum points; add a column 'weight'");
 
             labs.Add(lab);
         }
