@@ -39,9 +39,11 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     }
 
     /// <summary>Loads a lab's suite from the build that belongs to its sources.</summary>
+    /// <exception cref="InputException">The suite can't be built, or its build doesn't fit this release.</exception>
     public static BuiltSuite Load(LabCatalog catalog, string lab)
     {
         var files = new SuiteBuild(catalog, lab).Find();
+        SuiteFit.Check(catalog, lab, files, () => LoadAssembly(files));
         return new BuiltSuite(Load(files), files, ReadSources(Path.Combine(catalog.LabsFolder, lab)))
         {
             CourseRelease = Submissions.CourseRelease.Of(catalog.Root),

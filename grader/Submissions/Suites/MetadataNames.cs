@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using System.Reflection.Metadata;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>Writes the types and signatures in an assembly's metadata as text, so that those of two assemblies can be compared.</summary>
+/// <remarks>Mono.Cecil could do this, too. But every command needs it at its start, and only .NET's own reader is precompiled.</remarks>
+internal sealed class MetadataNames : ISignatureTypeProvider<string, object?>, ICustomAttributeTypeProvider<string>
+{
+    private const string SystemType = "System.Type";
+
+    public static MetadataNames Instance { get; } = new();
+
+    /// <summary>Writes the signature of a method, as in <c>static Int32 `0(String, Boolean)</c>.</summary>
+    public static string Of(MethodSignature<string> method)
+    {
+        string kind = method.Header.IsInstance ? "instance" : "static";
+        return $"{kind} {method.ReturnType} `{method.GenericParameterCount}({string.Join(", ", method.ParameterTypes)})";
+    }
+
+    /// <summary>Writes the full name of a type that the assembly declares.</summary>
+    public static string Of(MetadataReader reader, TypeDefinitionHandle handle)
+    {
+        var type = reader.GetTypeDefinition(handle);
+        string outer = type.IsNested ? Of(reader, type.GetDeclaringType()) : reader.GetString(type.Namespace);
+        return $"{outer}.{reader.GetString(type.Name)}";
+    }
+
+    /// <summary>Writes the full name of a type of another assembly.</summary>
+    public static string Of(MetadataReader reader, TypeReferenceHandle handle)
+    {
+        var type = reader.GetTypeReference(handle);
+        string outer = type.ResolutionScope.Kind == HandleKind.TypeReference
+            ? Of(reader, (TypeReferenceHandle)type.ResolutionScope)
+            : reader.GetString(type.Namespace);
+        return $"{outer}.{reader.GetString(type.Name)}";
+    }
+
+    public string GetTypeFromDefinition(MetadataReader reader, TypeDefinitionHandle handle, byte rawTypeKind) => Of(reader, handle);
+
+    public string GetTypeFromReference(MetadataReader reader, TypeReferenceHandle handle, byte rawTypeKind) => Of(reader, handle);
+
+    public string GetTypeFromSpecification(
+        MetadataReader reader, object? genericContext, TypeSpecificationHandle handle, byte rawTypeKind) =>
+        reader.GetTypeSpecification(handle).DecodeSignature(this, genericContext);
+
+    public string GetPrimitiveType(PrimitiveTypeCode typeCode) => typeCode.ToString();
+
+    public string GetSZArrayType(string elementType) => $"{elementType}[]";
+
+    public string GetArrayType(string elementType, ArrayShape shape) => $"{elementType}[{shape.Rank}]";
+
+    public string GetByReferenceType(string elementType) => $"{elementType}&";
+
+    public string GetPointerType(string elementType) => $"{elementType}*";
+
+    public string GetPinnedType(string elementType) => elementType;
+
+    public string GetFunctionPointerType(MethodSignature<string> signature) => Of(signature);
+
+    public string GetGenericInstantiation(string genericType, ImmutableArray<string> typeArguments) =>
+        $"{genericType}<{string.Join(", ", typeArguments)}>";
+
+    public string GetGenericTypeParameter(object? genericContext, int index) => $"!{index}";
+
+    public string GetGenericMethodParameter(object? genericContext, int index) => $"!!{index}";
+
+    public string GetModifiedType(string modifier, string unmodifiedType, bool isRequired) => $"{unmodifiedType} {modifier}";
+
+    public string GetSystemType() => SystemType;
+
+    public bool IsSystemType(string type) => type == SystemType;
+
+    public string GetTypeFromSerializedName(string name) => name;
+
+    // No attribute of Labs takes an enum of another size.
+    public PrimitiveTypeCode GetUnderlyingEnumType(string type) => PrimitiveTypeCode.Int32;
+}
