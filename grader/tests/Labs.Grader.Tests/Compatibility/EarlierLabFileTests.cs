@@ -17,10 +17,7 @@ public sealed class EarlierLabFileTests
     {
         using var folder = new ScratchFolder();
         string path = Path.Combine(folder.Path, Lab.FileName);
-        var offered = Promised.Where(other => !Release.IsBefore(release, other))
-            .Select(other => Releases.PathOf(other, "scenarios.txt")).Where(File.Exists)
-            .SelectMany(file => SurfaceItem.Parse(File.ReadAllText(file)))
-            .ToLookup(item => item.Group, item => item.Name);
+        var offered = Releases.ScenariosAddedIn(other => !Release.IsBefore(release, other)).ToLookup(item => item.Group, item => item.Name);
         string[] labs = [.. Catalog.Labs().Where(lab => offered.Contains($"lab {lab}"))];
         Assert.That(labs, Is.Not.Empty);
         foreach (string lab in labs)

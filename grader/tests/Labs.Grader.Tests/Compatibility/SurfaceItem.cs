@@ -7,6 +7,12 @@ internal readonly record struct SurfaceItem(string Group, string Name)
 {
     private const string Indent = "  ";
 
+    /// <summary>Whether it is a member that code must implement or set. A new one would break existing code.</summary>
+    public bool IsDemand => Name.Split(' ') is not ["is", ..] and var words && (words.Contains("abstract") || words.Contains("required"));
+
+    /// <summary>Whether it is about a type as a whole: its existence, its kind, a base type, or what it demands.</summary>
+    public bool IsOfWholeType => Name.Split(' ')[0] is "" or "is" || IsDemand;
+
     /// <summary>Reads a listing: each group is a line, with its items indented below it.</summary>
     public static IEnumerable<SurfaceItem> Parse(string listing)
     {

@@ -35,6 +35,6 @@ public sealed class VisibleTypeTests
         Assert.That(used.Intersect(hidden), Is.Empty);
     }
 
-    private static bool IsHidden(Type type) =>
+    internal static bool IsHidden(Type type) =>
         type.GetCustomAttribute<EditorBrowsableAttribute>(inherit: false)?.State == EditorBrowsableState.Never;
 }
