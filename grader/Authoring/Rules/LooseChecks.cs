@@ -26,7 +26,7 @@ internal static partial class LooseChecks
         select $"labs/{suite.Suite.Lab.Name}/{file.Path}, line {text.Lines.IndexOf(found.Index) + 1}: {found.Value} {problem}";
 
     [GeneratedRegex(
-        @"\bHandout\.See(?=\()|\bExpect\.(Safety|Unsafe|Budget|DiskBudget|Progress|Within)\b|\bnew FailureException(?=\((?![^;]*\.Describe\())",
+        @"\bExpect\.(Safety|Budget)\b|\bnew FailureException(?=\((?![^;]*\.Describe\())",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Check();
