@@ -51,11 +51,11 @@ public sealed class SuiteFitTests
     [TestCase("grade keeper --mine")]
     [TestCase("hunt keeper")]
     [TestCase("list keeper")]
-    [TestCase("replay keeper --scenario Search_in_crashes --seed 1")]
+    [TestCase("replay keeper --scenario Search_in_crashes --seed 0x1")]
     [TestCase("rules keeper")]
     [TestCase("run keeper")]
     [TestCase("search keeper")]
-    [TestCase("shrink keeper --scenario Search_in_crashes --seed 1")]
+    [TestCase("shrink keeper --scenario Search_in_crashes --seed 0x1")]
     [TestCase("soak keeper")]
     [TestCase("watch keeper")]
     public void Other_commands_refuse_the_suite_too(string command)
