@@ -20,8 +20,8 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
         if (plan.Lab != scenarios.Lab) throw new InputException($"{path} is a plan of {plan.Lab}, not {scenarios.Lab}; name that lab");
         var scenario = scenarios.Find(plan.Scenario);
         if (!scenario.IsSearch) throw new InputException($"{path}: {scenario.Name} is not a search; name a scenario that begins with Search_");
-        if (plan.Attempt.Servers > scenario.Servers)
-            throw new InputException($"{path}: {scenario.Name} has at most {scenario.Servers} servers; change the line 'servers'");
+        if (plan.Attempt.Servers > scenario.PlanServersMax)
+            throw new InputException($"{path}: {scenario.Name} has at most {scenario.PlanServersMax} servers; change the line 'servers'");
         bool isHidden = path.Full.Replace('\\', '/').Contains($"/{plan.Lab}/{Lab.HiddenFolder}/", StringComparison.Ordinal);
         return new PlanInput(path, isHidden ? plan.ForAnySolution() : plan, scenario);
     }

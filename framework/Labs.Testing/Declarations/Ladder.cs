@@ -53,7 +53,7 @@ internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Run
         else
             absent.Add(name, $"the {system.Noun} has fewer than two kinds of fault");
         Add("Search_in_all_situations", system.Parts.AllFaults, all with { IsSearch = true }, DeclaredOdds.TrialsOfSearch);
-        return new OwnScenarios(_scenarios, absent, rules);
+        return new OwnScenarios(_scenarios, absent, rules) { GroupSizes = system.GroupSizes };
     }
 
     private void Add(string name, string part, Rung rung, int trials)

@@ -11,11 +11,12 @@ namespace Labs.Testing;
 internal static class CodeScenario
 {
     /// <summary>Creates a scenario.</summary>
+    /// <param name="groupSizes">The numbers of servers that the lab's declaration lists; null if the lab has none.</param>
     /// <exception cref="LabException">The code, the attribute or the entry is wrong.</exception>
-    public static Scenario Create(ScenarioDefinition definition, LabScenario entry, Lab lab, string labPath)
+    public static Scenario Create(ScenarioDefinition definition, LabScenario entry, IReadOnlyList<int>? groupSizes, Lab lab, string labPath)
     {
         var attribute = definition.Attribute;
-        var scenario = Scenario.From(definition.Method, attribute, entry);
+        var scenario = Scenario.From(definition.Method, attribute, entry, groupSizes);
 
         // ChangedIn is the release in which the author last changed the scenario. Labs compares it with the releases of stored grades.
         if (attribute.ChangedIn is { } release && !Release.IsVersion(release))

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// forgery. It knows this from the "1.7.0" that this class returns.</para>
 /// <para>Trials change with the scenario's own code, but also with the framework, which chooses the steps of some scenarios. Whoever makes
 /// such a change writes the number of the coming release into a mark. The grader reads some marks itself, such as those of loosened rules.
-/// This class reads these six:</para>
+/// This class reads these seven:</para>
 /// <list type="bullet">
 /// <item><see cref="ScenarioAttribute.ChangedIn"/>, for the code of one scenario;</item>
 /// <item><see cref="Release.SamePlansSince"/>, for the steps of all searches;</item>
@@ -16,19 +16,22 @@ namespace Labs.Testing;
 /// framework chooses which stored data to read back;</item>
 /// <item><see cref="Lab.SearchesSince"/>, for one lab. Despite its name, it covers each scenario to which one of the three marks above in
 /// <see cref="Release"/> applies;</item>
-/// <item><see cref="Release.SameHiddenClocksSince"/>, for an instructor's hidden plans in which all clocks agree.</item>
+/// <item><see cref="Release.SameHiddenClocksSince"/>, for an instructor's hidden plans in which all clocks agree;</item>
+/// <item><see cref="Release.SameGroupSizesSince"/>, for handwritten scenarios whose number of servers comes from a declaration.</item>
 /// </list>
 /// <para>A change must keep this rule: the result is the latest of the releases that apply to the scenario. With an earlier one, a correct
 /// grade would fail its verification. With a later one, the verification would be less strict than it could be.</para>
 /// </remarks>
 internal static class LastChange
 {
-    /// <summary>Returns the release, such as "1.7.0"; null if none of the six marks names one for the scenario.</summary>
+    /// <summary>Returns the release, such as "1.7.0"; null if none of the seven marks names one for the scenario.</summary>
     public static string? Of(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)
     {
         string? codeChange = changedIn;
         if (scenario is { IsHidden: true, ParsedPlan: { } plan } && EqualClocks.IsIn(plan.Attempt.Schedule))
             codeChange = Later(Release.SameHiddenClocksSince, changedIn);
+        if (scenario.IsResizedByDeclaration)
+            codeChange = Later(Release.SameGroupSizesSince, codeChange);
 
         string? frameworkChange = LastChangeOfFramework(scenario.IsSearch, isDeclaredLab);
         if (frameworkChange is null)

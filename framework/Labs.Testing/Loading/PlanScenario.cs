@@ -36,8 +36,8 @@ internal static class PlanScenario
         }
 
         // The attempt is the run that the file describes: its seed, its number of servers and its steps.
-        if (plan.Attempt.Servers > search.Servers)
-            throw new LabException($"{file.Path}: {search.Name} has at most {search.Servers} servers; change the line 'servers'.");
+        if (plan.Attempt.Servers > search.PlanServersMax)
+            throw new LabException($"{file.Path}: {search.Name} has at most {search.PlanServersMax} servers; change the line 'servers'.");
 
         // The new scenario keeps the line number of each step, for messages about a wrong step.
         return search.ForSavedPlan(file, plan.Attempt, plan.Lines, hiddenEntry);

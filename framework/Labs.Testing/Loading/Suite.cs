@@ -33,6 +33,9 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     /// <summary>Those of <see cref="DroppedParts"/> that every student would have had to solve, as opposed to optional ones.</summary>
     internal IReadOnlyList<string> DroppedRequiredParts { get; init; } = [];
 
+    /// <summary>The numbers of servers that the lab's declaration lists; null if the lab has none.</summary>
+    internal IReadOnlyList<int>? GroupSizes { get; init; }
+
     /// <summary>Loads a suite. Its <c>lab.json</c> is the nearest one in the assembly's folder or above.</summary>
     /// <exception cref="LabException">Suite and <c>lab.json</c> don't match, or one of them is wrong.</exception>
     public static Suite Load(Assembly assembly)

@@ -55,7 +55,7 @@ internal sealed class SuiteLoader
         [
             .. _lab.Scenarios
                 .Where(entry => _catalog.Kept.ContainsKey(entry.Name))
-                .Select(entry => CodeScenario.Create(_catalog.Kept[entry.Name], entry, _lab, _path)),
+                .Select(entry => CodeScenario.Create(_catalog.Kept[entry.Name], entry, _catalog.Generated.GroupSizes, _lab, _path)),
         ];
 
         // Other entries name plans: files with a list of steps. A plan is run by one of the scenarios above, so it comes second.
@@ -72,6 +72,7 @@ internal sealed class SuiteLoader
         {
             Rules = [.. rules],
             Warnings = [.. _catalog.Unlisted.Warnings(), .. _catalog.Generated.Warnings],
+            GroupSizes = _catalog.Generated.GroupSizes,
             DroppedParts = _catalog.DroppedParts(),
             DroppedRequiredParts = _catalog.DroppedRequiredParts(),
         };

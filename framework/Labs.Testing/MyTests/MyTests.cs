@@ -67,7 +67,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     /// <inheritdoc cref="Load(Suite)"/>
     internal static Suite Load(Suite suite, Assembly? assembly, IReadOnlyList<MyPlan> plans)
     {
-        List<Scenario> mine = [.. assembly is null ? [] : ScenariosIn(assembly, suite.Lab)];
+        List<Scenario> mine = [.. assembly is null ? [] : ScenariosIn(assembly, suite)];
         var known = suite with { Scenarios = [.. suite.Scenarios, .. mine] };
         mine.AddRange(plans.Select(plan => PlanScenario.Create(plan, known, hiddenEntry: null)));
         // Commands find a scenario by its name in any case, and its picture is a file.
@@ -84,7 +84,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
             ? Path.ChangeExtension(name, SuiteSuffix)
             : null;
 
-    private static Scenario[] ScenariosIn(Assembly assembly, Lab lab)
+    private static Scenario[] ScenariosIn(Assembly assembly, Suite suite)
     {
         try
         {
@@ -95,12 +95,13 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
                     one.Method,
                     one.Attribute,
                     new LabScenario(one.Method!.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
+                    suite.GroupSizes,
                     ScenarioOwner.Student)),
             ];
         }
         catch (LabException error)
         {
-            throw new LabException($"labs/{lab.Name}/{Folder}: {error.Message}");
+            throw new LabException($"labs/{suite.Lab.Name}/{Folder}: {error.Message}");
         }
     }
 }

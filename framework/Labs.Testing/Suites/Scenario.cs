@@ -20,10 +20,15 @@ public sealed class Scenario
     private readonly int[] _sizes;
     private readonly ScenarioCode _code;
 
-    private Scenario(ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, ScenarioCode code)
+    // The sizes of the lab's declaration; null if the lab has no declaration, or if the attribute states the number of servers.
+    private readonly IReadOnlyList<int>? _groupSizes;
+
+    private Scenario(
+        ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, ScenarioCode code, IReadOnlyList<int>? groupSizes = null)
     {
         (_attribute, _run, _code) = (attribute, run, code);
-        _sizes = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [attribute.Servers];
+        _groupSizes = attribute is { ServersFrom: [], StatedServers: null } ? groupSizes : null;
+        _sizes = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [_groupSizes?[0] ?? attribute.Servers];
         (Name, Part, Servers, LimitSeconds) = (listed.Name, attribute.Part, _sizes.Max(), attribute.LimitSeconds);
         (Points, Trials, Tolerance) = (listed.Points, listed.Trials, listed.Tolerance);
         (Names, RetiredNames) = ([.. listed.Names], listed.RetiredNames);
@@ -70,6 +75,12 @@ public sealed class Scenario
     /// <summary>The number of servers; the largest one, if the seed draws it.</summary>
     public int Servers { get; }
 
+    /// <summary>The largest number of servers that a saved plan of this search may have.</summary>
+    internal int PlanServersMax => _groupSizes?.Max() ?? Servers;
+
+    /// <summary>Whether the lab's declaration gives the scenario's trials another number of servers than the usual one.</summary>
+    internal bool IsResizedByDeclaration => Plan is null && _groupSizes is [not ScenarioAttribute.UsualServers, ..];
+
     /// <summary>The longest virtual time of a run, in seconds.</summary>
     public int LimitSeconds { get; }
 
@@ -114,9 +125,14 @@ public sealed class Scenario
     public int ServersOf(ulong seed) => _sizes[DeterministicRandom.Mix(seed) % (ulong)_sizes.Length];
 
     /// <summary>Creates a scenario from a method of the suite, or from a declaration, which has none.</summary>
+    /// <param name="groupSizes">The numbers of servers that the lab's declaration lists; null if the lab has none.</param>
     /// <exception cref="LabException">The method, its class or its parameter has the wrong form.</exception>
     internal static Scenario From(
-        MethodInfo? method, ScenarioAttribute attribute, LabScenario listed, ScenarioOwner owner = ScenarioOwner.Lab)
+        MethodInfo? method,
+        ScenarioAttribute attribute,
+        LabScenario listed,
+        IReadOnlyList<int>? groupSizes = null,
+        ScenarioOwner owner = ScenarioOwner.Lab)
     {
         if (method is null)
             return new Scenario(attribute, listed, attribute.Declared!, ScenarioCode.Declared);
@@ -135,7 +151,7 @@ public sealed class Scenario
         var cluster = parameter.ParameterType.GetConstructor([typeof(Trial)])
             ?? throw new LabException($"{at}: {parameter.ParameterType.Name} has no public constructor (Trial trial).");
         var code = NamesSearch(method.Name) ? ScenarioCode.Search : ScenarioCode.Staged;
-        return new Scenario(attribute, listed, InvokeAsync, code) { Owner = owner };
+        return new Scenario(attribute, listed, InvokeAsync, code, groupSizes) { Owner = owner };
 
         async Task InvokeAsync(Trial trial)
         {
@@ -148,7 +164,7 @@ public sealed class Scenario
     /// <summary>Creates the scenario that runs one saved plan of this search.</summary>
     /// <remarks><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</remarks>
     internal Scenario ForSavedPlan(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
-        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _code)
+        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _code, _groupSizes)
         {
             Owner = listed is null ? ScenarioOwner.Student : ScenarioOwner.Instructor,
             Plan = plan,
