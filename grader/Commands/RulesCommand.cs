@@ -65,6 +65,7 @@ internal sealed class RulesCommand(CommandContext context)
         .. evidence.Problems(),
         // Checks in hidden scenarios that belong to no rule, and rules that are created there.
         .. LooseChecks.InHidden(built),
+        .. UnstatedTimeLimits.InHidden(built),
         // Declared properties that demand nothing in a whole grade.
         .. UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel),
     ];
