@@ -134,11 +134,11 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         static bool IsAsExpected(MutantResult result) => VariantVerdict.Of(result).IsRight;
     }
 
-    /// <summary>Prints the parts of the chosen scenarios that have no stub. Generated scenarios need none.</summary>
+    /// <summary>Prints the parts of the chosen scenarios that have no stub. Generated and hidden scenarios need none.</summary>
     public void PrintPartsWithoutStub(IReadOnlyList<Scenario> scenarios, IReadOnlyList<Mutant> solutions)
     {
         var stubbed = solutions.Select(solution => solution.Stub?.Part).OfType<string>();
-        var parts = scenarios.Where(scenario => !scenario.IsDeclared).Select(scenario => scenario.Part);
+        var parts = scenarios.Where(scenario => !scenario.IsDeclared && !scenario.IsHidden).Select(scenario => scenario.Part);
         foreach (string part in parts.Except(stubbed, StringComparer.Ordinal))
             console.Print($"Part {part} has no stub, so nothing shows that its points must be earned; see framework/LAB-REFERENCE.md#stubs.");
     }

@@ -6,7 +6,8 @@ namespace Labs.Grader.Authoring;
 /// <summary>The header of a solution that omits one part, or a feature of it, and is right otherwise.</summary>
 /// <remarks>With only <c>part: C</c>, it must lose all scenarios of C, and pass the first trial of those of A and B. <c>passes: x</c>
 /// exempts the scenario x of C. With <c>fails: y</c> instead, y is the only one that it must lose. <c>breaks: r</c> demands that it fails
-/// by the rule r.</remarks>
+/// by the rule r. An instructor's hidden scenario may test any detail of a part, so a stub must lose it only if the header selects
+/// nothing else.</remarks>
 /// <param name="File">The solution's file, for error messages.</param>
 /// <param name="Fails">The scenarios that promise the feature, as names or patterns; empty if the whole part is omitted.</param>
 /// <param name="Passes">The scenarios that a stub of the whole part may pass.</param>
@@ -44,7 +45,7 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
         // Something must show that the stub works. A broken rule does, and so do the earlier parts for a stub of a whole part. In all other
         // cases, it should pass one of the remaining scenarios of its own part.
         bool isProvedByEarlierParts = Fails.Count == 0 && earlierParts.Count > 0;
-        var others = Breaks.Count == 0 && !isProvedByEarlierParts ? ofPart.Except(lost) : [];
+        var others = Breaks.Count == 0 && !isProvedByEarlierParts ? ofPart.Except(lost).Where(scenario => !scenario.IsHidden) : [];
         return new StubDemands(MustLose: NamesOf(lost), MustPass: NamesOf(earlier), OthersOfPart: NamesOf(others), Breaks);
     }
 
@@ -60,7 +61,7 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
                 + "let them check that their situation happened, or give them fewer points");
         }
 
-        return [.. ofPart.Except(passed)];
+        return [.. WithoutHiddenUnlessAll(ofPart).Except(passed)];
     }
 
     private List<Scenario> Named(IReadOnlyList<string> patterns, Scenario[] ofPart)
@@ -75,11 +76,14 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
                 throw new InputException($"{File}: no scenario of part {Part} matches '{pattern}'; {hint}");
             }
 
-            named.AddRange(matches.Except(named).ToList());
+            named.AddRange(WithoutHiddenUnlessAll(matches).Except(named).ToList());
         }
 
         return named;
     }
+
+    private static IEnumerable<Scenario> WithoutHiddenUnlessAll(Scenario[] scenarios) =>
+        scenarios.All(scenario => scenario.IsHidden) ? scenarios : scenarios.Where(scenario => !scenario.IsHidden);
 
     private static HashSet<string> NamesOf(IEnumerable<Scenario> scenarios) =>
         scenarios.Select(scenario => scenario.Name).ToHashSet(StringComparer.Ordinal);

@@ -1,4 +1,5 @@
 using Labs.Grader.Authoring;
+using Labs.Grader.Submissions;
 using Labs.Reporting;
 
 namespace Labs.Grader.Tests;
@@ -97,6 +98,19 @@ public sealed class StubTests
 
         Assert.That(outcome.Status, Is.EqualTo(2), outcome.Output);
         Assert.That(outcome.Error, Does.Contain("lazy need not lose any of the chosen scenarios"));
+    }
+
+    [TestCase("", "Search_in_numbers")]
+    [TestCase("*", "Search_in_numbers")]
+    [TestCase("Thirteen_*", "Thirteen_is_doubled_too")]
+    public void A_stub_must_lose_a_hidden_scenario_only_if_its_header_selects_no_other(string fails, string lost)
+    {
+        var stub = new Stub("lazy.variant", "A", fails.Length == 0 ? [] : [fails], Passes: []);
+
+        var demands = stub.DemandsIn(new LabCatalog(LabsProcess.Root).Open("vault").Suite);
+
+        Assert.That(demands.MustLose, Is.EquivalentTo([lost]));
+        Assert.That(demands.OthersOfPart, Is.SubsetOf(["Search_in_numbers"]));
     }
 
     [TestCase("part: C", "echo has no part 'C'")]
