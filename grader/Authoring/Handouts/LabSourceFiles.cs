@@ -28,7 +28,7 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
         return sources;
     }
 
-    // Links to the labs that are left out become plain text.
+    // The lists of labs lose those that are left out. Other links to such labs become plain text.
     private List<SourceFile> Select(IReadOnlyList<string> labs)
     {
         string[] leftOut =
@@ -41,7 +41,7 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
             .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
         var sources = new FileTree(catalog.Course)
             .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath);
-        return [.. sources.Select(file => PageLinks.Without(file, IsLeftOut))];
+        return [.. sources.Select(new LeftOutLabs(leftOut, labs).RemoveFrom).Select(file => PageLinks.Without(file, IsLeftOut))];
 
         bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !neededBySuites.Contains(path);
     }

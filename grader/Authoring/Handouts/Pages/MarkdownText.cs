@@ -49,6 +49,20 @@ internal sealed partial class MarkdownText
             Remove(begin, begin + 1 + _lines.Skip(begin + 1).TakeWhile(line => line.Text.StartsWith('|')).Count());
     }
 
+    /// <summary>Removes certain rows of tables, and certain items of lists with all that is nested in them.</summary>
+    /// <remarks>The later items of a numbered list get lower numbers, so that no gap shows the removal.</remarks>
+    /// <param name="isUnwanted">Gets a row, or the first paragraph of an item.</param>
+    public void RemoveEntries(Func<string, bool> isUnwanted)
+    {
+        _lines.RemoveAll(line => !line.IsCode && line.Text.StartsWith('|') && isUnwanted(line.Text));
+        foreach (var (begin, end) in Paragraphs().Where(paragraph => Item().IsMatch(_lines[paragraph.Begin].Text)).Reverse())
+        {
+            if (!isUnwanted(TextOf(begin, end))) continue;
+            LowerNumbersAfter(begin);
+            Remove(begin, EndOfItem(begin));
+        }
+    }
+
     /// <summary>Removes certain lines of code blocks, and each class that loses all its members.</summary>
     public void RemoveCode(Func<string, bool> isUnwanted)
     {
@@ -164,22 +178,51 @@ internal sealed partial class MarkdownText
             ? next
             : _lines.Count;
 
+    // An item has its first paragraph, and the later lines that are indented further. Blank lines at its end don't belong to it.
+    private int EndOfItem(int item)
+    {
+        int end = EndOfParagraph(item);
+        for (int at = end; at < _lines.Count && (_lines[at].IsBlank || _lines[at].Indent > _lines[item].Indent); at++)
+        {
+            if (!_lines[at].IsBlank) end = at + 1;
+        }
+
+        return end;
+    }
+
+    private void LowerNumbersAfter(int item)
+    {
+        if (_lines[item].Number is not { } number) return;
+        for (int at = NextItem(item); at >= 0 && _lines[at].Number == number + 1; at = NextItem(at), number++)
+        {
+            string text = _lines[at].Text;
+            _lines[at] = new Line($"{text[.._lines[at].Indent]}{number}{text[text.IndexOf('.', StringComparison.Ordinal)..]}");
+        }
+
+        int NextItem(int previous) => _lines.FindIndex(EndOfItem(previous), line => !line.IsBlank);
+    }
+
+    private int EndOfParagraph(int begin) =>
+        begin + 1 + _lines.Skip(begin + 1).TakeWhile(line => line.IsProse && !Item().IsMatch(line.Text)).Count();
+
+    private string TextOf(int begin, int end) => string.Join('\n', _lines[begin..end].Select(line => line.Text));
+
     // Each item of a list counts as a paragraph. An indented line can continue one, but not begin it.
     private IEnumerable<(int Begin, int End)> Paragraphs()
     {
         for (int begin = 0; begin < _lines.Count; begin++)
         {
             if (!_lines[begin].IsProse || _lines[begin].IsIndented) continue;
-            int more = _lines.Skip(begin + 1).TakeWhile(line => line.IsProse && !Item().IsMatch(line.Text)).Count();
-            yield return (begin, begin + 1 + more);
-            begin += more;
+            int end = EndOfParagraph(begin);
+            yield return (begin, end);
+            begin = end - 1;
         }
     }
 
     private void Change((int Begin, int End) paragraph, Func<string, string> change)
     {
         var (begin, end) = paragraph;
-        string changed = change(string.Join('\n', _lines[begin..end].Select(line => line.Text)));
+        string changed = change(TextOf(begin, end));
         if (changed.Length == 0)
         {
             Remove(begin, end);
@@ -235,6 +278,11 @@ internal sealed partial class MarkdownText
         public bool IsBlank => !IsCode && string.IsNullOrWhiteSpace(Text);
 
         public bool IsIndented => Text.StartsWith("    ", StringComparison.Ordinal);
+
+        public int Indent => Text.Length - Text.TrimStart().Length;
+
+        // The number of an item such as "3. Text"; null for any other line.
+        public int? Number => !IsCode && int.TryParse(Item().Match(Text).Value.Trim(' ', '.'), out int number) ? number : null;
 
         public bool IsProse => !IsCode && !IsBlank && Level == 0 && !Markup().IsMatch(Text);
 

@@ -38,9 +38,12 @@ internal static partial class PageLinks
     }
 
     /// <summary>Lists the paths to which a page links; none for any other file.</summary>
-    public static IEnumerable<string> TargetsOf(SourceFile file) => Path.GetExtension(file.Path) == ".md"
-        ? Link().Matches(TextDecoder.Decode(file.Content).Text).Select(link => Resolve(file.Path, link))
-        : [];
+    public static IEnumerable<string> TargetsOf(SourceFile file) =>
+        Path.GetExtension(file.Path) == ".md" ? TargetsOf(file.Path, TextDecoder.Decode(file.Content).Text) : [];
+
+    /// <summary>Lists the paths to which a piece of a page links.</summary>
+    /// <param name="path">The page's path, where the links begin.</param>
+    public static IEnumerable<string> TargetsOf(string path, string text) => Link().Matches(text).Select(link => Resolve(path, link));
 
     private static string AsText(string text, Func<Match, bool> isDead) =>
         Link().Replace(text, link => isDead(link) ? link.Groups["text"].Value : link.Value);

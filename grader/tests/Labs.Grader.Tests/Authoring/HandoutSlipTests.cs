@@ -54,6 +54,21 @@ public sealed class HandoutSlipTests
         Assert.That(Given("second"), Is.EqualTo(["echo", "the hints of vault"]));
     }
 
+    [Test]
+    public void No_file_names_a_lab_that_is_left_out()
+    {
+        _course.Write("labs/README.md", "# Labs\n\n1. [`echo`](echo/README.md): The final exam.\n2. [`vault`](vault/README.md): Vault.\n");
+        _course.Write(Settings, """{ "labs": ["vault"], "dueParts": { "echo": ["A"] } }""");
+
+        HandOut("first", "--gradescope", "bundles");
+
+        var files = ((string[])["first", "bundles/vault"]).SelectMany(folder => new FileTree(_course.Path).Walk(folder, _ => true));
+        // Scripts have a command of the same name.
+        var naming = files.Where(file => ((string[])["`echo`", "echo/", "\"echo\"", "Labs.Echo", "final exam"]).Any(file.Text().Contains));
+        Assert.That(naming.Select(file => file.Path), Is.Empty);
+        Assert.That(_course.Read("first/labs/README.md"), Does.EndWith("\n\n1. [`vault`](vault/README.md): Vault.\n"));
+    }
+
     [TestCase("DIR", null)]
     [TestCase("--labs", "echo")]
     [TestCase("--no-hints", "the hints of vault")]
