@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Labs.Framework;
 using Labs.Simulation;
 using NUnit.Framework;
@@ -10,10 +11,11 @@ public sealed class ProtocolTests
 {
     private const string Works = "The_protocol_works_";
     private const string Search = "Search_in_all_situations";
+    private const string StoreScenario = "Each_write_counts_once_despite_faults";
 
     private const string Head = """
         using System; using System.Collections.Generic; using System.Linq; using System.Threading.Tasks;
-        using Labs.Framework; using Labs.Simulation; using Labs.Testing;
+        using Labs.Checking; using Labs.Framework; using Labs.Simulation; using Labs.Testing;
 
         """;
 
@@ -45,6 +47,15 @@ public sealed class ProtocolTests
 
         Assert.That(FirstFailure(suite, name), Is.EqualTo((name, rule)));
     }
+
+    [TestCase("", null, null)]
+    [TestCase("repeats writes", StoreScenario, "one-copy")]
+    [TestCase("never saves", StoreScenario, "one-copy")]
+    [TestCase("forgets the numbers", StoreScenario, "one-copy")]
+    [TestCase("gives up", StoreScenario, "answer")]
+    [Category("Thorough")]
+    public void The_guides_suite_with_clients_works(string bug, string? name, string? rule) =>
+        Assert.That(FirstFailure(Load(Example("LAB-SUITES.md", "Store"), bug, [StoreScenario]), name), Is.EqualTo((name, rule)));
 
     [TestCase("", null, null)]
     [TestCase("race", "without_faults", "unique")]
@@ -165,7 +176,7 @@ public sealed class ProtocolTests
     {
         string create = $"Subject.Create<I{solution}>";
         string code = Read(page).Split("```").Single(block => block.Contains(create, StringComparison.Ordinal))["csharp".Length..];
-        return code.Replace(create, $"new {solution}", StringComparison.Ordinal)
+        return Regex.Replace(code, @"Subject\.Create<I(\w+)>", "new $1")
             + Read("tests/Labs.Testing.Tests/Protocols/Solutions.cs.txt");
     }
 
