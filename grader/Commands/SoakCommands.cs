@@ -70,7 +70,7 @@ internal sealed class SoakCommands(CommandContext context)
 
     public Command MakePhantoms()
     {
-        var attempts = Inputs.Count("--attempts", "The number of smaller runs to try for each mutant (default: 300)", CountMax);
+        var attempts = Inputs.Count("--attempts", "How many attempts to make at shrinking each mutant's failure (default: 300)", CountMax);
         var every = Inputs.Count("--every", "Only every N-th mutant", CountMax);
         var command = new Command(
             "phantoms", "Looks for false alarms: checks that the reference solution passes each mutant's shrunk failing run.")

@@ -47,7 +47,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         string release = PlainText.Line(_file.Framework, most: 100);
         output.WriteLine($"Not verified: this file needs release {release}, which graded it.");
         output.WriteLine($"  framework: \"{release}\" in the file, \"{Release.Current}\" now");
-        output.WriteLine($"The same seeds {(Release.IsLater(release) ? "may give" : "give")} other trials in this release; {Releases}.");
+        output.WriteLine($"In this release, the same seeds {(Release.IsLater(release) ? "may " : "")}produce different trials; {Releases}.");
     }
 
     /// <summary>Gives a request the file's numbers of trials.</summary>

@@ -37,7 +37,7 @@ internal sealed record UndueParts(string Text, bool IsWarning)
         string note = $"These grades are for {Coverage.NameOf(others)}, but {setting}. That is right if you grade an earlier week.";
         if (isEarlierWeek) return new UndueParts(note, IsWarning: false);
 
-        string fix = $"To grade what is due, give --part {string.Join(',', due)}, and a folder without results.";
+        string fix = $"To grade what is due, run again with --part {string.Join(',', due)} and a new --out folder.";
         return new UndueParts($"Warning: these grades include {Coverage.NameOf(others)}, but {setting}. {fix}", IsWarning: true);
     }
 }

@@ -37,7 +37,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             return Ask("is marked as late, but the time is unknown", fix);
 
         if (version.Uploads is [{ UnreadTime: { } text }, ..])
-            return Ask($"has the time '{text}', which can't be read", fix);
+            return Question($"{name}'s submission time '{text}' can't be read", fix);
 
         if (unread is not null)
             return Ask($"has no known time, but {unread.Problem}", fix);
@@ -62,9 +62,9 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         }
 
         if (Contradiction(at) is { } problem)
-            return Ask(problem, WriteTime);
+            return Question(problem, WriteTime);
 
-        return PlatformsMark(at) is { } mark ? Ask($"has the time {times.All[0]}, but {mark}", WriteTime) : null;
+        return PlatformsMark(at) is { } mark ? Question($"{name}'s submission time is {times.All[0]}, but {mark}", WriteTime) : null;
     }
 
     /// <summary>Returns the question about an extension that can't be read, or that looks like a slip; null if there is none.</summary>
@@ -106,8 +106,10 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         return AboutTime(at) is null ? Kept : Score;
     }
 
-    private OpenQuestion Ask(string problem, string fix) =>
-        new(QuestionKind.Score, $"{name} {problem}", fix, [times.Overrides.RowName]) { AsksForTime = true };
+    private OpenQuestion Ask(string problem, string fix) => Question($"{name} {problem}", fix);
+
+    private OpenQuestion Question(string sentence, string fix) =>
+        new(QuestionKind.Score, sentence, fix, [times.Overrides.RowName]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreOf(Score, other) != Kept;
 
@@ -115,19 +117,19 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     {
         var first = times.All[0];
         if (times.All.FirstOrDefault(time => ChangesScore(time.At.In(classDeadline.Zone))) is { } other)
-            return $"has two times: {first} and {other}";
+            return $"{name} has two times: {first} and {other}";
 
         var startOfDay = first.At with { Clock = first.At.Clock.Date.AtMidnight() };
         if (first.At.IsDateOnly && ChangesScore(startOfDay.In(classDeadline.Zone)))
-            return $"has only a date ({first.Source}), but the penalty depends on the time of day";
+            return $"{name} has only a date ({first.Source}), but the penalty depends on the time of day";
 
         bool isLongBefore = classDeadline.End - at > DistanceMax;
         bool isLongAfter = at - classDeadline.End > DistanceMax && times.Overrides.Time is null;
         if ((times.Declared.Any() || version.OverrideKind == OverrideKind.ForSources) && (isLongBefore || isLongAfter))
-            return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
+            return $"{name}'s submission time is {first}, which is more than {DistanceMax.Days} days from the deadline";
 
         if (times.DoubtAboutCommit is { } doubt && ChangesScore(doubt.At))
-            return $"has the time {first}, but {doubt.Reason}";
+            return $"{name}'s submission time is {first}, but {doubt.Reason}";
 
         return null;
     }

@@ -153,7 +153,7 @@ public sealed class UnresolvedTests
     }
 
     [TestCase("15", "graded +1-55")]
-    [TestCase("17", "Ana Rivera_1 has the time '16 loka 2026 0930', which can't be read")]
+    [TestCase("17", "Ana Rivera_1's submission time '16 loka 2026 0930' can't be read")]
     public void An_unreadable_time_of_a_teams_copy_is_a_question_if_the_other_copy_is_late(string day, string pattern)
     {
         string[] entries = ["1-55 - Ana Rivera - 16 loka 2026 0930/lab.zip", $"2-55 - Ben Okafor - Oct {day}, 2026 930 AM/lab.zip"];

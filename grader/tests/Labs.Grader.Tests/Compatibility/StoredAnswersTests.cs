@@ -17,8 +17,8 @@ public sealed class StoredAnswersTests
     public void A_resume_keeps_all_answers_and_scores(string results)
     {
         using var folder = Unpacked();
-        string gradebook = folder.Read($"{results}/gradebook.csv");
-        string decisions = folder.Read($"{results}/decisions.csv");
+        string gradebook = InTodaysWords(folder.Read($"{results}/gradebook.csv"));
+        string decisions = InTodaysWords(folder.Read($"{results}/decisions.csv"));
         string[] columns = [.. CsvTable.Read(gradebook).Row(0).Except(["note", "arithmetic"])];
 
         for (int resumes = 0; resumes < 2; resumes++)
@@ -31,6 +31,9 @@ public sealed class StoredAnswersTests
                 Assert.That(SampleGradebook.Column(now, column), Is.EqualTo(SampleGradebook.Column(gradebook, column)), column);
             Assert.That(folder.Read($"{results}/decisions.csv").Split('\n'), Is.EquivalentTo(decisions.Split('\n')));
         }
+
+        // A resume writes the open question again.
+        static string InTodaysWords(string text) => text.Replace("di has the time", "di's submission time is");
     }
 
     [Test]

@@ -21,7 +21,7 @@ internal static partial class Instructor
 
         string[] rows = RowsOf(run, student, week);
         Assert.That(rows, Is.Not.Empty, note);
-        bool isAboutTime = note.Contains("has the time", StringComparison.Ordinal);
+        bool isAboutTime = note.Contains("'s submission time", StringComparison.Ordinal);
         Write(run, week, random.OneOf(rows), isAboutTime ? $",{week.Due.AddHours(5):yyyy-MM-dd HH:mm}" : "counts,");
         run.Batch(week);
     }
