@@ -33,7 +33,7 @@ internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
         var token = call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "cancellationToken");
         if (token is not { ArgumentKind: ArgumentKind.Explicit } || IsNone(token.Value))
             return;
-        string message = $"If this token is cancelled while {name} waits, the code leaves the simulation, and the trial fails; "
+        string message = $"If this token is cancelled while {name} waits, your code continues on another thread, and the trial fails; "
             + $"remove the token, and end the wait with writer.TryComplete(). {name} then {ending}. "
             + "For a timeout, await WaitToReadAsync() or WaitToWriteAsync() in an async method, and pass its task to Task.WhenAny with a node.Delay.";
         context.ReportDiagnostic(Diagnostic.Create(Rules.ChannelToken, token.Syntax.GetLocation(), message));

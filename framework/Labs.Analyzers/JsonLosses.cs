@@ -82,7 +82,7 @@ internal sealed class JsonLosses
             if (derived is null || SymbolEqualityComparer.Default.Equals(derived, type))
                 continue;
             if (_isDeserialized && !hasDiscriminator)
-                _losses.Add($"JsonSerializer doesn't write which {name} is a {derived.Name}; {fix}.");
+                _losses.Add($"JsonSerializer doesn't record that a value of type {name} is really a {derived.Name}, so it can't read it back; {fix}.");
             CheckMembers(derived, depth + 1);
         }
     }

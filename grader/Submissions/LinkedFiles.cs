@@ -18,7 +18,7 @@ internal static class LinkedFiles
         var location = new SourceLocation(project, place.LineNumber, place.LinePosition);
         return new SourceProblem(location, Rules.ForbiddenConstruct.Id, $"the linked file {linked.Value} can't be used")
         {
-            Note = "A grade compiles only the C# files in the lab's src.",
+            Note = "The grader compiles only the C# files in the lab's folder src.",
             Help = "copy the file into src, and remove this line",
         };
     }

@@ -15,7 +15,7 @@ internal sealed class AbstractTranslator(Type type) : Translator(type)
     public void Add(RecordKind kind, RecordTranslator record)
     {
         if (_kinds.Exists(other => other.Record.Kind.SequenceEqual(record.Kind)))
-            throw new MessageException($"{TypeName.Of(Type)} has two kinds named {Encoding.UTF8.GetString(record.Kind)}; rename one.");
+            throw new MessageException($"{TypeName.Of(Type)} has two derived records named {Encoding.UTF8.GetString(record.Kind)}; rename one.");
         _kinds.Add((Encoding.UTF8.GetBytes(kind.Name), record));
     }
 

@@ -33,7 +33,9 @@ internal sealed class RecordKind
                 continue;
             var kind = new RecordKind(type, record);
             if (kinds.Exists(other => other.Name == kind.Name))
-                report($"{record} has two kinds named {kind.Name}, so the receiver can't tell them apart; rename one.", declared.Source);
+                report(
+                    $"{record} has two derived records named {kind.Name}, so the receiver can't tell them apart; rename one.",
+                    declared.Source);
             else
                 kinds.Add(kind);
         }
@@ -64,7 +66,7 @@ internal sealed class RecordKind
         if (inference.Unknown is not { } open)
             return inference.Result();
         report(
-            $"{declared} is a kind of {record}, but the receiver can't know its {open}; replace it with one record for each type that {open} stands for.",
+            $"{declared} derives from {record}, but the receiver can't know its type parameter {open}; replace it with one record for each type that {open} stands for.",
             declared.Source);
         return null;
     }

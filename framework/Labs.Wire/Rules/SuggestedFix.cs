@@ -5,7 +5,7 @@ internal static class SuggestedFix
 {
     private const string Generic = "System.Collections.Generic.";
     private const string GroupId = "System.Linq.IGrouping`2";
-    private const string SeveralKinds = "to send one of several kinds, derive them from an abstract record";
+    private const string SeveralKinds = "if the value can have several types, derive them from one abstract record";
 
     /// <summary>Returns what follows a refused type's name in a message: <c>, which can't be serialized; send ... instead</c>.</summary>
     public static string For(TypeView type) =>
@@ -14,7 +14,7 @@ internal static class SuggestedFix
     /// <summary>Says what to do with a message or a saved state that isn't a record.</summary>
     public static string ForMessage(TypeView type) =>
         type is { Id: "System.Object" } or { Sort: TypeSort.Interface, IsFromBaseLibrary: false }
-            ? $"Declare the record that you send; {SeveralKinds}"
+            ? $"Use the type of your record instead; {SeveralKinds}"
         : type.IsFromBaseLibrary || type.Sort is TypeSort.Array or TypeSort.Enum ? "Make it a member of a 'sealed record'"
         : $"Declare it as '{RecordFor(type)}'";
 
@@ -48,7 +48,7 @@ internal static class SuggestedFix
 
     private static string Reason(TypeView type) => type.Sort == TypeSort.Array ? "; send an array of arrays instead" : type.Id switch
     {
-        "System.Object" => $", so the receiver can't know its type; declare the type that you send, or, {SeveralKinds}",
+        "System.Object" => $", so the receiver can't know its type; use the value's real type instead, or, {SeveralKinds}",
         "System.DateTime" or "System.DateTimeOffset" or "System.DateOnly" or "System.TimeOnly" => "; send a TimeSpan or a long instead",
         "System.IntPtr" or "System.UIntPtr" => "; send a long instead",
         "System.Half" => "; send a float instead",
@@ -82,7 +82,7 @@ internal static class SuggestedFix
 
     private static string Own(TypeView type) => type.Sort switch
     {
-        TypeSort.Interface => $", an interface, so the receiver can't know its type; declare a record instead, or, {SeveralKinds}",
+        TypeSort.Interface => $", an interface, so the receiver can't know its type; use a record type instead, or, {SeveralKinds}",
         TypeSort.Struct => ", a struct that isn't a record; declare it as 'record struct'",
         _ => $", a class that isn't a record; declare it as '{RecordFor(type)}'",
     };

@@ -31,11 +31,11 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     {
         var contracts = request.Interfaces.Where(type => type.Id == RequestId).ToList();
         if (contracts.Count != 1)
-            Report($"{request} must implement IRequest<TReply> exactly once; it names the type of the reply.");
+            Report($"{request} must implement IRequest<TReply> exactly once, to name the type of its reply; declare a separate request for each type of reply.");
         else if (request.Sort == TypeSort.Struct)
             Report($"{request} is a struct, but a request must be a class; declare it as 'sealed record'.");
         else if (request.IsAbstract)
-            Report($"{request} is abstract, but a handler gets only requests of exactly its type; register one for each kind of request.");
+            Report($"{request} is abstract, but a handler gets only requests of exactly its type; register a handler for each record that derives from it.");
         else
             return contracts[0].Arguments[0];
         return null;
@@ -131,7 +131,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         var kinds = RecordKind.Of(record, ReportAt);
         Kinds.Add(record, kinds);
         if (kinds.Count == 0)
-            Report($"{subject()} without a kind that can be sent; derive a sealed record from it, in the same project.");
+            Report($"{subject()}, and no sendable record derives from it; derive a sealed record from it, in the same project.");
         foreach (var kind in kinds)
             Members(kind.Type);
     }
@@ -144,7 +144,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         if (Records.Count == RecordsMax || record.IsHuge)
         {
             _isEndless = true;
-            report($"{_outermost} contains more than {RecordsMax} types of records; send fewer.", []);
+            report($"{_outermost} contains more than {RecordsMax} different record types; use fewer, or check whether a generic record contains itself.", []);
             return;
         }
 

@@ -39,7 +39,7 @@ internal sealed class AdviceMeaningTests
             using var limit = new CancellationTokenSource(«); limit.CancelAfter(100|Ms(100), node.Clock»);
             await Work(20).WaitAsync(limit.Token);
             """),
-        new("from a timer of node.Clock.CreateTimer that you dispose with it", "done at 120", """
+        new("from a timer of node.Clock.CreateTimer, and dispose both", "done at 120", """
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
             «limit.CancelAfter(100)|using var timer = node.Clock.CreateTimer(_ => limit.Cancel(), null, Ms(100), Never)»;
             await Work(20);
@@ -69,12 +69,12 @@ internal sealed class AdviceMeaningTests
             await Work(70);
             «timer.Stop(); timer.Start()|timer.Change(Ms(100), Never)»;
             """),
-        new("use the ITimer of node.Clock.CreateTimer", "tick at 10, tick at 110, done at 150", """
+        new("use node.Clock.CreateTimer", "tick at 10, tick at 110, done at 150", """
             var timer = «new Timer|node.Clock.CreateTimer»(_ => see("tick"), null, Ms(10), Ms(100));
             await Work(150);
             timer.Change(Never, Never);
             """),
-        new("compare node.Clock.GetElapsedTime(start)", "done at 100", """
+        new("check node.Clock.GetElapsedTime(start)", "done at 100", """
             var start = «DateTime.UtcNow|node.Clock.GetTimestamp()»;
             while («DateTime.UtcNow - start|node.Clock.GetElapsedTime(start)» < Ms(100)) await Work(10);
             """),
@@ -82,7 +82,7 @@ internal sealed class AdviceMeaningTests
             var start = «System.Diagnostics.Stopwatch.StartNew|node.Clock.GetTimestamp»();
             while («start.Elapsed|node.Clock.GetElapsedTime(start)» < Ms(100)) await Work(10);
             """),
-        new("catch OperationCanceledException in an activity", "done at 0, round at 100", """
+        new("if you cancel that code, catch OperationCanceledException", "done at 0, round at 100", """
             async Task Loop() { while (true) { await node.Delay(Ms(100), stop.Token); see("round"); } }
             «_ = Task.Run(Loop, stop.Token)|node.Start(async () => { try { await Loop(); } catch (OperationCanceledException) { } })»;
             At(150, stop.Cancel);
@@ -90,13 +90,13 @@ internal sealed class AdviceMeaningTests
         new("call the method directly", "done at 100", """
             await Task.WhenAll(«Task.Run(() => Work(100))|Work(100)», Work(70));
             """),
-        new("use node.Start(activity):", "done at 0, ran at 0", """
+        new("use node.Start(() => ...). A node", "done at 0, ran at 0", """
             «ThreadPool.QueueUserWorkItem(_|node.Start(async ()» => see("ran"));
             """),
         new("run that method with node.Start", "done at 0, then at 100", """
             «_ = Work(100).ContinueWith(_ => see("then"))|node.Start(async () => { await Work(100); see("then"); })»;
             """),
-        new("remove it. A node has one thread", "done at 100", """
+        new("remove it. A node has only one thread", "done at 100", """
             await Work(100)«.ConfigureAwait(false)|»;
             """),
         new("remove each finished task", "10 at 10, 30 at 30, done at 30", """
@@ -104,7 +104,7 @@ internal sealed class AdviceMeaningTests
             «await foreach (var one in Task.WhenEach(all)) {|while (all.Count > 0) { var one = await Task.WhenAny(all); all.Remove(one);»
             see($"{await one}"); }
             """),
-        new("use await await task", "done at 10", """
+        new("as in await await task", "done at 10", """
             await «|await »Task.WhenAny(Work(10), Work(30))«.Unwrap()|»;
             """),
         new("await Task.WhenAll(items.Select(...))", "done at 30", """

@@ -21,13 +21,13 @@ internal sealed class SuggestedFixTests
         Member("LABS001", "node.Start(() => ...)", "void M() { «_ = |node.Start(() => »Peer.CallAsync(new Ping(1, \"\"))«|)»; }"),
         Member("LABS002", "make it an instance field", "«static |»int _count; int Next() => ++_count;"),
         Member("LABS002", "a const", "«static|const» int Limit = 3;"),
-        Member("LABS002", "A static readonly field can hold", "static «|readonly »TimeSpan Wait = 1.Seconds();"),
+        Member("LABS002", "A static readonly field must hold", "static «|readonly »TimeSpan Wait = 1.Seconds();"),
         Member("LABS002", "a static property with '=>'", "static «readonly |»ImmutableSortedSet<int> Empty «=|=>» [];"),
         Member("LABS002", "a static property with '=>'", "abstract record Op; record Get : Op; static «readonly |»Op None «=|=>» new Get();"),
-        Statement("LABS003", "change the code as its message says", "\n«#pragma warning disable RS0030|»\nawait «Task|node».Delay(1.Seconds());"),
-        Member("LABS004", "node.Start(...)", "async «void|Task» Loop() => await WorkAsync(); void M() => «Loop()|node.Start(Loop)»;"),
+        Statement("LABS003", "remove the suppression, and fix the code as the suppressed error says", "\n«#pragma warning disable RS0030|»\nawait «Task|node».Delay(1.Seconds());"),
+        Member("LABS004", "node.Start(() => ...)", "async «void|Task» Loop() => await WorkAsync(); void M() => «Loop()|node.Start(Loop)»;"),
         Member("LABS005", "use IDisposable", "class Own«| : IDisposable» { «~Own|public void Dispose»() { } }"),
-        Statement("LABS005", "use the type itself", "«dynamic|string» text = \"\"; names.Add(text.Trim());"),
+        Statement("LABS005", "declare the value with its real type", "«dynamic|string» text = \"\"; names.Add(text.Trim());"),
         Statement("LABS005", "ParseExact(text, \"O\", null)", "string text = \"\"; DateTime.«Parse(text)|ParseExact(text, \"O\", null)»;"),
         Member("LABS006", "use JsonElement instead of object", $"record S(«object|System.Text.Json.JsonElement» Value); {Reads}"),
 
@@ -59,7 +59,7 @@ internal sealed class SuggestedFixTests
         Member("LABS007", "send the items in a List", $"record S(«HashSet|List»<byte[]> Seen); {Saves}"),
         Member("LABS007", "let E implement IComparable<E>", $"record E«;| : IComparable<E> {{ public int CompareTo(E? e) => 0; }}» record S(SortedSet<E> All); {Saves}"),
         Member("LABS007", "derive a sealed record from it", $"abstract record Op; «|sealed record Get : Op;» record S(Op Next); {Saves}"),
-        Member("LABS007", "derive them from an abstract record", $"«interface|abstract record» Op; record Get : Op; record S(Op Next); {Saves}"),
+        Member("LABS007", "derive them from one abstract record", $"«interface|abstract record» Op; record Get : Op; record S(Op Next); {Saves}"),
         Member("LABS007", "declare it as 'abstract record'", $"abstract «class|record» Op; «class|record» Get : Op; record S(Op Next); {Saves}"),
         Member("LABS007", "make S abstract", $"«|abstract »record S; record Get : S; {Saves}"),
         Member("LABS007", "derive both from an abstract record", $"abstract record Op; record S«| : Op»; record Get : «S|Op»; {Saves}"),
@@ -139,7 +139,7 @@ internal sealed class SuggestedFixTests
         var advice = File.ReadLines(StudentCompiler.BannedSymbolsPath).Concat(ofRules)
             .Where(text => text.Contains("node.Start", StringComparison.Ordinal));
 
-        Assert.That(advice, Is.Not.Empty.And.All.Contain("begins later"));
+        Assert.That(advice, Is.Not.Empty.And.All.Contain("runs the code later"));
     }
 
     private static ILookup<string, Diagnostic> Compile(Func<string, string> side) => StudentCompiler.Findings(

@@ -39,7 +39,8 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         if ((types.Type ?? types.ConvertedType) is not INamedTypeSymbol type) return null;
         string name = type.ToMinimalDisplayString(model, node.SpanStart);
         bool hasConstructor = type.InstanceConstructors.Any(one => model.IsAccessible(node.SpanStart, one));
-        if (!hasConstructor && type.GetMembers("Empty").Any(member => member.IsStatic)) return $"begin with {name}.Empty instead";
+        if (!hasConstructor && type.GetMembers("Empty").Any(member => member.IsStatic))
+            return $"this type has no public constructor; use {name}.Empty instead";
         return creation is CollectionExpressionSyntax ? $"'[...]' can't create this type; write new {name}(...) with its arguments" : null;
     }
 
@@ -64,7 +65,7 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         ("CS0411", "Handle") =>
             "name the request's type in a lambda, and call a method that declares the reply's type: node.Handle((PutRequest request) => OnPut(request))",
         ("CS0311" or "CS0452", "Handle") =>
-            "if the request is an IRequest<Reply>, let the handler call a method that returns Reply or Task<Reply>, not a ValueTask or one kind of Reply",
+            "if the request is an IRequest<Reply>, let the handler call a method that returns Reply or Task<Reply>, not a ValueTask or a type derived from Reply",
         _ => null,
     };
 
@@ -72,22 +73,22 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
     private static string? ForLanguage(string id) => id switch
     {
         "CS8300" => "keep the lines that you want, and delete those that begin with <<<<<<<, ======= or >>>>>>>",
-        "CS1002" or "CS1003" or "CS1026" => "add it here; if it doesn't belong here, look for a mistake just before this place",
+        "CS1002" or "CS1003" or "CS1026" => "add the expected character here; if it doesn't belong here, look for a mistake just before this place",
         "CS1513" or "CS1514" or "CS1022" or "CS1519" or "CS0116" or "CS0106" => "check that each '{' above this place has exactly one '}'",
         "CS1001" or "CS1525" or "CS1031" => "look for a mistake here, or just before this place",
-        "CS0535" or "CS0738" or "CS0737" or "CS0736" => "make this member public, with the same types as in the interface",
+        "CS0535" or "CS0738" or "CS0737" or "CS0736" => "write this member if it is missing; it must be public, and have the same types as in the interface",
         "CS4032" or "CS4033" or "CS4034" => "add 'async' to the method or lambda; if it returns a Task already, keep its return type",
         "CS0161" => "end each path through the method with 'return' or 'throw'",
         "CS0165" => "give the variable a value where it is declared",
         "CS0029" or "CS0266" or "CS1503" or "CS0019" => "change one of the two types, or convert the value; to get the result of a Task, await it",
-        "CS7036" or "CS1501" or "CS1729" => "give one argument for each parameter of the declaration",
+        "CS7036" or "CS1501" or "CS1729" => "pass one argument for each parameter of the method or constructor",
         "CS8852" => "make a changed copy with 'with { ... }', or declare the property with '{ get; set; }'",
-        "CS0191" or "CS0200" => "assign it only in the constructor, or make it writable",
+        "CS0191" or "CS0200" => "assign it only in the constructor; or remove 'readonly' from the field, or give the property a setter",
         "CS0122" => "make it public or internal, or use another member",
         "CS0050" or "CS0051" or "CS0052" or "CS0053" or "CS0060" => "make both types public, or both internal",
         "CS0120" => "call it on an object, or remove 'static' from the method that uses it",
         "CS0128" or "CS0136" => "give one of the variables another name",
-        "CS0227" or "CS0214" => "use plain C# or spans; a lab can't have unsafe code",
+        "CS0227" or "CS0214" => "a lab can't have unsafe code; remove it, and use arrays or spans instead of pointers",
         "CS1996" => "use an AsyncLock, or no lock at all: nothing else runs between two awaits",
         _ => null,
     };

@@ -8,7 +8,7 @@ namespace Labs.Grader.Submissions;
 internal static class UnknownName
 {
     private const int NameMax = 100;
-    private const string NoPackages = "NuGet packages can't be used, because a grade ignores the project file.";
+    private const string NoPackages = "NuGet packages can't be used, because the grader ignores your project file.";
 
     // The names that students bring along from other projects, and what a lab has instead.
     private static readonly (string[] Names, string Help)[] Replacements =
@@ -59,7 +59,7 @@ internal static class UnknownName
     {
         if (owner is ITypeSymbol) return problem with { Help = "check the spelling, or declare it in that type" };
         if (firstWord == "Labs")
-            return problem with { Help = "use only Labs.Framework, the lab's contract in api, and the namespaces of your own files" };
+            return problem with { Help = "use only Labs.Framework, the types in the lab's folder api, and the namespaces of your own files" };
         if (isInUsing || owner is not null)
             return problem with { Note = NoPackages, Help = "remove it, and use only .NET itself and Labs.Framework" };
         return problem with { Help = "check the spelling, or declare it; types of NuGet packages can't be used" };

@@ -11,7 +11,7 @@ namespace Labs.Wire.Tests;
 [SuppressMessage("CodeQuality", "IDE0052", Justification = "Some records test the rules for private members.")]
 internal sealed class ShapeRulesTests
 {
-    private const string Kinds = "to send one of several kinds, derive them from an abstract record";
+    private const string Kinds = "if the value can have several types, derive them from one abstract record";
 
     private enum Color : byte
     {
@@ -75,15 +75,15 @@ internal sealed class ShapeRulesTests
         Case<string>("string is not a record; messages and saved states must be records. Make it a member of a 'sealed record'."),
         Case<Pair>("Pair is a record struct; messages and saved states must be records. Declare it as 'sealed record'."),
         Case<Plain>("Plain is not a record; messages and saved states must be records. Declare it as 'sealed record'."),
-        Case<IMarker>($"IMarker is not a record; messages and saved states must be records. Declare the record that you send; {Kinds}."),
+        Case<IMarker>($"IMarker is not a record; messages and saved states must be records. Use the type of your record instead; {Kinds}."),
         Case<List<Empty>>("List<Empty> is not a record; messages and saved states must be records. Make it a member of a 'sealed record'."),
 
         Case<Has<DateTime>>("Has<DateTime>.Value is a DateTime, which can't be serialized; send a TimeSpan or a long instead."),
         Case<Has<DateTimeOffset?>>("Has<DateTimeOffset?>.Value is a DateTimeOffset, which can't be serialized; send a TimeSpan or a long instead."),
         Case<Has<List<DateTime>>>("Has<List<DateTime>>.Value contains a DateTime, which can't be serialized; send a TimeSpan or a long instead."),
-        Case<Has<object>>($"Has<object>.Value is an object, so the receiver can't know its type; declare the type that you send, or, {Kinds}."),
+        Case<Has<object>>($"Has<object>.Value is an object, so the receiver can't know its type; use the value's real type instead, or, {Kinds}."),
         Case<Has<Dictionary<string, object[]>>>(
-            $"Has<Dictionary<string, object[]>>.Value contains an object, so the receiver can't know its type; declare the type that you send, or, {Kinds}."),
+            $"Has<Dictionary<string, object[]>>.Value contains an object, so the receiver can't know its type; use the value's real type instead, or, {Kinds}."),
         Case<Has<Action>>("Has<Action>.Value is an Action, which is code and can't be serialized; send its data instead."),
         Case<Has<Task<int>>>("Has<Task<int>>.Value is a Task<int>, which can't be serialized; await it and send its result instead."),
         Case<Has<ValueTask>>("Has<ValueTask>.Value is a ValueTask, which can't be serialized; await it and send its result instead."),
@@ -104,12 +104,12 @@ internal sealed class ShapeRulesTests
             "Has<SortedDictionary<Pair, int>>.Value sorts keys of type Pair, but a Pair has no order of its own, and a comparer is not sent; " +
             "let Pair implement IComparable<Pair>, or send the items in a List."),
         Case<Has<Version>>("Has<Version>.Value is a Version, which can't be serialized; send numbers, strings, bytes, lists or records of these instead."),
-        Case<Has<IMarker>>($"Has<IMarker>.Value is an IMarker, an interface, so the receiver can't know its type; declare a record instead, or, {Kinds}."),
+        Case<Has<IMarker>>($"Has<IMarker>.Value is an IMarker, an interface, so the receiver can't know its type; use a record type instead, or, {Kinds}."),
         Case<Has<Plain>>("Has<Plain>.Value is a Plain, a class that isn't a record; declare it as 'sealed record'."),
         Case<Has<Point>>("Has<Point>.Value is a Point, a struct that isn't a record; declare it as 'record struct'."),
         Case<Has<Deep>>("Deep.At is a DateTime, which can't be serialized; send a TimeSpan or a long instead."),
 
-        Case<Abstract>("Abstract is an abstract record without a kind that can be sent; derive a sealed record from it, in the same project."),
+        Case<Abstract>("Abstract is an abstract record, and no sendable record derives from it; derive a sealed record from it, in the same project."),
         Case<Has<Base>>("Derived derives from Base, so its extra members would be lost; make Base abstract, or derive both from an abstract record."),
         Case<OpenBase<int>>("OpenDerived derives from OpenBase<int>, so its extra members would be lost; make OpenBase<int> abstract, or derive both from an abstract record."),
 
@@ -129,7 +129,7 @@ internal sealed class ShapeRulesTests
         Case<LostParameter>("LostParameter's constructor has a parameter 'index', but LostParameter has no public property of that name; add one."),
         Case<OtherType>("OtherType.Term is a long, but the constructor's parameter 'term' is an int; make them the same type."),
         Case<OnlyCase>("OnlyCase's constructor parameter 'term' matches both OnlyCase.Term and OnlyCase.TERM; rename one."),
-        Case<Endless<int>>("Endless<int> contains more than 256 types of records; send fewer."),
+        Case<Endless<int>>("Endless<int> contains more than 256 different record types; use fewer, or check whether a generic record contains itself."),
         Case<Hides>("Hidden.Term is hidden by Hides.Term, so it would not be sent; rename one."),
     ];
 

@@ -161,7 +161,7 @@ public sealed class CheckRefusedTests
             "Own.cs:1:12: Internal members of another assembly are off limits (LABS005): use its public ones",
             "Own.cs:2:12: 'InternalsVisibleToAttribute' can't be used in a lab (RS0030): "
                 + "use public members. Grading compiles all your files into one assembly.",
-            "Own.cs:6:7: A type in a namespace of .NET can replace a type of .NET (LABS005): use your own namespace",
+            "Own.cs:6:7: A type in a namespace that begins with System or Microsoft could replace a type of .NET (LABS005): use your own namespace",
         ]));
     }
 
