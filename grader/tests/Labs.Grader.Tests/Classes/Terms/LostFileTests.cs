@@ -23,7 +23,8 @@ public sealed class LostFileTests
     }
 
     [Test]
-    public void A_record_with_only_blank_rows_is_damaged([Values("attempts", "times")] string record, [Values("\uFEFF", ",,\n")] string text)
+    public void A_record_with_only_blank_rows_is_damaged(
+        [Values("attempts", "times")] string record, [Values("\uFEFF", ",,\n")] string text)
     {
         using var ana = Graded();
         ana.Folder.Write($"out/{record}.csv", text);
