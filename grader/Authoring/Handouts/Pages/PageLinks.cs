@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Labs.Grader.Files;
 
 namespace Labs.Grader.Authoring;
 
@@ -15,9 +14,9 @@ internal static partial class PageLinks
     public static SourceFile Without(SourceFile file, Func<string, bool> isLeftOut)
     {
         if (!file.Path.EndsWith(".md", StringComparison.Ordinal)) return file;
-        string original = TextDecoder.Decode(file.Content).Text;
+        string original = file.Text();
         string text = AsText(original, link => link.Groups["path"].Length > 0 && isLeftOut(Resolve(file.Path, link)));
-        return text == original ? file : SourceFile.OfText(file.Path, text);
+        return text == original ? file : file.WithText(text);
     }
 
     /// <summary>Returns a page without its links to sections and pages that were cut.</summary>
@@ -39,7 +38,7 @@ internal static partial class PageLinks
 
     /// <summary>Lists the paths to which a page links; none for any other file.</summary>
     public static IEnumerable<string> TargetsOf(SourceFile file) =>
-        Path.GetExtension(file.Path) == ".md" ? TargetsOf(file.Path, TextDecoder.Decode(file.Content).Text) : [];
+        Path.GetExtension(file.Path) == ".md" ? TargetsOf(file.Path, file.Text()) : [];
 
     /// <summary>Lists the paths to which a piece of a page links.</summary>
     /// <param name="path">The page's path, where the links begin.</param>

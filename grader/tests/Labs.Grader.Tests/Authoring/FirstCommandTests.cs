@@ -35,6 +35,7 @@ public sealed class FirstCommandTests
         const string Refusal = "README.md, line 1: the text is not valid UTF-8; save the file as UTF-8";
 
         Assert.That(() => CommandFor("raft").WriteInto(page), Throws.TypeOf<InputException>().With.Message.EqualTo(Refusal));
+        Assert.That(() => PageLinks.Without(page, isLeftOut: _ => true), Throws.TypeOf<InputException>().With.Message.EqualTo(Refusal));
         Assert.That(PageLinks.Without(page, isLeftOut: _ => false), Is.SameAs(page));
     }
 
