@@ -39,12 +39,34 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         int fitting = findings.Count(one => one.Rows <= ShortReportRows);
         Console.WriteLine($"\n{findings.Count} reports, of which {fitting} fit {ShortReportRows} rows.");
         Console.WriteLine($"{marked.Count} have the mark, and its turn is right in {marked.Count(one => one.IsTurnRight)}.");
+        var restarts = marked.FindAll(finding => finding.IsRestart);
+        Console.WriteLine($"{restarts.Count} of these marks are on a restart, which is right in {restarts.Count(one => one.IsTurnRight)}.");
         int inMember = annotated.Count(one => one.IsLineRight == true);
         Console.WriteLine($"{annotated.Count} have an annotation at a line, and that is right in {inMember}.");
     }
 
-    // No code runs in a lost message, and a restart runs only constructors. The run shows that the failure depends on this fault.
-    private static bool IsFault(Evidence cause) => cause.Kind == FactKind.LostRequest || cause.Input?.Event == EventKind.Start;
+    private static bool IsTurnRight(FailureScene scene, Evidence cause, HashSet<(string Node, TimeSpan At)> editedTurns)
+    {
+        // No code runs in a lost message. The run shows that the failure depends on this fault.
+        if (cause.Kind == FactKind.LostRequest)
+            return true;
+        var times = cause.Input?.Event == EventKind.Start ? TimesBehindRestart(scene, cause) : [cause.At];
+        return times.Any(time => editedTurns.Contains((cause.Node, time)));
+    }
+
+    // Correct code loses values in a crash, too. So a restart points at the bug only if the edited code has had a say in what survives: it
+    // ran in the restart itself, in the turn that last set one of the row's values, or in the last turn that saved after that.
+    private static List<TimeSpan> TimesBehindRestart(FailureScene scene, Evidence restart)
+    {
+        var atCrash = scene.Fields.At(restart.Node, scene.Index.Find(restart.Input!.Id - 1) ?? restart.Input);
+        var setters = restart.Paths.Select(atCrash.LastChangeOf).Where(stepIndex => stepIndex >= 0);
+        List<TimeSpan> times = [.. setters.Select(stepIndex => scene.Fields.Steps[stepIndex].At)];
+        var earlier = scene.Index.Events.Where(happened => happened.Node == restart.Node && happened.Id < restart.Input.Id);
+        var save = earlier.LastOrDefault(happened => happened.Event == EventKind.Save);
+        if (save is not null && times.Exists(time => time <= save.At))
+            times.Add(save.At);
+        return [restart.At, .. times];
+    }
 
     private IEnumerable<Finding> Measure(string lab, int count, string key, int skipped)
     {
@@ -81,7 +103,7 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         var report = InTerminal(suite.Lab.Name, files).Adapt(scenario, FailureReport.Of(scenario, traced));
         var lines = new ReportLayout(report with { Count = "1 of 1 trials failed", Picture = $".labs/{scenario.Name}.html" }).Lines();
         var finding = Judge(report, edited, turns) with { Rows = ReportLine.RowsOf(lines) };
-        string kind = finding.Kind?.ToString() ?? "none";
+        string kind = (finding.Kind?.ToString() ?? "none") + (finding.IsRestart ? " at a restart" : "");
         Console.WriteLine($"{kind}, turn {finding.IsTurnRight}, line {finding.IsLineRight}, {finding.Rows} rows");
         if (printsReports)
             Console.WriteLine($"{mutant.Title}\n{string.Join('\n', lines)}\n");
@@ -105,7 +127,8 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         var line = new CodeQuote(report.PathFor, report.TextOf).LineOf(cause);
         return finding with
         {
-            IsTurnRight = turns.Contains((cause.Node, cause.At)) || IsFault(cause),
+            IsTurnRight = IsTurnRight(diagnosis.Scene, cause, turns),
+            IsRestart = cause.Input?.Event == EventKind.Start,
             IsLineRight = line is null ? null : edited.Has(line),
             Trust = Ranking.TrustIn(cause),
         };
@@ -114,6 +137,8 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
     private sealed record Finding(FactKind? Kind)
     {
         public bool IsTurnRight { get; init; }
+
+        public bool IsRestart { get; init; }
 
         public bool? IsLineRight { get; init; }
 
