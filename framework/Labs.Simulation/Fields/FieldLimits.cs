@@ -17,6 +17,10 @@ internal static class FieldLimits
     /// <summary>The characters of one text. In a longer one, a hash replaces the middle.</summary>
     public const int Characters = 160;
 
+    /// <summary>The characters that a run's <see cref="TextEditLog"/> may add. A kept character counts only in part, as in
+    /// <see cref="CharactersPerCost"/>. The content of further long texts is unknown.</summary>
+    public const int EditedCharacters = 4_000_000;
+
     /// <summary>The main objects of one node. Further ones are left out.</summary>
     public const int Objects = 20;
 

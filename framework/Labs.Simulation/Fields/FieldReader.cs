@@ -109,7 +109,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     private FieldValue ReadBuilder(Place place, StringBuilder builder)
     {
         ExtraCost += builder.Length / FieldLimits.CharactersPerCost;
-        return Leaf(place, FieldText.Quote(builder.ToString()));
+        string content = builder.ToString();
+        return place.Before?.Built == content ? place.Before : new FieldValue(place.Name, FieldText.Quote(content), []) { Built = content };
     }
 
     private FieldValue ReadScalar(Place place, object value)

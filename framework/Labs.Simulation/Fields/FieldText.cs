@@ -74,6 +74,15 @@ internal static partial class FieldText
 
     public static string Quote(string text) => SafeText.Of(Notation.Of(Shorten(text)));
 
+    /// <summary>Returns the content of a recorded text in which nothing is escaped or left out; empty for other values.</summary>
+    public static string PlainContentOf(string recorded) => recorded switch
+    {
+        ['"', .. var content, '"'] => content,
+        // JSON is recorded without quotation marks.
+        ['{' or '[', ..] => recorded,
+        _ => "",
+    };
+
     public static string Items(int count) => count switch
     {
         0 => "empty",

@@ -1,3 +1,6 @@
+using System.Text;
+using Labs.Wire;
+
 namespace Labs.Simulation;
 
 /// <summary>An immutable description of a value and all that it contains. Two readings share the parts that have not changed.</summary>
@@ -32,6 +35,9 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     /// <summary>A copy of the content, if the object is a buffer.</summary>
     public byte[]? Bytes { get; init; }
 
+    /// <summary>A copy of the content, if the object is a <see cref="StringBuilder"/>.</summary>
+    public string? Built { get; init; }
+
     /// <inheritdoc cref="FieldPath.IsTime"/>
     public bool IsTime { get; init; }
 
@@ -40,6 +46,9 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
 
     /// <summary>Whether some of its content was left out.</summary>
     public bool IsCut { get; init; }
+
+    /// <summary>Returns the whole content of a string, a builder, or a buffer that encodes a text; null for other values.</summary>
+    public string? ReadContent() => Source as string ?? Built ?? (Notation.IsText(Bytes) ? Encoding.UTF8.GetString(Bytes!) : null);
 
     /// <summary>Returns the part with a name; null if there is none. It is fastest if the part has the expected index.</summary>
     public FieldValue? Find(string partName, int expectedIndex)

@@ -9,10 +9,10 @@ internal sealed class PathTable
     private readonly Dictionary<(int Parent, string Name), int> _numbers = [];
     private readonly Dictionary<int, Type> _mainTypes = [];
 
-    /// <summary>Returns the new text of each path that differs; null for a path that is gone.</summary>
-    public Dictionary<int, string?> Compare(FieldValue? before, FieldValue now)
+    /// <summary>Returns the new value of each path that differs; null for a path that is gone.</summary>
+    public Dictionary<int, FieldValue?> Compare(FieldValue? before, FieldValue now)
     {
-        Dictionary<int, string?> changes = [];
+        Dictionary<int, FieldValue?> changes = [];
         CompareParts(NoParent, before, now, changes);
         return changes;
     }
@@ -59,7 +59,7 @@ internal sealed class PathTable
         }
     }
 
-    private void CompareParts(int parent, FieldValue? before, FieldValue? now, Dictionary<int, string?> changes)
+    private void CompareParts(int parent, FieldValue? before, FieldValue? now, Dictionary<int, FieldValue?> changes)
     {
         foreach (var (index, part) in (now?.Parts ?? []).Index())
         {
@@ -68,7 +68,7 @@ internal sealed class PathTable
                 continue;
             int path = NumberOf(parent, part);
             if (old?.Text != part.Text)
-                changes[path] = part.Text;
+                changes[path] = part;
             CompareParts(path, old, part, changes);
         }
 

@@ -36,6 +36,13 @@ internal sealed class FailureKey
     /// <summary>Whether a path is the key's item in a dictionary or a set.</summary>
     public bool IsEntry(int path) => _fields.Paths[path].Name == _entryName;
 
+    /// <summary>Whether a path is an item whose name contains the key, as <c>[("k", 3)]</c> does if the student wraps keys.</summary>
+    public bool IsInNameOf(int path) =>
+        IsEntry(path) || (_fields.IsItem(path) && _fields.Paths[path].Name.Contains(FieldText.Quote(Text), StringComparison.Ordinal));
+
+    /// <summary>Whether a recorded text is another key that clients have used.</summary>
+    public bool IsOtherKey(string recorded) => _otherNames.Contains($"[{recorded}]");
+
     /// <summary>Whether a path is the item of another key that clients have used, or of another shard.</summary>
     public bool IsEntryOfOther(int path) =>
         _otherNames.Contains(_fields.Paths[path].Name) || (_fields.Paths[path].Name != $"[{Shard}]" && IsEntryOfAnyShard(path));

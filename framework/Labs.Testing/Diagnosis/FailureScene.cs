@@ -57,6 +57,8 @@ internal sealed class FailureScene
 
     public TurnIndex Turns { get; }
 
+    public FieldContents Contents => field ??= new FieldContents(Fields);
+
     public NoiseRule Noise => field ??= new NoiseRule(Index, Fields);
 
     public ReadIndex Reads => field ??= new ReadIndex(Index, Fields);

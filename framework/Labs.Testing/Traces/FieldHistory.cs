@@ -105,13 +105,17 @@ internal sealed class FieldHistory
         paths.SelectMany(AncestryOf).Select(Steps[stepIndex].Lines.GetValueOrDefault).FirstOrDefault(line => line is not null);
 
     /// <summary>Returns the text of a path just after a step; null if the path didn't exist.</summary>
-    public string? TextAt(string node, int path, int stepIndex)
+    public string? TextAt(string node, int path, int stepIndex) =>
+        LastSetOf(node, path, stepIndex) is >= 0 and int last ? Steps[last].Changes[path] : null;
+
+    /// <summary>Returns the index of the last step, up to a given one, that has changed a path's own text; -1 if there is none.</summary>
+    public int LastSetOf(string node, int path, int stepIndex)
     {
         if (!_changes.TryGetValue((node, path), out var stepIndexes))
-            return null;
+            return -1;
         int found = stepIndexes.BinarySearch(stepIndex);
         int last = found >= 0 ? found : ~found - 1;
-        return last < 0 ? null : Steps[stepIndexes[last]].Changes[path];
+        return last < 0 ? -1 : stepIndexes[last];
     }
 
     /// <summary>Returns the fields of a step's node just after that step.</summary>

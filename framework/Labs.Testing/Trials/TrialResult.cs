@@ -24,6 +24,14 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     [JsonInclude]
     internal IReadOnlyList<FinalValue> FinalValues { get => Run.FinalValues; init => Run = Run with { FinalValues = value }; }
 
+    /// <summary>The content of the long texts in the run's fields, for the same purpose.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<TextEdit> TextEdits
+    {
+        get => Run.Fields?.TextEdits ?? [];
+        init => Run = Run with { Fields = Run.Fields is { } log ? log with { TextEdits = value } : null };
+    }
+
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
 

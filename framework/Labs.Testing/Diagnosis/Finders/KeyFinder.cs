@@ -16,10 +16,13 @@ internal sealed class KeyFinder(FailureScene scene)
         if (scene.Shape != FailureShape.WrongResult || !scene.Fields.IsWhole)
             return [];
         var execution = ExecutionOfRefusedPut();
+        var ofAppend = AppendRows.Of(scene);
         if (Trail.Changes.Count == 0)
-            return execution;
+            return [.. execution, .. ofAppend];
         List<Evidence> ofTransactions = [.. TransactionRows.Of(scene, Trail)];
-        return ofTransactions.Count > 0 ? ofTransactions : [.. execution, .. HistoryOfKey(isExecutionShown: execution.Length > 0)];
+        if (ofTransactions.Count > 0)
+            return ofTransactions;
+        return [.. execution, .. ofAppend, .. HistoryOfKey(isExecutionShown: execution.Length > 0, ofAppend)];
     }
 
     // The step that has executed the failing put, although its client was not told so.
@@ -29,14 +32,16 @@ internal sealed class KeyFinder(FailureScene scene)
             return [];
         // A late copy of the put may be executed after the refusal.
         var upToEnd = new KeyTrail(scene, upTo: scene.FailureEvent);
-        var store = new WriteTrail(scene.Fields, upToEnd.OncePerCommand(), Failing.Begin, value).FindStore();
+        var store = new WriteTrail(scene, upToEnd.OncePerCommand(), Failing.Begin, value).FindStore();
         return store is null ? [] : [upToEnd.RowOf(store)];
     }
 
-    // Up to four rows: a loss, a lost request, the last change, and how the servers disagree.
-    private IEnumerable<Evidence> HistoryOfKey(bool isExecutionShown)
+    // Up to four rows: a loss, a lost request, the last change, and how the servers disagree. The rows of an append
+    // already show its loss.
+    private IEnumerable<Evidence> HistoryOfKey(bool isExecutionShown, List<Evidence> ofAppend)
     {
-        var loss = IsWrongOnlyByReturning() ? null : FindLoss();
+        bool isWriteShown = ofAppend.Exists(row => row.Kind is FactKind.Loss or FactKind.LastWrite);
+        var loss = ofAppend.Count > 0 || IsWrongOnlyByReturning() ? null : Trail.LastLoss();
         if (loss is not null)
             yield return Trail.RowOf(loss) with { Kind = FactKind.Loss };
         if (LostRequest() is { } lostRequest)
@@ -45,12 +50,12 @@ internal sealed class KeyFinder(FailureScene scene)
         var last = FindLastChange(loss);
         var disagreement = new KeyDisagreement(scene, Trail).Row();
         // The last change can be a cause only if nothing else explains a wrong read.
-        bool isOnlyClue = !Failing.IsWrite && loss is null && disagreement is null;
+        bool isOnlyClue = !Failing.IsWrite && !isWriteShown && loss is null && disagreement is null;
         bool isShownAsLoss = loss?.Command == last.Command;
         if (isOnlyClue)
             yield return Trail.RowOf(last) with { Kind = FactKind.LastWrite };
         else if (!isShownAsLoss)
-            yield return Trail.RowOf(last) with { Relevance = isExecutionShown ? Relevance.Aside : Relevance.Background };
+            yield return Trail.RowOf(last) with { Relevance = isExecutionShown || isWriteShown ? Relevance.Aside : Relevance.Background };
         if (disagreement is not null)
             yield return disagreement;
     }
@@ -67,14 +72,6 @@ internal sealed class KeyFinder(FailureScene scene)
 
         var exit = new OperationActions(scene.Index).EventsOf(Failing).FindLast(happened => happened.Event == EventKind.Exit);
         return exit is { Value: null };
-    }
-
-    private EntryChange? FindLoss()
-    {
-        var append = AppendTrail.OfMarkedAppend(scene);
-        return append?.FindSecondAppend(Trail.AnswererOrLastWriter, Trail.Entries)
-            ?? append?.FindOverwrite(Trail.Changes)
-            ?? Trail.LastLoss();
     }
 
     private EntryChange FindLastChange(EntryChange? loss)

@@ -81,7 +81,20 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     private bool IsHarmless(EntryChange loss)
     {
         string server = Answerer ?? loss.Node;
-        return IsKeptInAnotherTable(loss) || HasKeyReturned(loss, server) || HasGotLostValue(loss, server);
+        return IsKeptInAnotherTable(loss) || HasKeyReturned(loss, server) || HasGotLostValue(loss, server)
+            || IsHarmlessRestart(loss, server);
+    }
+
+    // Correct code loses a write that it hasn't revealed yet, or that it can execute again. And the restart of another server can't
+    // explain the answer while a third one still has the value.
+    private bool IsHarmlessRestart(EntryChange loss, string server)
+    {
+        if (Restart.At(scene, loss.StepIndex) is not { } restart)
+            return false;
+        var others = _fields.Nodes.Select(node => loss.After with { Node = node });
+        bool isKeptByOthers = loss.Node != server && others.Any(other => AreEqualIn(loss.Entry, loss.Before, other));
+        string? written = FailedOperation.WriteBefore(scene.Index, scene.Operation!)?.Begin.Operation?.Value;
+        return isKeptByOthers || AreEqualIn(loss.Entry, restart.LastRevealed, loss.After) || restart.CanRebuild(loss.Entry, written);
     }
 
     // A key may leave one table, such as that of the locks, and keep its value in another.

@@ -60,7 +60,7 @@ internal sealed class RoundFinder(FailureScene scene)
     {
         var trail = new ValueTrail(_fields, value);
         var vote = round.Find(call => trail.IsIn(StateOfVoter(call)))
-            ?? round.Find(call => trail.GainsAndLossesUpTo(StateOfVoter(call)).Count > 0);
+            ?? round.Find(call => HasLostRevealedValue(trail, StateOfVoter(call)));
         // If the caller held the value, too, then the vote is not suspect.
         if (vote is null || trail.IsIn(_fields.At(vote.Caller, vote.Send)))
             return [];
@@ -68,9 +68,20 @@ internal sealed class RoundFinder(FailureScene scene)
         if (trail.PlacesIn(voter) is [int place, ..])
             return [SuspectRowOf(vote).And($"still holds {_fields.NameOf(place)} = {voter.Describe(place)}")];
 
-        var loss = _fields.Steps[trail.GainsAndLossesUpTo(voter)[^1]];
-        string method = loss.Method is { } name ? $", when it ran {name}" : "";
-        return [RowOf(vote).And($"it held {trail.Name} until {Wording.When(loss.At)}{method}")];
+        return [RowOf(vote).And($"it held {trail.Name} until {DescribeTimeOf(trail.GainsAndLossesUpTo(voter)[^1])}")];
+    }
+
+    // A value that the voter has got just before a crash doesn't count, because correct code loses it, too.
+    private bool HasLostRevealedValue(ValueTrail trail, NodeState voter) => trail.GainsAndLossesUpTo(voter) is [.., int lossIndex]
+        && (Restart.At(scene, lossIndex) is not { } restart || trail.IsIn(restart.LastRevealed));
+
+    // The fields show a loss only at the restart, but the node has lost the value when it crashed.
+    private string DescribeTimeOf(int lossIndex)
+    {
+        var loss = _fields.Steps[lossIndex];
+        if (Restart.At(scene, lossIndex) is { } restart)
+            return restart.Crash is { } crash ? $"its crash at {Wording.When(crash)}" : "a crash";
+        return Wording.When(loss.At) + (loss.Method is { } name ? $", when it ran {name}" : "");
     }
 
     private NodeState StateOfVoter(TracedCall vote) => _fields.At(vote.Target, vote.Reply!);
@@ -100,25 +111,28 @@ internal sealed class RoundFinder(FailureScene scene)
         return rivalRound.Where(call => call.Target == candidate).Select(RowOf);
     }
 
-    // Of the voter's turns between its votes, the one that has changed most of the fields which may hold a vote, or else a restart.
-    // That is a guess, so a restart also wins a tie, and is shown in any case.
+    // Of the voter's turns between its votes, the one that has changed most of the fields which may hold a vote. That is a guess, so a
+    // restart wins a tie, and is shown in any case. But a restart that has kept the vote is never taken for the reset.
     private IEnumerable<Evidence> Forgetting(TraceEvent firstVote, TraceEvent secondRequest)
     {
         var voteFields = FieldsOfVote(firstVote, secondRequest);
         var between = scene.Turns.Before(secondRequest.Node, secondRequest).TakeWhile(turn => turn.Event.Id > firstVote.Id).ToList();
-        var reset = between.Where(turn => IsRestart(turn) || ChangesOfVote(turn).Count > 0)
-            .MaxBy(turn => (ChangesOfVote(turn).Count, IsRestart(turn)));
-        if (reset is null)
-            yield break;
-        var row = ChangesOfVote(reset) is [_, ..] changes ? _text.Of(reset, changes) : _text.Of(reset);
-        yield return row with { Kind = FactKind.Reset };
-        if (!IsRestart(reset) && between.Find(IsRestart) is { } restart)
+        var reset = between.Where(turn => ChangesOfVote(turn).Count > 0).MaxBy(turn => (ChangesOfVote(turn).Count, IsRestart(turn)));
+        if (reset is not null)
+            yield return _text.Of(reset, ChangesOfVote(reset)) with { Kind = FactKind.Reset };
+        if ((reset is null || !IsRestart(reset)) && between.Find(IsRestart) is { } restart)
             yield return _text.Of(restart);
 
-        List<FieldChange> ChangesOfVote(Turn turn) => FieldChange.In(turn, _fields).FindAll(change => voteFields.Contains(change.Path));
+        List<FieldChange> ChangesOfVote(Turn turn) => FieldChange.In(turn, _fields)
+            .FindAll(change => voteFields.Contains(change.Path) && (!IsRestart(turn) || RestoresEarlierValue(change, firstVote)));
 
         static bool IsRestart(Turn turn) => turn.Input?.Event == EventKind.Start;
     }
+
+    // A restart that loses a vote sets its field back to a value from before the vote. A new value, such as a random timeout, is no loss.
+    private bool RestoresEarlierValue(FieldChange change, TraceEvent vote) => change.After.IsNullOrAbsent(change.Path)
+        || _fields.ChangesOf(vote.Node, change.Path).Where(stepIndex => _fields.Steps[stepIndex].Event <= vote.Id)
+            .Any(stepIndex => !_fields.After(stepIndex).Differences(change.Path, change.After).Any());
 
     // The fields that may hold a vote, such as _votedFor: the second request changes them, and they have rarely changed since the first.
     private List<int> FieldsOfVote(TraceEvent firstVote, TraceEvent secondRequest)

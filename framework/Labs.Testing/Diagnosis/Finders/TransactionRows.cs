@@ -6,18 +6,18 @@ namespace Labs.Testing;
 internal static class TransactionRows
 {
     public static IEnumerable<Evidence> Of(FailureScene scene, KeyTrail key) => scene.Index.Operations.SelectMany(operation =>
-        operation.Conflict?.Operation is { Kind: null, Value: { } value } ? FateOfWrite(scene.Fields, key, operation, value) : []);
+        operation.Conflict?.Operation is { Kind: null, Value: { } value } ? FateOfWrite(scene, key, operation, value) : []);
 
     // A loss of the key after the transaction has returned, the change that has dropped the value, and the one that has stored it.
-    private static IEnumerable<Evidence> FateOfWrite(FieldHistory fields, KeyTrail key, TracedOperation transaction, string value)
+    private static IEnumerable<Evidence> FateOfWrite(FailureScene scene, KeyTrail key, TracedOperation transaction, string value)
     {
         string server = key.AnswererOrLastWriter;
         if (key.LastLoss() is { } loss && TracedEvents.AreInSameGroup(loss.Node, server) && loss.Step.Event > transaction.End?.Id)
             yield return key.RowOf(loss) with { Kind = FactKind.Loss };
 
         // The commands leave out the restarts of state machines, which can drop the value, too. One server's changes include them.
-        var inCommands = new WriteTrail(fields, key.OncePerCommand(), transaction.Begin, value);
-        var onServer = new WriteTrail(fields, key.Changes.FindAll(change => change.Node == server), transaction.Begin, value);
+        var inCommands = new WriteTrail(scene, key.OncePerCommand(), transaction.Begin, value);
+        var onServer = new WriteTrail(scene, key.Changes.FindAll(change => change.Node == server), transaction.Begin, value);
         // A server that drops a value may merely be obeying a wrong decision, so this is not known to be the bug.
         if ((inCommands.FindDrop() ?? onServer.FindDrop()) is { } drop)
             yield return key.RowOf(drop) with { Kind = FactKind.LastWrite };

@@ -31,14 +31,43 @@ internal sealed class ValueFinder(FailureScene scene)
     {
         var lacking = _fields.Nodes.Select(scene.StateOf).Where(state => !trail.IsIn(state));
         var lastLosses = lacking.SelectMany(state => trail.GainsAndLossesUpTo(state).TakeLast(1));
-        var losses = lastLosses.Where(stepIndex => !IsCleanup(stepIndex, cited)).ToList();
+        var losses = lastLosses.Where(stepIndex => !IsCleanup(stepIndex, cited))
+            .Where(stepIndex => NeededPlaces(trail, stepIndex, cited).Count > 0)
+            .ToList();
         if (losses.Count == 0)
             return null;
 
         int lossIndex = losses.Where(CanHaveInfluence).DefaultIfEmpty(losses.Min()).Min();
-        var before = _fields.Before(lossIndex);
-        var change = new FieldChange(trail.PlacesIn(before)[0], before, _fields.After(lossIndex));
+        var change = FieldChange.InStep(lossIndex, NeededPlaces(trail, lossIndex, cited)[0], _fields);
         return _text.OfStep(lossIndex, [$"loses {trail.Name}: {change}"], [change.Path]) with { Kind = FactKind.Loss };
+    }
+
+    // Lists the places from which a step has removed the value. Of a restart, it leaves out those that correct code may lose, too.
+    private List<int> NeededPlaces(ValueTrail trail, int lossIndex, TraceEvent cited)
+    {
+        var places = trail.PlacesIn(_fields.Before(lossIndex));
+        if (Restart.At(scene, lossIndex) is not { } restart)
+            return places;
+        var revealed = trail.PlacesIn(restart.LastRevealed).Select(_fields.ShapeOf).ToHashSet();
+        string node = _fields.Steps[lossIndex].Node;
+        return places.FindAll(place => revealed.Contains(_fields.ShapeOf(place)) && !IsSpareCopy(trail, node, place, cited));
+    }
+
+    // If a majority held the value at another server's cited event, such as a decision, then only their replicated copies must last. A
+    // node needn't save a value that it has learned only later, or that it keeps in a field of its own, as a proposer does.
+    private bool IsSpareCopy(ValueTrail trail, string node, int place, TraceEvent cited)
+    {
+        if (cited.Variant == EventVariant.Declared || cited.Node == node || scene.OffendingEvent?.Node == node)
+            return false;
+        var group = _fields.Nodes.Where(other => TracedEvents.AreInSameGroup(other, node)).ToList();
+        var shapesOfOthers = group.Where(other => other != node)
+            .Select(other => trail.PlacesIn(_fields.At(other, cited)).ConvertAll(_fields.ShapeOf))
+            .Where(shapes => shapes.Count > 0)
+            .ToList();
+        string shape = _fields.ShapeOf(place);
+        bool isReplica = shapesOfOthers.Exists(shapes => shapes.Contains(shape))
+            && trail.GainsAndLossesUpTo(_fields.At(node, cited)).Count > 0;
+        return 2 * shapesOfOthers.Count > group.Count && !isReplica;
     }
 
     private bool CanHaveInfluence(int stepIndex) => scene.Past.Has(_fields.Steps[stepIndex].Node, _fields.Steps[stepIndex].At);
@@ -90,6 +119,8 @@ internal sealed class ValueFinder(FailureScene scene)
         var after = _fields.After(gainIndex);
         var change = new FieldChange(trail.PlacesIn(after)[0], _fields.Before(gainIndex), after);
         var row = _text.OfStep(gainIndex, [change.ToString()], [change.Path]);
-        return earlier.Count > 0 ? row with { Kind = FactKind.Revival } : row with { Relevance = Relevance.Background };
+        // Correct code, too, gets a value back from its disk if it crashes before it has saved or revealed the value's removal.
+        bool isHarmless = Restart.At(scene, gainIndex) is { } restart && trail.IsIn(restart.LastRevealed);
+        return earlier.Count > 0 && !isHarmless ? row with { Kind = FactKind.Revival } : row with { Relevance = Relevance.Background };
     }
 }

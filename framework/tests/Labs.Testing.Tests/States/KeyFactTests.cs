@@ -152,8 +152,10 @@ public sealed class KeyFactTests
         var detail = new OperationDetail { Kind = $"{kind}", Value = value };
         int began = world.NoteOperation(new TraceEvent(world.Now, client.Address, "invoke", "asks") { Type = "k", Operation = detail });
         await SendAsync(client, value);
-        int ended = world.NoteOperation(client, "return", "is told", "k", began);
-        world.NoteOperation(client, "conflict", "is wrong", "k", began, ended);
+        var told = new TraceEvent(world.Now, client.Address, "return", "is told") { Type = "k", Call = began, Operation = detail };
+        int ended = world.NoteOperation(told);
+        var mark = new TraceEvent(world.Now, client.Address, "conflict", "is wrong") { Type = "k", Call = began, Operation = detail };
+        world.NoteOperation(mark with { Cause = ended });
     }
 
     private static string Report(Func<IReadOnlyList<SimulatedNode>, SimulatedNode, Task> steps)

@@ -18,6 +18,7 @@ public sealed class EvidenceRouteTests
     [TestCase("raft", "log-not-saved", "restarts[^>]* loses \"c1\"", "servers hold|is held by", Category = "Long")]
     [TestCase("raft", "truncates-on-every-append-with-entries", "late: it was sent", Category = "Long")]
     [TestCase("raft", "one-server-at-a-time-gets-a-snapshot", "times in all", Category = "Long")]
+    [TestCase("primary-backup", "state-taken-twice", @"loses ""\[\d+\.\d+\]"": _store", Category = "Long")]
     [TestCase("kv-server", "lock-is-watched-forever", @"sends GetRequest.* [\d,]+ times", Category = "Long")]
     [TestCase("kv-raft", "request-numbers-restart-after-a-crash", @"restarts with an empty disk _number: \d+ -> 0", "answers",
         Category = "Long")]

@@ -76,6 +76,8 @@ public sealed class TimelineTruthTests
     [TestCase("eventual", "waits-for-a-server-that-is-cut-off", @"is connected with server \d until", "such as")]
     [TestCase("paxos", "min-leaves-the-unheard-out", "gets AcceptReply", "in ballot")]
     [TestCase("paxos", "kv-paxos-waits-for-all-votes", "for Task.WhenAny", "(?m)^in other code|^answers AcceptReply")]
+    [TestCase("paxos", "kv-no-table-of-clients", "now has \".*\" twice", "loses ")]
+    [TestCase("primary-backup", "forward-not-waited-for", "has never stored", @"(?s)sends (Forward\S+ \S+ \S+).*sends \1")]
     [TestCase("kv-raft", "length-of-a-key-in-one-byte", @"adds _waiters", "SubmitAsync.* at index")]
     [TestCase("kv-server", "gets-under-way-are-shared", "removes _gets", "absent on clients")]
     [TestCase("broadcast", "clocks-must-be-equal", "ends with _waiting", @"_waiting\[\d+\]\.Past")]
@@ -172,6 +174,30 @@ public sealed class TimelineTruthTests
         var run = FailureOf(bug, "Search_in_the_service", seed: 2);
 
         Assert.That(Diagnosis.Of(run)!.Cause!.Kind, Is.EqualTo(FactKind.LastWrite));
+    }
+
+    // The scenario starts several services, whose clients append the same texts to the same key.
+    [Test]
+    public void An_append_is_followed_in_its_own_service()
+    {
+        const string Lab = "primary-backup";
+        var mutant = MutantBank.Open(Catalog, Catalog.LabOf(Lab)).All()
+            .Single(one => one.Name == "promoted-primary-acknowledges-immediately");
+
+        var run = FailureOf(Lab, mutant, mutant.ShownIn!, [0xc4f8e746b748683a])!;
+
+        Assert.That(TextOf(run), Does.Contain("has never stored \"[1.1]\""));
+    }
+
+    [Test]
+    public void A_crash_before_a_save_is_not_blamed_for_a_wrong_proposal()
+    {
+        const string Highest = "MaxBy(accepted => accepted?.Ballot ?? 0)";
+        var bug = new Edit("paxos", "Paxos.Proposer.cs", Highest, "FirstOrDefault(accepted => accepted is not null)");
+
+        var run = FailureOf(bug, "A_value_that_is_chosen_stays_chosen", seed: 0x11);
+
+        Assert.That(Diagnosis.Of(run)!.Lead?.Kind, Is.EqualTo(FactKind.Vote));
     }
 
     [Test]

@@ -1,0 +1,39 @@
+namespace Labs.Testing;
+
+/// <summary>The puts and appends of one key. It counts how often a value contains the text of one of them.</summary>
+/// <remarks>A plain search would count too many copies, because one write's text can be a part of another's, as "1;" is of "11;". So the
+/// longer texts are masked first.</remarks>
+internal sealed class KeyWrites(List<TracedOperation> writes)
+{
+    private const string Mask = "\0";
+
+    private readonly ILookup<string, TracedOperation> _byText = writes.ToLookup(write => write.Begin.Operation!.Value ?? "");
+    private readonly Dictionary<string, List<string>> _longerTexts = [];
+
+    /// <summary>The writes, in the order in which they began.</summary>
+    public List<TracedOperation> All => writes;
+
+    /// <summary>Counts the writes of a text that began up to an event. The result is at least 1, because a trace may have gaps.</summary>
+    public int TimesWritten(string text, int upToEvent = int.MaxValue) =>
+        Math.Max(1, _byText[text].Count(write => write.Begin.Id <= upToEvent));
+
+    /// <summary>Counts the copies of a write's text in a value.</summary>
+    public int Count(string text, string value)
+    {
+        if (!Has(value, text))
+            return 0;
+        if (!_longerTexts.TryGetValue(text, out var longer))
+        {
+            var others = _byText.Select(alike => alike.Key).Where(other => other != text && Has(other, text));
+            _longerTexts[text] = longer = [.. others.OrderByDescending(other => other.Length)];
+        }
+
+        return longer.Aggregate(value, (rest, other) => rest.Replace(other, Mask, StringComparison.Ordinal)).AsSpan().Count(text);
+    }
+
+    /// <summary>Lists the different texts of the writes that a value contains, in the order of the writes.</summary>
+    public List<string> TextsIn(string value) =>
+        [.. _byText.Select(alike => alike.Key).Where(text => text.Length > 0 && Count(text, value) > 0)];
+
+    private static bool Has(string whole, string part) => whole.Contains(part, StringComparison.Ordinal);
+}

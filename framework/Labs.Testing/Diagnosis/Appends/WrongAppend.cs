@@ -1,0 +1,62 @@
+using Labs.Checking;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>An append whose text a wrong read lacks, or contains too often.</summary>
+/// <param name="Text">The appended text.</param>
+/// <param name="Began">The number of the event with which the append began.</param>
+/// <param name="Ended">The number of the event with which it returned; 0 if it hasn't returned.</param>
+/// <param name="Writes">The writes of the append's key.</param>
+/// <param name="Read">The value that the wrong read has returned.</param>
+internal sealed record WrongAppend(string Text, int Began, int Ended, KeyWrites Writes, string Read)
+{
+    /// <summary>The groups of nodes that form the service. A scenario may start several services, which use the same keys.</summary>
+    public required IReadOnlySet<string> Groups { get; init; }
+
+    /// <summary>Whether the read contains the text more often than clients have written it. Otherwise the append is lost.</summary>
+    public bool IsDoubled => Writes.Count(Text, Read) > Writes.TimesWritten(Text);
+
+    /// <summary>Whether no other write of the key has the same text. Only then can a copy of the text be traced to this append.</summary>
+    public bool IsUnique => Writes.TimesWritten(Text) == 1;
+
+    private bool IsMissing => Ended > 0 && Writes.Count(Text, Read) < Writes.TimesWritten(Text);
+
+    /// <summary>Returns the append that explains the failing read; null if the failure is about something else.</summary>
+    public static WrongAppend? Of(FailureScene scene)
+    {
+        if (scene.Operation is not { IsRead: true, Begin.Type: { } key, End: { Operation.Value: { } read } end } get)
+            return null;
+        var ofKey = scene.Index.Operations.Where(operation => operation.Begin.Type == key && operation.Begin.Id < end.Id);
+        var groups = scene.Index.GroupsInServiceOf(end.Node);
+        var writes = new KeyWrites([.. ofKey.Where(write => write.IsWrite && groups.Contains(TracedEvents.GroupOf(write.Begin.Node)))]);
+
+        // A mark names its append even if a long trace has dropped the append's own events.
+        var marks = scene.Index.Events.Where(mark => mark.Event == EventKind.Conflict && mark.Type == key && TextOf(mark) is not null);
+        List<WrongAppend> marked = [.. marks.Select(mark => Create(mark, mark.Call, mark.Cause))];
+        if (marked.Count > 0 || scene.Words.HasGaps)
+            return marked.Find(append => append.IsDoubled) ?? marked.Find(append => append.IsMissing);
+
+        // A scenario that compares the read with an expected value marks no append.
+        var appends = writes.All.Where(write => TextOf(write.Begin) is not null)
+            .Select(write => Create(write.Begin, write.Begin.Id, write.End?.Id ?? 0))
+            .ToList();
+        return appends.Find(append => append.IsDoubled)
+            ?? appends.Find(append => append is { IsUnique: true, IsMissing: true } && append.MustBeSeenBy(get));
+
+        WrongAppend Create(TraceEvent append, int began, int ended) => new(TextOf(append)!, began, ended, writes, read) { Groups = groups };
+    }
+
+    /// <summary>Returns the text of the first append that began after this one had returned, and that the read contains; null if there is
+    /// none.</summary>
+    public string? FindNextText() => Writes.All.Where(write => write.Begin.Id > Ended).Select(write => TextOf(write.Begin))
+        .FirstOrDefault(text => text is not null && Writes.Count(text, Read) > 0);
+
+    // Returns null if the event is not about an append, or if the append's text is empty.
+    private static string? TextOf(TraceEvent happened) =>
+        happened.Operation is { Kind: nameof(OperationKind.Append), Value: [_, ..] text } ? text : null;
+
+    // The append has returned before the read began, and no put can have replaced its text.
+    private bool MustBeSeenBy(TracedOperation get) => Ended < get.Begin.Id
+        && Writes.All.TrueForAll(write => write.Begin.Operation!.Kind != nameof(OperationKind.Put) || write.End?.Id < Began);
+}
