@@ -16,7 +16,7 @@ internal sealed class ClassOptions
         "--roster-column",
         "FIELD=HEADING",
         "Read a field, such as login, email, name or group, from the roster's column with this heading, as in login=Account. To "
-        + "ignore the roster's groups, write 'group=' without a heading. Can be repeated");
+        + "ignore a column, write ignore=HEADING; to ignore the roster's groups, write 'group=' without a heading. Can be repeated");
 
     private readonly Option<string?> _sheet = Inputs.Value(
         "--roster-sheet", "NAME", "The roster's sheet in a workbook (default: the first with students' ids)");
@@ -32,7 +32,7 @@ internal sealed class ClassOptions
     private readonly Option<string?> _teams = new Option<string?>("--teams")
     {
         Description = "'yes' if the roster's groups are teams that share a submission, or 'no' if their members work alone. "
-            + "By default, Labs decides for each group, and asks you if it is in doubt",
+            + "A batch needs this option if the roster has groups",
     }.AcceptOnlyFromAmong("yes", "no");
 
     /// <summary>The options, to add to a command.</summary>
@@ -44,6 +44,9 @@ internal sealed class ClassOptions
     /// <summary>Returns the roster's file; null if there is none.</summary>
     public UserPath? RosterOf(ParseResult parsed, CommandContext context) => context.PathOf(parsed.GetValue(_roster));
 
+    /// <summary>Returns the values of <c>--roster-column</c>.</summary>
+    public string[] RosterColumnsOf(ParseResult parsed) => parsed.GetValue(_columns) ?? [];
+
     /// <summary>Reads the options, and the roster.</summary>
     /// <param name="gradeFile">A platform's grade file, if any. It adds ids to the roster, or is the roster if there is no other.</param>
     /// <param name="labs">The lab, and the others of the course.</param>
@@ -52,9 +55,8 @@ internal sealed class ClassOptions
     public ImportSettings Read(
         ParseResult parsed, CommandContext context, UserPath? gradeFile, LabNames labs, string? gradeColumn = null, Moment? deadline = null)
     {
-        var options = new RosterOptions
+        var options = RosterOptions.Parse(RosterColumnsOf(parsed)) with
         {
-            Columns = RosterOptions.ColumnsOf(parsed.GetValue(_columns) ?? []),
             Sheet = parsed.GetValue(_sheet),
             Labs = labs,
             Deadline = deadline,
@@ -62,10 +64,13 @@ internal sealed class ClassOptions
         };
         var file = RosterOf(parsed, context);
         if (file is null && options.Sheet is not null) throw NeedsRoster(_sheet);
-        if (file is null && gradeFile is null && options.Columns.Count > 0) throw NeedsRoster(_columns);
+        if (file is null && gradeFile is null && options.Written.Count > 0) throw NeedsRoster(_columns);
 
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
         var (roster, gradeFileColumns) = RosterFiles.Read(file, gradeFile, options);
+        if (gradeColumn is not null && gradeFile is null && roster.Columns?.Assignment is null)
+            throw new InputException("--grade-column needs a grade file, or a roster that is a gradebook with this assignment; add --grade-file FILE");
+
         return new ImportSettings
         {
             Roster = roster,

@@ -81,6 +81,8 @@ internal sealed class CourseCommand(CommandContext context)
     {
         int lateDays = parsed.GetValue(_lateDays);
         var gradePath = PathOf(parsed, _gradeFile);
+        if (gradePath is null && parsed.GetValue(_gradeColumn) is not null)
+            throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
 
         var problems = new CourseProblems();

@@ -25,6 +25,9 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The character between two cells; a comma for a workbook.</summary>
     public char Separator { get; init; } = ',';
 
+    /// <summary>The name of the workbook's sheet; null for a text file.</summary>
+    public string? Sheet { get; init; }
+
     /// <summary>The names of the workbook's other sheets that are visible and not empty.</summary>
     public IReadOnlyList<string> OtherSheets { get; init; } = [];
 

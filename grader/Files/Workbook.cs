@@ -79,6 +79,7 @@ internal static class Workbook
             throw new InputException(others.Count == 0 ? $"{name} is empty" : $"{name} has no sheet '{sheet}'; choose one of {rest}");
         return new Table(rows, $"workbook, sheet '{title}'{(others.Count == 0 ? "" : $" (not read: {rest})")}")
         {
+            Sheet = title,
             OtherSheets = others,
         };
     }

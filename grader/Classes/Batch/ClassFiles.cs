@@ -85,13 +85,16 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         string gradebook = Gradebook.Write(rows, others);
         var seenInEarlierRun = rows.Where(WasSeenInEarlierRun).Select(row => row.Submission.Name).ToHashSet();
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: seenInEarlierRun));
+        var rescored = ClassChanges.Rescored(results.LastGradebook(), gradebook);
+        string[] aboutClones = [.. new ReleaseNotices(request, results).AboutDefaultForClones(rows, rescored)];
+        notes.AddRange(aboutClones);
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.Report(row))).ToList();
         foreach (var (row, report) in graded) Write(row, report, results.Of(row.Submission).PicturesOf(report.Result));
         if (filled is not null) results.Write(filled.Name, filled.Content);
         if (Feedback is not null) notes.AddRange(new FeedbackFolder(Feedback, results).Write(graded, request.Rules.Authorship.Roster));
         string[] outdated = Outdated([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filled);
         notes.AddRange(outdated);
-        results.Write(ResultsLayout.PageName, Overview(rows, others, outdated, filled));
+        results.Write(ResultsLayout.PageName, Overview(rows, others, [.. aboutClones, .. outdated], filled));
 
         // The gradebook comes after the reports. If this is interrupted, the next run can still find all changes.
         results.Write(ResultsLayout.GradebookName, gradebook);

@@ -36,6 +36,11 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         var byNoteOfClone = rows.Where(row => row.Counted.Git?.Value.Note is not null)
             .GroupBy(row => row.Counted.Git!.Value.Note, row => row.Submission.Name);
         warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.Of(names)}: {names.Key}"));
+        var unassigned = rows.SelectMany(row => row.Grades).Select(grade => grade.Recipient)
+            .Where(student => !student.IsSet && student.Member?.Rows().Any(row => row.IsUnassigned) == true);
+        warnings.AddRange(NameList.Note(
+            $"The gradebook has N/A for these students, but their work counts, unless you excuse them in {ResultsLayout.Adjustments}",
+            unassigned.Select(student => student.Name)));
         warnings.AddRange(Ineffective.Warnings());
         return warnings;
     }
@@ -68,6 +73,6 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
             "These cases need no answer after all, because the results show that it would change no score", open.Intersect(settled));
     }
 
-    private static string ZoneOf(Deadline deadline) => $"{deadline.Zone.Id}, from "
-        + (deadline.Due.Zone is null ? "this machine; a zone in --deadline gives the same points on all machines" : "the deadline");
+    private static string ZoneOf(Deadline deadline) =>
+        $"{deadline.Zone.Id}, from {(deadline.Due.Zone is null ? "this machine" : "the deadline")}";
 }

@@ -7,6 +7,9 @@ namespace Labs.Grader.Classes;
 /// <summary>Tells the instructor about results that another release, or an earlier version of the suite, has graded.</summary>
 internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results)
 {
+    // Before this release, a clone's latest commit counted unless --attempts said otherwise.
+    private const string BestCommitSince = "1.19.0";
+
     private readonly KeptResults _kept = request.Kept;
     private readonly EarlierPoints _points = new(results, request.Scenarios);
 
@@ -36,6 +39,20 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
         var aboutOrigins = DescribeOrigins([.. rows.Except(withoutSources).Where(row => row.Result is not null)]);
         var aboutPoints = _points.Explain(rows.Select(row => row.Result).OfType<LabResult>());
         return aboutOrigins.Concat(aboutLostSources).Concat(aboutPoints);
+    }
+
+    /// <summary>Names the clones whose scores have changed because an earlier release had another default; none for most batches.</summary>
+    /// <param name="rescored">The submissions whose final scores this run has changed.</param>
+    public IEnumerable<string> AboutDefaultForClones(IReadOnlyList<GradedSubmission> rows, IEnumerable<string> rescored)
+    {
+        if (results.Batches.All(settings => ReleaseOrder.OldestFirst.Compare(settings.Release, BestCommitSince) >= 0)) return [];
+
+        var affected = rows.Where(row => request.Rules.AttemptsOf(row.Submission) != request.Rules.Attempts)
+            .Where(row => row.Question is not null || row.Counted.ResultKey != row.HandedIn[0].Open().ResultKey);
+        return NameList.Note(
+                $"Since release {BestCommitSince}, a clone's best commit counts by default, which has changed the scores of",
+                affected.Select(row => row.Submission.Name).Intersect(rescored))
+            .Select(note => $"{note} To count the latest commits again, add --attempts latest.");
     }
 
     private IEnumerable<string> DescribeOrigins(GradedSubmission[] graded)

@@ -64,7 +64,7 @@ internal sealed record ImportSettings
     /// <summary>Opens the submissions. All commands set it; tests leave it null to know submissions only by their names.</summary>
     public SourceInspector? Inspector { get; init; }
 
-    /// <summary>Whether the roster's groups are teams that share a submission; null to decide by the roster and the download.</summary>
+    /// <summary>Whether the roster's groups are teams that share a submission; null if <c>--teams</c> isn't given.</summary>
     public bool? HasTeams { get; init; }
 
     /// <summary>The students; their ids settle names that can be read in several ways.</summary>

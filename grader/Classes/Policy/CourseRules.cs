@@ -57,8 +57,16 @@ internal sealed class CourseRules
     /// <summary>The points of the scenarios.</summary>
     public Rubric Rubric { get; init; } = new([], AdjustmentFile.None);
 
-    /// <summary>The rule for a student with several attempts.</summary>
+    /// <summary>The value of <c>--attempts</c>; <see cref="AttemptPolicy.Ask"/> if it isn't given.</summary>
     public AttemptPolicy Attempts { get; init; }
+
+    /// <summary>Whether anything says when any work was handed in, or that Canvas finds it late. A time that can't be read counts, too,
+    /// because it raises a question.</summary>
+    public bool HasAnyTime =>
+        Authorship.Roster.Members.SelectMany(member => member.Rows()).Any(row => row.HandedInAt is not null || row.UnreadTimes.Count > 0)
+        || Authorship.Submissions.SelectMany(submission => submission.Versions).Any(version =>
+            version is { IsTimedByDownload: true } or { Git: not null } or { TimeOverride: not null } or { OverrideOfReplaced: not null }
+                or { Uploads: [{ UnreadTime: not null }, ..] });
 
     private TeamTimes TeamTimes => new(Authorship, Deadline, TimeBindings, MaxScore);
 
@@ -67,6 +75,12 @@ internal sealed class CourseRules
     // This can't be made in the constructor, because it needs properties that are set afterwards.
     private StudentsWithoutSubmission WithoutSubmission => field ??= new(_withoutSubmission, Authorship, Versions);
 
+    /// <summary>Returns the rule by which a version of a submission is chosen.</summary>
+    /// <remarks>For a clone, the default is the best version. Students go on committing after the deadline, for example to begin the next
+    /// part, and that must not make their punctual work late.</remarks>
+    public AttemptPolicy AttemptsOf(ClassSubmission submission) =>
+        Attempts == AttemptPolicy.Ask && submission.First is { Git: not null, IsTimedByDownload: false } ? AttemptPolicy.Best : Attempts;
+
     /// <summary>Chooses the version of a submission that counts.</summary>
     /// <param name="grade">Returns a version's result, or null if it has none yet. In a batch, this compiles the version and runs its
     /// trials, which takes minutes. So it is called only if the result can change a score.</param>
@@ -74,8 +88,8 @@ internal sealed class CourseRules
     public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
         var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.StandInResult));
-        var versions = Versions.Of(submission, results, lastResult, Attempts);
-        return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _mostHaveTimes);
+        var versions = Versions.Of(submission, results, lastResult, AttemptsOf(submission));
+        return CountedWork.GradeAndChoose(submission.Name, versions, results, AttemptsOf(submission), _mostHaveTimes);
     }
 
     /// <summary>Gives the authors of a submission their grades, from the results that exist.</summary>
@@ -172,7 +186,8 @@ internal sealed class CourseRules
 
     private OpenQuestion? QuestionAboutScore(ClassSubmission submission, CountedWork work, int score)
     {
-        if ((TeamTimes.QuestionAboutNewerUpload(submission) ?? work.Question) is { } question)
+        var aboutExcuses = _authorsBySubmission[submission.Name].Select(author => author.QuestionAboutExcuse).OfType<OpenQuestion>();
+        if ((TeamTimes.QuestionAboutNewerUpload(submission) ?? work.Question ?? aboutExcuses.FirstOrDefault()) is { } question)
             return question;
 
         // No points is a final score only if the student's work can't be anywhere else.

@@ -29,6 +29,7 @@ internal sealed record Deadline(Moment Due)
     public int GraceMinutes { get; init; }
 
     /// <summary>The course's time zone, which also applies to all other times that have none.</summary>
+    /// <remarks>A batch accepts a deadline without a zone only if it has no penalty, so the machine's zone never changes a score.</remarks>
     public DateTimeZone Zone => Due.Zone ?? Zones.OfMachine;
 
     /// <summary>The last minute that is on time, after any extension.</summary>
@@ -40,12 +41,11 @@ internal sealed record Deadline(Moment Due)
     /// <summary>Parses a deadline.</summary>
     /// <param name="given">The deadline, or a file that contains it. Lines that begin with <c>#</c> are comments.</param>
     /// <exception cref="InputException">The text is not a deadline.</exception>
-    public static Deadline Read(UserPath given)
-    {
-        bool isFile = File.Exists(given);
-        string text = isFile ? InputFile.ReadText(given) : given.Shown;
-        return InputException.OnFormatError($"{(isFile ? given.Shown : "--deadline")}: ", () => DeadlineParser.Parse(text));
-    }
+    public static Deadline Read(UserPath given) =>
+        InputException.OnFormatError($"{(File.Exists(given) ? given.Shown : "--deadline")}: ", () => DeadlineParser.Parse(TextOf(given)));
+
+    /// <summary>Returns the text of a deadline that is given as itself, or as a file.</summary>
+    public static string TextOf(UserPath given) => File.Exists(given) ? InputFile.ReadText(given) : given.Shown;
 
     /// <summary>Returns the deadline of students with extensions, of which the longest counts.</summary>
     public Deadline With(IEnumerable<Extension> extensions) => extensions.Select(ExtendedBy).Prepend(this).MaxBy(deadline => deadline.End)!;

@@ -63,6 +63,13 @@ internal static partial class DeadlineParser
             throw new FormatException($"'{free}' can never be spent, because no late day has a penalty; add one, such as '10% a day', or, {fix}");
     }
 
+    /// <summary>Writes a valid deadline in one line, with a time zone after its time.</summary>
+    public static string WithZone(string text, string zone)
+    {
+        var terms = TermsOf(text).ToLookup(term => Rules.Any(rule => rule.Form.IsMatch(term)));
+        return string.Join(", ", terms[true].Prepend($"{string.Join(", ", terms[false])} {zone}"));
+    }
+
     private static string[] TermsOf(string text)
     {
         string lines = string.Join('\n', Typography.Plain(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));

@@ -23,7 +23,7 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
             if (ScoreOverride is { } set)
                 return set.Excuses ? set.Fact : null;
 
-            var excused = Member?.Rows().FirstOrDefault(row => row.IsExcused);
+            var excused = Member?.Rows().FirstOrDefault(row => row.IsExcused || (row.IsUnassigned && !MayHaveWork));
             return excused is null ? null : $"excused ({excused.Place})";
         }
     }
@@ -31,8 +31,16 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
     /// <summary>Whether the instructor has set the score or excused the student, so that no question matters.</summary>
     public bool IsSet => ScoreOverride is not null || Excuse is not null;
 
+    /// <summary>The question about a mark that excuses the student from what may be the lab; null for most.</summary>
+    public OpenQuestion? QuestionAboutExcuse => (
+        from cell in Member?.Rows().SelectMany(row => row.PossibleExcuses) ?? []
+        where !IsSet && !(MayHaveWork && GradeSheet.IsUnassigned(cell.Value!))
+        select new OpenQuestion(QuestionKind.Score, $"{Name} may be excused, because {cell.Problem}", cell.Fix, [])).FirstOrDefault();
+
     /// <summary>The name, for display.</summary>
     public string Name => Member?.Name ?? (Person.Name.Length > 0 ? Person.Name : Submission?.Name ?? "");
+
+    private bool MayHaveWork => Submission?.MayHaveWork ?? Question is not null;
 
     /// <summary>Lists all students of a class, each with the instructor's changes.</summary>
     /// <exception cref="InputException">A change fits no student or several, or contradicts another.</exception>

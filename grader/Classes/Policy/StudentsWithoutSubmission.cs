@@ -6,12 +6,15 @@ namespace Labs.Grader.Classes;
 /// both.</remarks>
 internal sealed class StudentsWithoutSubmission(IReadOnlyList<Recipient> students, Authorship authorship, VersionCollector versions)
 {
-    /// <summary>The questions that these students wait for: about an author, or about work that an earlier download had.</summary>
+    /// <summary>The questions that these students wait for: about an author, an excuse, or work that an earlier download had.</summary>
     public IEnumerable<OpenQuestion> Questions => WithAllQuestions.Select(student => student.Question).OfType<OpenQuestion>();
 
     // This reads the results folder, so it is done only once.
     private List<Recipient> WithAllQuestions => field ??=
-        [.. students.Select(student => student with { Question = student.Question ?? QuestionAboutVanishedWork(student) })];
+    [
+        .. students.Select(student =>
+            student with { Question = student.Question ?? student.QuestionAboutExcuse ?? QuestionAboutVanishedWork(student) }),
+    ];
 
     /// <summary>Lists the grades.</summary>
     public IEnumerable<StudentGrade> Grades(int maxScore) => WithAllQuestions.Select(student => GradeOf(student, maxScore));

@@ -13,11 +13,11 @@ namespace Labs.Grader.Classes;
 /// file        hash   column
 /// roster.csv  3f...              a file that counts as a whole
 /// export.csv  9a...  Raft (7)    always first: the column that got the scores, of which only the excuses are hashed
-/// export.csv  c4...  Extension   a column that the batch has read
+/// export.csv  c4...  Extension   a column that the batch has read, or doesn't know
 /// export.csv         Team        a column that the batch has passed over, which may change
-/// export.csv  e3...  *           always last: what a batch would read in all other columns
+/// export.csv  e3...  **          always last: what a batch would read in all other columns
 /// </code>
-/// <para>If a record has columns of a grade file, but no row '*', it is from a release before 1.18.0 (see
+/// <para>If a record has columns of a grade file, but neither a row '**' nor '*', it is from a release before 1.18.0 (see
 /// <see cref="FormerGradeFileCells"/>).</para>
 /// </remarks>
 internal static class BatchInputs
@@ -88,7 +88,7 @@ internal static class BatchInputs
         if (GradeSheet.Of(Table.Read(gradeFile)) is not { } sheet) return inputs;
 
         string[] headings = [.. inputs.Select(input => input.Column)];
-        bool isOfOlderRelease = !headings.Contains(GradeFileCells.OtherColumns);
+        bool isOfOlderRelease = !headings.Any(heading => heading is GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns);
         if (isOfOlderRelease)
             return inputs.Where(input => input.Hash != HashOf(FormerGradeFileCells.In(sheet, input.Column)));
 
@@ -98,7 +98,7 @@ internal static class BatchInputs
 
     private static string HashOfRow(GradeFileCells cells, string[] headings, int row) => headings[row] switch
     {
-        GradeFileCells.OtherColumns => HashOf(cells.Outside(headings)),
+        GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns => HashOf(cells.Outside(headings)),
         var filled when row == 0 => HashOf(cells.Excuses(filled)),
         var read => HashOf(cells.In(read)),
     };

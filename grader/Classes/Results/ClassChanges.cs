@@ -30,6 +30,13 @@ internal static class ClassChanges
             yield return $"{gone.Name} had {gone.Points}, and is no longer in the gradebook.";
     }
 
+    /// <summary>Lists the submissions whose students have another final score than in the last gradebook.</summary>
+    public static IEnumerable<string> Rescored(string? before, string now) => before is null ? [] :
+        from line in Read(now, "final_score")
+        join last in Read(before, "final_score") on line.Name equals last.Name
+        where last.Points != line.Points
+        select line.Submission;
+
     private static string? ChangeOf(Line last, Line line, bool isKnown)
     {
         if (last.Sources != line.Sources && last.Sources.Length > 0 && line.Sources.Length > 0)

@@ -26,5 +26,5 @@ internal static class FormerGradeFileCells
 
     // Those releases found 'due' also inside a word, as in 'Purdue ID'.
     private static bool WasTakenForExtensions(string heading) =>
-        RosterWords.SuggestsExtension(heading.Replace("due", " due", StringComparison.OrdinalIgnoreCase), cell: "");
+        RosterWords.SuggestsExtension(heading.Replace("due", " due", StringComparison.OrdinalIgnoreCase));
 }

@@ -55,22 +55,21 @@ internal sealed partial class GradeFile
     /// <summary>Reads a grade file of any platform; returns null if the instructor has named none.</summary>
     /// <param name="path">The file, or null.</param>
     /// <param name="labs">The lab whose column to find, and the others.</param>
-    /// <param name="column">The assignment's name or number; null to look for the lab's.</param>
+    /// <param name="column">The assignment's name or number; null to look for exactly the lab's name.</param>
     /// <exception cref="InputException">The file is not a grade file, or it is not clear which column to fill.</exception>
     public static GradeFile? Read(UserPath? path, LabNames labs, string? column)
     {
-        if (path is null) return column is null ? null : throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
+        if (path is null) return null;
         var table = Table.Read(path);
         var sheet = GradeSheet.Of(table) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
             + "export it again, and keep the headings of its columns");
-        var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, labs, column);
+        var chosen = Choose(path, sheet, labs, column);
         sheet.Check(path.Shown, chosen);
-        bool isByWeek = !labs.Parts.IsWhole || labs.Parts.ClearlyNamedIn(chosen.Name, labs.Own).Length > 0;
-        bool isGuess = column is null && isByWeek && sheet is not MoodleSheet && !labs.Parts.AreNamedBy(chosen.Name, labs.Own);
+        bool mayBeForOtherParts = column is null && !labs.Parts.IsWhole && sheet is not MoodleSheet;
         string warning = $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(chosen.Heading)}', which may be for "
             + "other work. Confirm it or choose another with --grade-column.";
-        return new GradeFile(path.Shown, sheet, chosen) { Warnings = isGuess ? [warning] : [] };
+        return new GradeFile(path.Shown, sheet, chosen) { Warnings = mayBeForOtherParts ? [warning] : [] };
     }
 
     /// <summary>Finds the rows that may be a student's, and says whether they certainly are.</summary>
@@ -123,6 +122,19 @@ internal sealed partial class GradeFile
                 found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Person.Label)),
         ];
         return new FilledGradeFile(Name, Write(entered), notes, problems);
+    }
+
+    private static GradeColumn Choose(UserPath path, GradeSheet sheet, LabNames labs, string? chosen)
+    {
+        if (sheet.Assignments.Count == 0) throw new InputException($"{path} has no column for points; create the assignment, then export the file again");
+        var found = sheet.AssignmentsFor(labs, chosen);
+        if (found is [var only]) return only;
+
+        string listed = string.Join(", ", sheet.Assignments.Select(column => $"'{PlainText.Line(column.Heading)}'"));
+        string problem = $"{path} has {(found.Length == 0 ? "no" : "more than one")} assignment";
+        throw new InputException(chosen is null
+            ? $"{problem} for {labs.Title}; choose one with --grade-column: {listed}"
+            : $"{problem} '{chosen.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
     }
 
     // A member without a final score keeps the old cell, which a teammate's score would replace, too.

@@ -9,7 +9,10 @@ namespace Labs.Grader.Classes;
 internal sealed class GradeFileCells(GradeSheet sheet)
 {
     /// <summary>The heading that stands for all columns that a record doesn't name.</summary>
-    public const string OtherColumns = "*";
+    public const string OtherColumns = "**";
+
+    /// <summary>The same heading in a record of release 1.18.0, which covered an unknown column only if it suggested extensions.</summary>
+    public const string FormerOtherColumns = "*";
 
     // What the columns mean without any option.
     private readonly RosterColumns _usual = RosterColumns.Of(sheet, new RosterOptions());
@@ -17,17 +20,12 @@ internal sealed class GradeFileCells(GradeSheet sheet)
 
     private IEnumerable<int> All => Enumerable.Range(0, sheet.Columns.Head.Cells.Count);
 
-    /// <summary>Lists the headings of the columns that a batch has read, and that can change a score.</summary>
+    /// <summary>Lists the headings of the columns that can change a score, because a batch has read them or doesn't know them.</summary>
     public IEnumerable<string> HeadingsReadBy(RosterColumns batch) => HeadingsOf(DecidingIn(batch));
 
     /// <summary>Lists the headings of the columns that look as if they could change a score, but that a batch has passed over.</summary>
-    public IEnumerable<string> HeadingsIgnoredBy(RosterColumns batch)
-    {
-        var ofOtherWork = All.Except(batch.Used).Except(batch.Spare(RosterField.ExtraDays))
-            .Where(column => _usual.Spare(RosterField.ExtraDays).Contains(column));
-        var switchedOff = DecidingIn(_usual);
-        return HeadingsOf(ofOtherWork.Union(switchedOff)).Except(HeadingsReadBy(batch));
-    }
+    public IEnumerable<string> HeadingsIgnoredBy(RosterColumns batch) =>
+        HeadingsOf(DecidingIn(_usual).Where(column => column != batch.Assignment)).Except(HeadingsReadBy(batch));
 
     /// <summary>Lists the students who are excused in the column that gets the scores.</summary>
     public IEnumerable<string> Excuses(string heading) =>
@@ -37,11 +35,15 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     public IEnumerable<string> In(string heading) => CellsOf(Called(heading), TextOf);
 
     /// <summary>Lists the cells that a batch would read outside some columns, such as those of a new column of extensions.</summary>
-    public IEnumerable<string> Outside(IEnumerable<string> headings) =>
-        CellsOf(DecidingIn(_usual).Except(headings.SelectMany(Called)), TextOf);
+    public IEnumerable<string> Outside(IReadOnlyList<string> headings)
+    {
+        bool isFormer = headings.Contains(FormerOtherColumns);
+        var uncovered = _usual.Unknown.Where(column => isFormer && (column.IsAssignment || !RosterWords.SuggestsExtension(column.Heading)));
+        return CellsOf(DecidingIn(_usual).Except(headings.SelectMany(Called)).Except(uncovered.Select(column => column.Index)), TextOf);
+    }
 
     // Names, ids and sections are left out unless an option names them, because students join and leave a course during the term.
-    private IEnumerable<int> DecidingIn(RosterColumns columns)
+    private static IEnumerable<int> DecidingIn(RosterColumns columns)
     {
         List<RosterField> fields = [RosterField.Group, RosterField.Role, RosterField.ExtraDays, RosterField.Submitted];
         fields.AddRange(columns.Options.Columns.Keys);
@@ -49,17 +51,7 @@ internal sealed class GradeFileCells(GradeSheet sheet)
 
         return fields.SelectMany(field => columns[field])
             .Union(columns.MoodlesExtensionColumns().Except(columns.Used))
-            .Union(_students.SelectMany(row => AboutExtensionsIn(row, columns)));
-    }
-
-    // A column without a meaning may have a doubtful extension, or the unit or the lab of an extension.
-    private static IEnumerable<int> AboutExtensionsIn(TableRow row, RosterColumns columns)
-    {
-        int[] extensions = columns[RosterField.ExtraDays];
-        var units = extensions.SelectMany(columns.UnitColumnsOf)
-            .Where(column => RosterWords.IsOfUnits(columns.Header[column]) || TimeUnit.Of(Names.Letters(row[column])) is not null);
-        var labs = extensions.Where(column => row[column].Length > 0).SelectMany(column => columns.OtherLabsIn(row, column));
-        return ExtensionReader.SuggestiveColumnsIn(new RosterRow("", row, columns), columns).Concat(units).Concat(labs);
+            .Union(columns.Unknown.Select(column => column.Index));
     }
 
     // The order of the rows is no change.
@@ -83,7 +75,8 @@ internal sealed class GradeFileCells(GradeSheet sheet)
 
     private IEnumerable<int> Called(string heading) => All.Where(column => HeadingOf(column) == heading);
 
-    private IEnumerable<string> HeadingsOf(IEnumerable<int> columns) => columns.Order().Select(HeadingOf).Except(["", OtherColumns]);
+    private IEnumerable<string> HeadingsOf(IEnumerable<int> columns) =>
+        columns.Order().Select(HeadingOf).Except(["", OtherColumns, FormerOtherColumns]);
 
     private string HeadingOf(int column) => PlainText.Line(sheet.Columns.Head[column]).Trim();
 }

@@ -45,12 +45,22 @@ internal sealed partial class HeadingMatcher
     public static string ZoneIn(string heading) => ZoneName().Matches(Typography.Plain(heading))
         .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Groups["short"].Value))?.Value ?? "";
 
+    /// <summary>Whether a heading is certainly for other work, because it has only a known field and that work's name.</summary>
+    /// <remarks>While 'kv-raft' is graded, 'Extension (raft)' is such a heading, but 'Extension (Raft KV)' may mean either lab.</remarks>
+    public static bool IsOnlyForOtherWork(string heading, LabNames labs)
+    {
+        if (!labs.NamesOtherWork(heading)) return false;
+        string rest = labs.WithoutLabs(heading);
+        var matcher = new HeadingMatcher(new TableRow(0, [rest]), columns: [0], labs with { Parts = GradedParts.Unknown });
+        return Names.Letters(rest).Length == 0 || DifferingByLab.SelectMany(matcher.ReadingsFor).Any(reading => !reading.DropsRemark);
+    }
+
     /// <summary>Lists the columns that match a field best, the preferred one first.</summary>
     public int[] BestColumnsFor(RosterField field)
     {
         var best = ReadingsFor(field).GroupBy(reading => reading.Rank).MinBy(rank => rank.Key)?.ToList() ?? [];
         // For names and ids, all columns of the best rank are used, even under different headings. Any other field uses only its preferred
-        // heading, so 'Group' is ignored beside 'Team'.
+        // heading, so 'Group' is an unknown column beside 'Team'.
         var used = NamesAndIds.Contains(field) ? best : best.Where(reading => reading.Letters == best[0].Letters);
         return [.. used.Select(reading => reading.Column).Distinct()];
     }
@@ -66,8 +76,7 @@ internal sealed partial class HeadingMatcher
     {
         var rank = RankIfShortened(heading);
         string withoutZone = ZoneIn(heading) is [_, ..] zone ? Typography.Plain(heading).Replace(zone, " ") : heading;
-        string[] withoutLab = Array.FindAll(
-            _labs.WordsBesideOwn(withoutZone), word => rank != Rank.NamesGradedParts || !_labs.Parts.IsWordForThem(word));
+        string[] withoutLab = Names.Words(_labs.WithoutOwn(withoutZone));
         var withoutUnit = withoutLab.Where(word => !IsUnit(word, heading) && word is not ("in" or "for"));
         string withoutRemark = heading.Split('(', '（')[0];
         return
@@ -75,7 +84,7 @@ internal sealed partial class HeadingMatcher
             new(column, Names.Letters(heading), Rank.Exact, AllFields),
             new(column, string.Concat(withoutLab), rank, DifferingByLab),
             new(column, string.Concat(withoutUnit), rank, [RosterField.ExtraDays]),
-            new(column, Names.Letters(withoutRemark), rank, AllButTimes),
+            new(column, Names.Letters(withoutRemark), rank, AllButTimes, DropsRemark: true),
         ];
     }
 
@@ -89,7 +98,7 @@ internal sealed partial class HeadingMatcher
     private bool IsUnit(string word, string heading)
     {
         bool isPlainlyDays = ((string[])["(d)", "[d]", " in d"]).Any(form => heading.Contains(form, StringComparison.Ordinal));
-        bool mayBeOtherPart = word == "d" && !_labs.Parts.IsWhole && !_labs.Parts.IsWordForThem(word) && !isPlainlyDays;
+        bool mayBeOtherPart = word == "d" && !_labs.Parts.IsWhole && !isPlainlyDays;
         return TimeUnit.Of(word) is not null && !mayBeOtherPart;
     }
 
@@ -103,5 +112,5 @@ internal sealed partial class HeadingMatcher
     private static partial Regex ZoneName();
 
     /// <summary>One way to read a column's heading, and the fields for which it may be read so.</summary>
-    private sealed record Reading(int Column, string Letters, Rank Rank, RosterField[] Fields);
+    private sealed record Reading(int Column, string Letters, Rank Rank, RosterField[] Fields, bool DropsRemark = false);
 }

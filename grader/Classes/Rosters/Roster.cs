@@ -23,11 +23,11 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Finds students by their ids and names.</summary>
     public PersonIndex<RosterStudent> Index { get; } = new(members, member => member.Person);
 
-    /// <summary>Whether the column of groups lists all that a student is in, as Moodle's list of participants does.</summary>
-    public bool ListsAllGroups { get; init; }
+    /// <summary>The files that the students were read from.</summary>
+    public IReadOnlyList<RosterSource> Sources { get; init; } = [];
 
     /// <summary>The columns of the file that the students were read from; null unless there is exactly one file.</summary>
-    public RosterColumns? Columns { get; init; }
+    public RosterColumns? Columns => Sources is [var only] ? only.Columns : null;
 
     /// <summary>The rows that add no student.</summary>
     public IReadOnlyList<LeftOut> LeftOut { get; init; } = [];
@@ -40,6 +40,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 
     /// <summary>Whether any student is in a group.</summary>
     public bool HasGroups => _groups.Count > 0;
+
+    /// <summary>Whether any group has several students, so that it matters whether the groups are teams.</summary>
+    public bool HasSharedGroups => _groups.Values.Any(group => group.Length > 1);
 
     /// <summary>Returns the members of a group; none if there is no such group.</summary>
     public IReadOnlyList<RosterStudent> Group(string name) =>
@@ -96,3 +99,8 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
         return groups;
     }
 }
+
+/// <summary>A file from which students were read.</summary>
+/// <param name="Sheet">The name of the sheet that was read; null for a text file.</param>
+/// <param name="UnreadSheets">The workbook's other sheets, unless the instructor has chosen a sheet or has them ignored.</param>
+internal sealed record RosterSource(UserPath File, RosterColumns Columns, string? Sheet, IReadOnlyList<string> UnreadSheets);

@@ -7,7 +7,8 @@ namespace Labs.Grader.Classes;
 /// <summary>The header of a roster, and the meaning of its columns.</summary>
 /// <remarks>A field gets the columns that the instructor has named with <c>--roster-column</c>, or else those with a known heading (see
 /// <see cref="HeadingMatcher"/>), or else those that a platform's file has in a fixed place. A column for another lab or part, such as
-/// 'Extension (paxos)' while 'raft' is graded, is used only if the instructor names it.</remarks>
+/// 'Extension (paxos)' while 'raft' is graded, is used only if the instructor names it. Each column that nothing accounts for is listed as
+/// <see cref="Unknown"/>, so that the batch can ask about it.</remarks>
 internal sealed class RosterColumns
 {
     /// <summary>The fields that identify a student.</summary>
@@ -15,28 +16,24 @@ internal sealed class RosterColumns
 
     private readonly Dictionary<RosterField, int[]> _columns = [];
     private readonly string[] _headingLetters;
-    private readonly int[] _spare;
 
     // The order of the steps matters: each one looks at what those before it have found.
     private RosterColumns(TableRow header, TableRow? rowBelow, RosterOptions options, GradeSheet? sheet)
     {
         (Header, Sheet, Options) = (header, sheet, options);
         _headingLetters = [.. header.Cells.Select(Names.Letters)];
-        var labs = options.Labs;
-        int[] ofOtherWork = [.. All.Where(column => labs.NamesOther(header[column]) || labs.NamesOtherParts(header[column]))];
+        int[] passedOver = [.. All.Where(column => options.Labs.NamesOtherWork(header[column]) || options.Ignores(header[column]))];
         var named = options.Columns.Values.SelectMany(Called);
-        var matcher = new HeadingMatcher(header, All.Except(ofOtherWork).Except(named), labs);
+        var matcher = new HeadingMatcher(header, All.Except(passedOver).Except(named), options.Labs);
 
         AssignByHeading(matcher);
         Extensions = new ExtensionColumns(header, options, this[RosterField.ExtraDays], matcher.AllMatchesFor(RosterField.ExtraDays));
         _columns[RosterField.ExtraDays] = [.. Extensions.Levels.SelectMany(level => level)];
-        AssignByPlaceInSheet(ofOtherWork);
+        AssignByPlaceInSheet(passedOver);
         AssignMoodleParticipants(rowBelow);
         ReassignNameBesideFirstName();
 
         Used = [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
-        var withPoints = sheet?.Assignments.Select(assignment => assignment.Index) ?? [];
-        _spare = [.. All.Except(Used).Except(ofOtherWork).Except(withPoints)];
         Assignment = FindAssignment();
     }
 
@@ -55,13 +52,26 @@ internal sealed class RosterColumns
     /// <summary>The column with the lab's scores in a platform's grade file; null if there is none.</summary>
     public int? Assignment { get; }
 
+    /// <summary>The assignments that mention the lab in their names, if it is not stated which assignment is the lab.</summary>
+    public IReadOnlyList<GradeColumn> PossibleAssignments => field ??= Assignment is not null || Options.GradeColumn is not null ? [] :
+    [
+        .. from column in Sheet?.Assignments ?? []
+           where Options.Labs.NamesOwn(column.Name) && !Options.Labs.NamesOtherWork(column.Name)
+           where !RosterWords.IsOfOtherWork(column.Name) && !Options.Ignores(column.Heading)
+           select column,
+    ];
+
+    /// <summary>The columns that are not read, although neither the instructor nor the platform accounts for them.</summary>
+    public IReadOnlyList<UnknownColumn> Unknown => field ??= [.. UnknownColumn.In(this)];
+
     /// <summary>The columns with extensions.</summary>
     public ExtensionColumns Extensions { get; }
 
     /// <summary>Whether some column identifies the students.</summary>
     public bool HasIds => Ids.Any(Has);
 
-    private IEnumerable<int> All => Enumerable.Range(0, _headingLetters.Length);
+    /// <summary>The indexes of all columns.</summary>
+    public IEnumerable<int> All => Enumerable.Range(0, _headingLetters.Length);
 
     /// <summary>The columns of a field, the preferred one first.</summary>
     public int[] this[RosterField field] => _columns[field];
@@ -83,21 +93,13 @@ internal sealed class RosterColumns
     /// <summary>Returns the kind of the ids in a column of the field <see cref="RosterField.Id"/>.</summary>
     public IdKind KindOf(int column) => Sheet?.KindOf(column) ?? (HasCanvasIds(column) ? IdKind.Canvas : IdKind.Any);
 
-    /// <summary>Lists the columns without a meaning that may still have a field; none if the instructor has named its column.</summary>
-    public int[] Spare(RosterField field) => Options.Columns.ContainsKey(field) ? [] : _spare;
-
-    /// <summary>Lists the cells of a row that say that its extension is for another lab, as a column 'lab' may.</summary>
-    public int[] OtherLabsIn(TableRow row, int extensionColumn) => Options.Labs.NamesOwn(Header[extensionColumn])
-        ? []
-        : Array.FindAll(Spare(RosterField.ExtraDays), column => Options.Labs.NamesOther(row[column]));
-
     /// <summary>Lists the columns that may have the unit of an extension: the next one, and a 'Unit' beside no extension.</summary>
     public IEnumerable<int> UnitColumnsOf(int extensionColumn)
     {
         var headedUnit = All.Where(column => RosterWords.IsOfUnits(Header[column]) && !FollowsExtension(column));
         return headedUnit.Prepend(extensionColumn + 1).Except(Used);
 
-        bool FollowsExtension(int column) => column > 0 && RosterWords.SuggestsExtension(Header[column - 1], cell: "");
+        bool FollowsExtension(int column) => column > 0 && RosterWords.SuggestsExtension(Header[column - 1]);
     }
 
     /// <summary>Returns the name of the zone in a column's heading; empty if it has none.</summary>
@@ -137,11 +139,11 @@ internal sealed class RosterColumns
 
     // A platform's file has its columns in the same places in all languages. The platform's id column is used beside any other ids. Any
     // other column is used only if no heading has matched its field.
-    private void AssignByPlaceInSheet(int[] ofOtherWork)
+    private void AssignByPlaceInSheet(int[] passedOver)
     {
         foreach (var (field, place) in Sheet?.Fields ?? [])
         {
-            if (place is not { } column || ofOtherWork.Contains(column) || IsAssigned(column)) continue;
+            if (place is not { } column || passedOver.Contains(column) || IsAssigned(column)) continue;
             bool isWanted = !Options.Columns.ContainsKey(field) && (field == RosterField.Id || !Has(field));
             if (isWanted) _columns[field] = [column, .. this[field]];
         }
@@ -162,15 +164,11 @@ internal sealed class RosterColumns
         _columns[RosterField.Name] = [];
     }
 
-    // In a file that only serves as a roster, the column must name the lab, and a quiz or the like counts only if it was chosen.
-    private int? FindAssignment()
-    {
-        var labs = Options.Labs;
-        bool mayBeOtherWork = Options.TakesScores || Options.GradeColumn is not null;
-        GradeColumn[] candidates = [.. Sheet?.Assignments.Where(column => mayBeOtherWork || !column.IsOtherWork(labs)) ?? []];
-        if (GradeColumn.Fitting(candidates, labs, Options.GradeColumn) is not [var only]) return null;
-        return Options.TakesScores || labs.NamesOwn(only.Name) ? only.Index : null;
-    }
+    // Moodle's worksheet doesn't say which assignment it is from, so as a mere roster it may be another lab's.
+    private int? FindAssignment() =>
+        (Sheet is not MoodleSheet || Options.TakesScores) && Sheet?.AssignmentsFor(Options.Labs, Options.GradeColumn) is [var only]
+            ? only.Index
+            : null;
 
     // A plain 'ID' is Canvas's only in a header like that of Canvas's gradebook.
     private bool HasCanvasIds(int column)

@@ -9,9 +9,6 @@ namespace Labs.Grader.Classes;
 /// login.</remarks>
 internal static class RosterFile
 {
-    // A workbook with more sheets is not searched for the roster.
-    private const int OtherSheetsMax = 10;
-
     /// <summary>Reads a table with a header, and a row for each student.</summary>
     /// <exception cref="InputException">The file is not such a table, its ids are damaged, or two rows contradict each other.</exception>
     public static Roster Read(UserPath file, RosterOptions? options = null)
@@ -32,32 +29,24 @@ internal static class RosterFile
         var students = linesByStudent.ConvertAll(lines => Combine(path, lines));
         CheckForSharedNumbers(path, students);
 
+        string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !options.Ignores(name))];
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
         return new Roster([.. students.Select(line => line.Student)])
         {
-            Columns = columns,
-            ListsAllGroups = columns[RosterField.Group] is [var group, ..] && Names.Letters(columns.Header[group]) is "groups" or "gruppen",
+            Sources = [new(file, columns, table.Sheet, unreadSheets)],
             LeftOut = [.. reasons.OfType<LeftOut>(), .. linesByStudent.SelectMany(LeftOutAsCombined)],
             Facts = [$"{PlainText.Line(path)} ({table.Form}) has {count}. {columns.Describe()}"],
-            Notes =
-            [
-                .. NoteOnUnknownRoles(rows),
-                .. NoteOnSwitchedOffExtensions(path, columns, rows),
-                .. NoteOnUnusedExcuses(path, columns, rows),
-            ],
+            Notes = [.. NoteOnUnknownRoles(rows)],
         };
     }
 
-    // A workbook may begin with a cover sheet. Then the only later sheet with a roster's header is read. If several have one, the
-    // instructor must choose.
+    // A workbook may begin with a cover sheet, so the first sheet with a roster's header is read. The others are listed as unread.
     private static Table ReadTable(UserPath file, RosterOptions options)
     {
-        var table = Table.Read(file, options.Sheet);
-        bool maySearch = options.Sheet is null && table.OtherSheets.Count is > 0 and <= OtherSheetsMax;
-        if (!maySearch || RosterHeader.IsIn(table, options)) return table;
-
-        var rosters = table.OtherSheets.Select(name => Table.Read(file, sheet: name)).Where(sheet => RosterHeader.IsIn(sheet, options));
-        return rosters.ToArray() is [var only] ? only : table;
+        var first = Table.Read(file, options.Sheet);
+        if (options.Sheet is not null || first.OtherSheets.Count == 0) return first;
+        var sheets = first.OtherSheets.Select(name => Table.Read(file, name)).Prepend(first);
+        return sheets.FirstOrDefault(sheet => !options.Ignores(sheet.Sheet!) && RosterHeader.IsIn(sheet, options), first);
     }
 
     // An ordinary roster may have some of a platform's headings. In doubt, the table is the platform's only if it is to take the scores.
@@ -156,24 +145,6 @@ internal static class RosterFile
     private static IEnumerable<string> NoteOnUnknownRoles(RosterRow[] rows) => NameList.Note(
         "These roles are unknown, so their rows count as students",
         rows.Select(row => row[RosterField.Role]).Where(role => !RosterWords.IsStudent(role)).Distinct());
-
-    private static IEnumerable<string> NoteOnSwitchedOffExtensions(string path, RosterColumns columns, RosterRow[] rows) => NameList.Note(
-        $"The extensions in these columns of {PlainText.Line(path)} don't count, because of --roster-column",
-        columns.Extensions.SwitchedOff.Where(column => rows.Any(row => row.HasValue(column))).Select(columns.Heading));
-
-    // No column was taken for the lab's, but one such as 'Raft quiz' names the lab, and excuses a student.
-    private static IEnumerable<string> NoteOnUnusedExcuses(string path, RosterColumns columns, RosterRow[] rows)
-    {
-        var labs = columns.Options.Labs;
-        var headings =
-            from column in columns.Sheet?.Assignments ?? []
-            where columns.Assignment is null && labs.NamesOwn(column.Name) && !labs.NamesOtherParts(column.Name)
-            where rows.Any(row => row.IsExcusedIn(column.Index))
-            select columns.Heading(column.Index);
-        string problem = $"These columns of {PlainText.Line(path)} may be for other work, so they excuse no student from {labs.Title}";
-        return NameList.Note(problem, headings)
-            .Select(note => $"{note} If one should, pass the file as --grade-file, and name it with --grade-column.");
-    }
 
     /// <summary>A student, with the number of the line that the student was read from.</summary>
     private sealed record StudentLine(int Line, RosterStudent Student);

@@ -5,6 +5,9 @@ namespace Labs.Grader.Classes;
 /// roster.</remarks>
 internal static class RosterFiles
 {
+    // With two files, --roster-column may name a column of either file for these fields. For all others, it names one of the roster.
+    private static readonly RosterField[] InEitherFile = [RosterField.ExtraDays, RosterField.Submitted, RosterField.Group];
+
     /// <summary>Reads the files. Each may be null, and both may be the same file.</summary>
     /// <returns>The roster, and the grade file's columns if they are known.</returns>
     public static (Roster Roster, RosterColumns? GradeFileColumns) Read(UserPath? rosterFile, UserPath? gradeFile, RosterOptions options)
@@ -20,21 +23,18 @@ internal static class RosterFiles
             return (both, options.Sheet is null ? both.Columns : null);
         }
 
-        // The grade file comes first, because the roster's reader must know whether it has extensions.
         var grades = RosterFile.Read(gradeFile, OptionsOfGradeFile(options, hasRoster: rosterFile is not null));
-        bool hasExtensions = grades.Members.Any(member => member.Extensions.Count + member.UnreadExtensions.Count > 0);
-        var roster = ReadIfAny(rosterFile, options with { GradeFileHasExtensions = hasExtensions });
+        var roster = ReadIfAny(rosterFile, options with { MayLack = [.. InEitherFile.Where(grades.Columns!.Options.Columns.ContainsKey)] });
         return (roster.With(grades), grades.Columns);
     }
 
     private static Roster ReadIfAny(UserPath? file, RosterOptions options) => file is null ? Roster.None : RosterFile.Read(file, options);
 
-    // If there is a roster, --roster-column names its headings. Only switching off the column of extensions applies to both files.
     private static RosterOptions OptionsOfGradeFile(RosterOptions options, bool hasRoster) => options with
     {
-        Columns = options.Columns.Where(column => !hasRoster || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary(),
+        Columns = options.Columns.Where(column => !hasRoster || InEitherFile.Contains(column.Key)).ToDictionary(),
+        MayLack = hasRoster ? InEitherFile : [],
         Sheet = null,
         TakesScores = true,
-        IsGradeFileBesideRoster = hasRoster,
     };
 }

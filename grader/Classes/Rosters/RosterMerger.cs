@@ -32,7 +32,7 @@ internal sealed class RosterMerger
         var note = NameList.Note("In the grade file, but not on the roster", added.Where(row => !row.IsTest).Select(row => row.Label));
         return new Roster([.. _roster.Members.Select(student => Updated(student, duplicatesByLogin)), .. added])
         {
-            ListsAllGroups = _roster.HasGroups ? _roster.ListsAllGroups : _gradeFile.ListsAllGroups,
+            Sources = [.. _roster.Sources, .. _gradeFile.Sources],
             LeftOut = [.. _roster.LeftOut, .. _gradeFile.LeftOut, .. paired],
             Facts = [.. _roster.Facts, .. _gradeFile.Facts],
             Notes = [.. _roster.Notes, .. _gradeFile.Notes, .. note],

@@ -42,9 +42,6 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     /// <summary>Whether a cell is neither empty, nor says 'none' with a word or a zero. A question mark is a value.</summary>
     public bool HasValue(int column) => !RosterWords.IsNone(TextOrQuestionMarkIn(column));
 
-    /// <summary>Whether the cell in an assignment's column excuses the student.</summary>
-    public bool IsExcusedIn(int column) => GradeSheet.IsExcused(row[column]);
-
     /// <summary>Says why the row is not a student's; null if it is. The first reason that applies is given.</summary>
     public LeftOut? WhyLeftOut()
     {

@@ -33,6 +33,16 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>Whether the platform's file says that the student needn't do the lab.</summary>
     public bool IsExcused { get; init; }
 
+    /// <summary>Whether the platform's file says that the lab is not assigned to the student. Only a student without work is then
+    /// excused.</summary>
+    public bool IsUnassigned { get; init; }
+
+    /// <summary>The marks that excuse the student from assignments which may or may not be the lab.</summary>
+    public IReadOnlyList<UnreadCell<string>> PossibleExcuses { get; init; } = [];
+
+    /// <summary>The student's filled cells in the columns whose meaning is unknown.</summary>
+    public IReadOnlyList<(UnknownColumn Column, string Text)> UnknownCells { get; init; } = [];
+
     /// <summary>Whether this is the account with which instructors try out a course in Canvas.</summary>
     public bool IsTest { get; init; }
 
@@ -70,7 +80,7 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     public string Label => Name == Login ? Login : $"{Name} ({Login})";
 }
 
-/// <summary>A cell of a roster that may have a time or an extension.</summary>
+/// <summary>A cell of a roster that may have a time, an extension or an excuse.</summary>
 /// <typeparam name="T">What it may have.</typeparam>
 /// <param name="Value">The cell's value; null if it can't be read.</param>
 /// <param name="Problem">Where the cell is and what it has, as a clause.</param>

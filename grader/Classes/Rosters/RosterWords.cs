@@ -23,6 +23,14 @@ internal static class RosterWords
 
     private static readonly string[] MoreTimeStems = Split("extra accommod nachteil frist grace slip duedate deadline fällig échéance 延 截止");
 
+    private static readonly string[] LateDayStems = Split(
+        "extension extended verlängerung prolongation prórroga proroga uitstel 延期 accommod nachteil extraday extrahour extratime "
+        + "lateday latehour latetoken latepass dayslate slipday graceday graceperiod freeday daysgranted");
+
+    private static readonly string[] OtherWork = Split(
+        "quiz exam midterm reading paper report writeup essay survey questions review discussion lecture presentation attendance "
+        + "klausur bericht 测验 报告");
+
     private static readonly string[] PointStems = Split("credit score point");
 
     private static readonly string[] NoGroup = Split(
@@ -65,7 +73,6 @@ internal static class RosterWords
             + "matrnr idnummer studentnummer numéroétudiant numérodétudiant matricule matricola matrícula 学号 学生学号 学生编号 学工号 学号工号 學號"),
         [RosterField.Id] = Split("identifier rosteridentifier integrationid id userid canvasid canvasuserid"),
         [RosterField.Section] = Split("section sections sectionname class übungsgruppe tutorium klasse 班级 教学班 行政班 班級"),
-        // Beside a column of teams, the groups are tutorials.
         [RosterField.Group] = Split(
             "team teamname teamnumber teamno teamnr teamid projectteam projectgroup projektgruppe abgabegruppe équipe equipo binôme "
             + "group groupname groups gruppe gruppen gruppenname 小组 分组 组别 组名 组号 组 小組 分組 組別"),
@@ -114,11 +121,20 @@ internal static class RosterWords
     /// <summary>Whether a group's name may say that its students have no team, as "not in a team yet" does.</summary>
     public static bool MayMeanNoTeam(string group) => MeansNoGroup(group) || Names.Words(group).Any(Denials.Contains);
 
-    /// <summary>Whether a cell in an unknown column may grant an extension, judging by its heading or its words.</summary>
-    public static bool SuggestsExtension(string heading, string cell) =>
-        HasAny($"{heading} {cell}", ExtensionStems) || (SpeaksOfMoreTime(heading) && !HasAny(heading, PointStems))
-        || Remarks.Contains(Names.Letters(heading))
-        || Names.Words(cell).Any(word => word is "day" or "days" or "week" or "weeks" or "until");
+    /// <summary>Whether a heading may be that of a column with extensions, or with remarks about them.</summary>
+    public static bool SuggestsExtension(string heading) =>
+        HasAny(heading, ExtensionStems) || (SpeaksOfMoreTime(heading) && !HasAny(heading, PointStems))
+        || Remarks.Contains(Names.Letters(heading));
+
+    /// <summary>Whether an assignment evidently records extensions, as 'Slip days' does, but 'Extra credit' doesn't.</summary>
+    public static bool IsAboutExtensions(string assignment) => HasAny(Names.Letters(assignment), LateDayStems);
+
+    /// <summary>Whether an assignment's name says that it is not a lab's code, as 'Raft quiz 2' does.</summary>
+    public static bool IsOfOtherWork(string assignment) =>
+        Names.Words(assignment).Any(word => OtherWork.Contains(word.Trim([.. "0123456789"])));
+
+    /// <summary>Whether a heading speaks of teams, as 'Group number' and 'Partner' do.</summary>
+    public static bool SuggestsTeams(string heading) => Names.IsOfGroup(heading) || HasAny(heading, ["partner", "teammate"]);
 
     /// <summary>Whether Moodle's status says that the student has not submitted the files.</summary>
     public static bool IsUnsent(string status) => HasAny(status, Drafts);

@@ -1,8 +1,10 @@
+using Labs.Testing;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>Makes a student of each of a roster's rows.</summary>
-/// <remarks>A wrong cell in a known column is usually an error. A cell that only may have a time or an extension becomes an
-/// <see cref="UnreadCell{T}"/>, about which the instructor can be asked later.</remarks>
+/// <remarks>A wrong cell in a known column is usually an error. But Moodle writes dates in more languages than are known here, so such a
+/// date becomes an <see cref="UnreadCell{T}"/>, about which the instructor can be asked later.</remarks>
 internal sealed class StudentReader
 {
     private readonly RosterColumns _columns;
@@ -15,7 +17,7 @@ internal sealed class StudentReader
         _columns = columns;
         var dates = rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]);
         _dateOrder = Moment.OrderOf(dates, columns.Options.Deadline);
-        _extensions = new ExtensionReader(columns, rows, _dateOrder);
+        _extensions = new ExtensionReader(columns, _dateOrder);
     }
 
     /// <summary>Reads a student.</summary>
@@ -31,6 +33,7 @@ internal sealed class StudentReader
         string shownName = person.Name.Length > 0 ? person.Name : StandInForName(row, login);
         bool isShownLikeName = shownName.Contains(' ') && !shownName.Any(char.IsDigit);
         bool isTest = _columns.Sheet is CanvasSheet && Names.Letters(person.Name) is "studenttest" or "teststudent";
+        string mark = _columns.Assignment is { } scores ? row.Raw[scores] : "";
         return new RosterStudent(login, shownName, row[RosterField.Email], row[RosterField.Section], GroupIn(row[RosterField.Group]))
         {
             Numbers = [.. row.All(RosterField.Number), .. row.All(RosterField.Id)],
@@ -40,7 +43,12 @@ internal sealed class StudentReader
             UnreadTimes = time is null ? UnreadTimesOf(row) : [],
             LateMark = time is null ? null : row.Status.LateRemark,
             IsUnsent = row.Status.IsUnsent,
-            IsExcused = _columns.Assignment is { } scores && row.IsExcusedIn(scores),
+            IsExcused = GradeSheet.IsExcused(mark) && !GradeSheet.IsUnassigned(mark),
+            IsUnassigned = GradeSheet.IsUnassigned(mark),
+            PossibleExcuses = [.. _columns.PossibleAssignments.Where(column => GradeSheet.IsExcused(row.Raw[column.Index]))
+                .Select(column => PossibleExcuseIn(row, column))],
+            UnknownCells = [.. _columns.Unknown.Where(column => row.HasValue(column.Index) && !_extensions.IsUnit(row, column.Index))
+                .Select(column => (column, row.TextIn(column.Index)))],
             IsTest = isTest,
             IsEnrolled = !isTest,
             Place = row.Place,
@@ -58,6 +66,12 @@ internal sealed class StudentReader
         if (cell.Length == 0 || RosterWords.MeansNoGroup(cell)) return "";
         return Array.FindAll(cell.Split(", "), group => !RosterWords.SoundsLikeTutorial(group)) is [var team] ? team : cell;
     }
+
+    private UnreadCell<string> PossibleExcuseIn(RosterRow row, GradeColumn column) => new(
+        row.Raw[column.Index],
+        row.Describe(column.Index),
+        $"add --grade-column {ShellWord.Quote(column.NameAmong(_columns.Sheet!.Assignments))} if that is the lab's assignment, "
+            + $"or else {_columns.Options.ArgumentsToIgnore(column.Heading)}");
 
     private void CheckWidth(RosterRow row)
     {
@@ -104,22 +118,7 @@ internal sealed class StudentReader
     {
         if (FilledTimeColumn(row) is { } filled)
             return [new(null, $"{row.Describe(filled)}, which can't be read", MoodleStatus.LanguageAdvice)];
-        if (_columns.Sheet is MoodleSheet && _columns.Has(RosterField.Submitted))
-            return [new(null, $"{row.Place} may be older than the submission", "export the worksheet again")];
-
-        // A gradebook's other columns have the times of other things.
-        if (_columns.Sheet is not null || _columns.Has(RosterField.Submitted)) return [];
-        var withTime = _columns.Spare(RosterField.Submitted).Where(column => LooksLikeTime(row.Raw[column]));
-        return [.. withTime.Select(column => TimeInUnknownColumn(row, column))];
-    }
-
-    private static bool LooksLikeTime(string cell) =>
-        RosterCell.HasYear(cell) && (Moment.TryParse(cell) is not null || RosterCell.HasTimeOfDay(cell));
-
-    private UnreadCell<Moment> TimeInUnknownColumn(RosterRow row, int column)
-    {
-        string fix = $"add {_columns.Options.ArgumentsWith(RosterField.Submitted, "HEADING")} if that is the time, "
-            + $"and {_columns.Options.ArgumentsWith(RosterField.Submitted, "")} if it isn't";
-        return new(Moment.TryParse($"{row.Raw[column]} {_columns.ZoneOf(column)}"), row.Describe(column), fix);
+        bool lacksMoodlesTime = _columns.Sheet is MoodleSheet && _columns.Has(RosterField.Submitted);
+        return lacksMoodlesTime ? [new(null, $"{row.Place} may be older than the submission", "export the worksheet again")] : [];
     }
 }

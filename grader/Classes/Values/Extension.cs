@@ -45,10 +45,6 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
         }
     }
 
-    /// <summary>Whether a text has the form of an extension, even if its meaning is unclear.</summary>
-    public static bool Resembles(string text) =>
-        WrittenDuration.Read(text.Trim().TrimEnd('.')) is { IsLikely: true } || Moment.TryParse(text) is not null;
-
     /// <summary>Adds up the durations in a text such as "1 day 10 hours late"; null if one has an unknown unit.</summary>
     /// <remarks>Seconds are left out, as they are in the times of Moodle's worksheet.</remarks>
     public static TimeSpan? SumIn(string text) => Amount().Matches(text)

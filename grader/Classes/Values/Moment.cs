@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// becomes an instant only when <see cref="In"/> gets the course's time zone, because many exports name none.</para>
 /// <para>A change must preserve this: a text that could mean two dates is refused, because a wrong guess could change a late penalty. Only
 /// other evidence may settle the order of day and month (<see cref="OrderOf"/>). The rules of a named time zone come from NodaTime and not
-/// from the system, so they are the same on every machine. If even the deadline names no zone, the machine's own zone applies.</para>
+/// from the system, so they are the same on every machine.</para>
 /// </remarks>
 /// <param name="Clock">The date and the time of day.</param>
 /// <param name="Zone">The time zone; null if none was written, so that the course's applies.</param>

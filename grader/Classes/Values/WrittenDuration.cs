@@ -21,9 +21,6 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
     /// <summary>The number's value.</summary>
     public decimal Count => decimal.Parse(Number.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture);
 
-    /// <summary>Whether an extension could have this size.</summary>
-    public bool IsLikely => Count > 0 && (Count <= CountMax || Unit == TimeUnit.Minute);
-
     private bool IsInQuarters => Count % 0.25m == 0;
 
     private string Decimals => Number.Split('.', ',') is [_, var decimals] && decimals.All(char.IsAsciiDigit) ? decimals : "";

@@ -28,6 +28,12 @@ internal static partial class Zones
     /// <summary>The zone of this machine.</summary>
     public static DateTimeZone OfMachine => BclDateTimeZone.ForSystemDefault();
 
+    /// <summary>Names this machine's zone so that <see cref="Find"/> reads it: by its name, or else by its offset at some time.</summary>
+    public static string NameOfMachineZone(LocalDateTime clock) =>
+        TzdbDateTimeZoneSource.Default.GetSystemDefaultId() is { } id && id.Split('/') is [not "Etc", _, ..]
+            ? id
+            : "UTC" + clock.InZoneLeniently(OfMachine).Offset.ToString("+HH:mm", CultureInfo.InvariantCulture);
+
     /// <summary>Whether a word is the abbreviation of a zone, or of several.</summary>
     public static bool IsAbbreviation(string word) => Ambiguous.Concat(Abbreviations.SelectMany(zone => zone.Names)).Contains(word);
 

@@ -9,12 +9,12 @@ internal static class AuthorQuestions
     private const string HowToConfirm = $"in {Decisions.FileName}, write the student's login or 'ignore' beside it";
 
     /// <summary>Asks about the students whose contests are open. Students who wait for the same submissions share a question.</summary>
-    public static IEnumerable<OpenQuestion> AboutContests(IEnumerable<ClaimContest> contests, Teams teams) =>
+    public static IEnumerable<OpenQuestion> AboutContests(IEnumerable<ClaimContest> contests) =>
         from contest in contests
         where contest.IsOpen
         let submissions = contest.Finalists.Select(claim => claim.Submission.Name).Order(StringComparer.Ordinal)
         group contest by string.Join('/', submissions) into alike
-        select AboutFinalists(alike.First().Finalists, [.. alike.Select(contest => contest.Member)], teams);
+        select AboutFinalists(alike.First().Finalists, [.. alike.Select(contest => contest.Member)]);
 
     /// <summary>Asks about a submission that counts for nobody, and that no student waits for.</summary>
     /// <param name="claims">The claims of the students whom it names itself.</param>
@@ -40,12 +40,12 @@ internal static class AuthorQuestions
             withTime);
     }
 
-    private static OpenQuestion AboutFinalists(IReadOnlyList<Claim> finalists, IReadOnlyList<RosterStudent> members, Teams teams)
+    private static OpenQuestion AboutFinalists(IReadOnlyList<Claim> finalists, IReadOnlyList<RosterStudent> members)
     {
         string[] submissions = [.. finalists.Select(claim => claim.Submission.Name)];
         string who = NameList.Of(members.Select(member => member.Label), " and ");
         if (finalists.FirstOrDefault(claim => claim.Kind == ClaimKind.DoubtfulTeammate) is { } doubtful)
-            return Ask($"{who} may share the points of {doubtful.Submission.Name}, but {doubtful.Doubt}", teams.HowToSettleDoubt);
+            return Ask($"{who} may share the points of {doubtful.Submission.Name}, but {doubtful.Doubt}", Teams.HowToSettleDoubt);
 
         if (finalists is [var guess])
             return Ask(guess.Doubt, HowToConfirm);

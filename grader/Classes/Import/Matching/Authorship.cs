@@ -12,7 +12,7 @@ internal sealed class Authorship
 
     /// <summary>Matches the submissions of a class with its roster.</summary>
     /// <param name="decisions">The instructor's decisions; null for none.</param>
-    /// <param name="hasTeams">Whether the groups are teams; null to decide by the roster and the submissions.</param>
+    /// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given.</param>
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
     public Authorship(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions? decisions = null, bool? hasTeams = null)
     {
@@ -24,7 +24,7 @@ internal sealed class Authorship
         Submissions = [.. submissions.Where(submission => !Replaced.ContainsKey(submission.Name))];
         _overruledByChosenSubmission = _claims.Overruled.ToLookup(loser => loser.Chosen.Name);
         _otherSubmissionsByLogin = ListOtherSubmissions();
-        Notes = [.. NotesOnSharedSubmissions(), .. NotesOnLayout(), .. _claims.Teams.Notes()];
+        Notes = [.. NotesOnSharedSubmissions(), .. NotesOnLayout()];
     }
 
     public Roster Roster { get; }

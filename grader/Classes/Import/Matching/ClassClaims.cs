@@ -9,7 +9,7 @@ internal sealed class ClassClaims
     private readonly Dictionary<string, string> _dropped = [];
     private readonly List<OverruledSubmission> _overruled = [];
 
-    /// <param name="hasTeams">Whether the groups are teams; null to decide by the roster and the submissions.</param>
+    /// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given.</param>
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
     public ClassClaims(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions decisions, bool? hasTeams)
     {

@@ -1,35 +1,24 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Extends the claims of a submission's authors to their teammates.</summary>
-/// <remarks>For example, Bo hands in, and the roster has Bo and Cleo in 'Team 7'. If <see cref="GroupJudge"/> takes that group for a team,
-/// Cleo gets a certain claim on Bo's submission, unless their sections speak against it. If the group is doubtful, her claim can only raise
-/// a question. If the group is not a team, she gets no claim.</remarks>
-internal sealed class Teams
+/// <remarks>For example, Bo hands in, and the roster has Bo and Cleo in 'Team 7'. Cleo then gets a certain claim on Bo's submission. But if
+/// <see cref="GroupJudge"/> or their sections speak against a team, her claim can only raise a question. With <c>--teams no</c>, she gets
+/// no claim.</remarks>
+/// <param name="directClaimsBySubmission">The claims of the students whom each submission names itself.</param>
+/// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given. Groups then count as teams, but a batch refuses to grade if
+/// any group has several students.</param>
+internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBySubmission, bool? hasTeams)
 {
+    /// <summary>The advice about a group that may be a team.</summary>
+    public const string HowToSettleDoubt =
+        $"write the logins of all its authors beside the submission in {Decisions.FileName}; or, in the roster, give each team its own "
+        + "name, and leave it empty for students who work alone; or add --roster-column section= if teams may span sections";
+
     private const string SeveralSections = "it has students of several sections";
 
-    private readonly Roster _roster;
-    private readonly ILookup<string, Claim> _directClaimsBySubmission;
-    private readonly TeamsOption _option;
-    private readonly GroupJudge _judge;
+    private readonly GroupJudge _judge = new(roster);
 
-    /// <summary>Judges the groups of a roster.</summary>
-    /// <param name="directClaimsBySubmission">The claims of the students whom each submission names itself.</param>
-    /// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given.</param>
-    public Teams(Roster roster, ILookup<string, Claim> directClaimsBySubmission, bool? hasTeams)
-    {
-        (_roster, _directClaimsBySubmission) = (roster, directClaimsBySubmission);
-        _option = hasTeams switch { true => TeamsOption.Yes, false => TeamsOption.No, null => TeamsOption.NotGiven };
-        _judge = new GroupJudge(roster, DirectClaims, _option);
-    }
-
-    /// <summary>The advice about a group that may be a team.</summary>
-    public string HowToSettleDoubt => _option == TeamsOption.NotGiven
-        ? "add --teams yes if the lab is done in teams, and --teams no if each student works alone"
-        : $"write the logins of all its authors beside the submission in {Decisions.FileName}; or, in the roster, give each team its own "
-            + "name, and leave it empty for students who work alone; or add --roster-column section= if teams may span sections";
-
-    private IEnumerable<Claim> DirectClaims => _directClaimsBySubmission.SelectMany(claims => claims);
+    private IEnumerable<Claim> DirectClaims => directClaimsBySubmission.SelectMany(claims => claims);
 
     /// <summary>Returns a text that is the same for two submissions only if they are known to have the same sources.</summary>
     public static string WorkKeyOf(ClassSubmission submission) =>
@@ -38,7 +27,7 @@ internal sealed class Teams
     /// <summary>Lists the direct claims and those of the teammates. The submissions are in the order of their authors' times in the
     /// roster, so that the earliest of several copies comes first.</summary>
     public List<Claim> ClaimsWithTeammates() =>
-        [.. _directClaimsBySubmission.OrderBy(claims => claims.First().Member.ListedTime()?.SortKey).SelectMany(ClaimsOfSubmission)];
+        [.. directClaimsBySubmission.OrderBy(claims => claims.First().Member.ListedTime()?.SortKey).SelectMany(ClaimsOfSubmission)];
 
     /// <summary>Asks about the students who may be in a team that the roster lacks; null if there are none.</summary>
     /// <param name="absent">The students without a submission.</param>
@@ -57,9 +46,6 @@ internal sealed class Teams
             withoutGroup);
     }
 
-    /// <inheritdoc cref="GroupJudge.Notes"/>
-    public IEnumerable<string> Notes() => _judge.Notes();
-
     // A decision for several students names all authors, so it leaves no doubtful teammates.
     private IEnumerable<Claim> ClaimsOfSubmission(IEnumerable<Claim> directClaims)
     {
@@ -71,13 +57,13 @@ internal sealed class Teams
     private IEnumerable<Claim> WithTeammates(Claim claim)
     {
         // If the submission is named after the group, each member has a direct claim already.
-        var group = _roster.Group(claim.Member.Group);
-        if (claim.IsOfNamedGroup) return [WeakenIfNoTeam(claim, group)];
-        if (group.Count < 2 || !_judge.MayBeTeam(group)) return [claim];
+        var group = roster.Group(claim.Member.Group);
+        if (claim.IsOfNamedGroup) return [WeakenIfNoTeam(claim)];
+        if (group.Count < 2 || hasTeams == false) return [claim];
 
         // The author gets a teammate's claim, too. It records whether the team has one score, so that a member's own work competes with the
         // others', instead of coming first.
-        string? doubt = _judge.DoubtAbout(group);
+        string? doubt = _judge.DoubtAbout(claim.Member.Group);
         return group.Select(mate => ClaimOfTeammate(mate, claim, doubt)).Prepend(claim);
     }
 
@@ -92,44 +78,38 @@ internal sealed class Teams
 
         if (AreSeparatedBySections(mate, author))
         {
-            // With --teams yes, the two still need one score, unless the name stands for a separate team in each section.
+            // The two still need one score, unless the name stands for a separate team in each section.
             return new(submission, mate, ClaimKind.DoubtfulTeammate)
             {
                 Doubt = $"{UnclearTeam(author.Group)}: {SeveralSections}",
-                HasOneScore = _option == TeamsOption.Yes && _roster.TeamsCalled(author.Group).Count == 1,
+                HasOneScore = roster.TeamsCalled(author.Group).Count == 1,
             };
         }
 
-        // The instructor's 'counts' holds for the whole team. Without --teams yes, one score is required only if the members' work differs,
-        // so that the instructor chooses between their versions.
+        // The instructor's 'counts' holds for the whole team.
         return new(submission, mate, direct.IsChosen ? ClaimKind.Decided : ClaimKind.Teammate)
         {
             By = $"teammate of {author.Login}",
-            HasOneScore = _option == TeamsOption.Yes || _judge.HasDifferentWork(author.Group),
+            HasOneScore = true,
         };
     }
 
-    // Different sections don't matter if the instructor says that there are teams, and the teams of this class usually span sections.
+    // Different sections don't matter if the teams of this class usually span sections.
     private bool AreSeparatedBySections(RosterStudent mate, RosterStudent author)
     {
         bool sectionsDiffer = mate.Section.Length > 0 && author.Section.Length > 0 && mate.Section != author.Section;
-        return sectionsDiffer && (_option == TeamsOption.NotGiven || _roster.HasTeamsBySection);
+        return sectionsDiffer && roster.HasTeamsBySection;
     }
 
     // Checks a member's claim on a submission that is named after the group, such as 'raft-team-7'.
-    private Claim WeakenIfNoTeam(Claim claim, IReadOnlyList<RosterStudent> group)
+    private Claim WeakenIfNoTeam(Claim claim)
     {
         string name = claim.Member.Group;
-        if (_option == TeamsOption.No)
+        if (hasTeams == false)
             return claim with { Kind = ClaimKind.Guess, Doubt = $"{claim.Submission.Name} is from a group, but --teams says no" };
 
-        if (_roster.TeamsCalled(name).Count > 1)
-            return claim with { Kind = ClaimKind.DoubtfulTeammate, Doubt = $"{UnclearTeam(name)}: {SeveralSections}" };
-
-        // A platform names a submission after a group only if the group has handed it in, but a folder may be that of a tutorial.
-        bool isFolderName = claim.Submission.Authors[0].HasUntypedId;
-        return _option == TeamsOption.NotGiven && isFolderName && GroupJudge.HasSizeOrNameOfTutorial(name, group.Count)
-            ? claim with { Kind = ClaimKind.DoubtfulTeammate, Doubt = UnclearTeam(name) }
+        return roster.TeamsCalled(name).Count > 1
+            ? claim with { Kind = ClaimKind.DoubtfulTeammate, Doubt = $"{UnclearTeam(name)}: {SeveralSections}" }
             : claim;
     }
 
@@ -139,9 +119,9 @@ internal sealed class Teams
     // roster has none at all. Moodle is exempt, because it repeats a group's files for each member.
     private IEnumerable<string> SubmissionsOfUnlistedTeams()
     {
-        if (_option == TeamsOption.No) return [];
+        if (hasTeams == false) return [];
 
-        bool areAllUnlisted = _option == TeamsOption.Yes && _roster.Members.All(member => member.Group.Length == 0);
+        bool areAllUnlisted = hasTeams == true && roster.Members.All(member => member.Group.Length == 0);
         return
             from claim in DirectClaims
             where claim is { Kind: ClaimKind.SoleAuthor, Member.Group: "" } && claim.Author?.IdOf(IdKind.Moodle) is null

@@ -19,7 +19,7 @@ internal sealed class UnclearAuthors
     public UnclearAuthors(ClassClaims claims, IReadOnlyList<ClassSubmission> submissions, bool hasRoster)
     {
         _claims = claims;
-        foreach (var question in AuthorQuestions.AboutContests(claims.Contests, claims.Teams)) AskAndHoldBack(question);
+        foreach (var question in AuthorQuestions.AboutContests(claims.Contests)) AskAndHoldBack(question);
         foreach (var unused in UnusedAmong(submissions)) DropOrAskAbout(unused, hasRoster);
 
         var unmatched = submissions.Where(IsUnmatched).ToList();

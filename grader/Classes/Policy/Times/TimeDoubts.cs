@@ -25,9 +25,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.IsLate == false)
             return null;
 
-        // A cell in a column that was not read may be the time. Its value is null if even its meaning is unknown.
-        var unread = times.RosterRows.SelectMany(row => row.UnreadTimes)
-            .FirstOrDefault(cell => cell.Value is null || ChangesScore(cell.Value.In(classDeadline.Zone)));
+        var unread = times.RosterRows.SelectMany(row => row.UnreadTimes).FirstOrDefault();
         string fix = unread is null ? WriteTime : $"{WriteTime}; or {unread.Fix}";
 
         if (version.OverrideOfReplaced is { } old)

@@ -43,7 +43,14 @@ internal sealed partial class BlackboardSheet : GradeSheet
         [(RosterField.Login, _login), (RosterField.FirstName, _firstName), (RosterField.LastName, _lastName),
             (RosterField.Number, _number)];
 
+    // In other languages, the time of the last access and the availability are known by their places after the student number.
+    public override IEnumerable<int> OwnColumns =>
+        Indexes("Last Access", "Availability", "Child Course ID", "Grading Notes", "Notes Format", "Feedback to Learner", "Feedback Format")
+            .Concat(OtherColumns((heading, column) => Assignment().IsMatch(heading) || (column is 4 or 5 && IsTranslated)));
+
     public override IReadOnlyList<string> ExactNames => ["Last Name", "First Name", "Username", "Student ID"];
+
+    private bool IsTranslated => Columns.IndexOf("Last Name") is null;
 
     /// <summary>Recognizes the file; null if it is not from Blackboard.</summary>
     public static GradeSheet? Find(Table table) =>

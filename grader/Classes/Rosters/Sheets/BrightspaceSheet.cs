@@ -41,6 +41,10 @@ internal sealed partial class BrightspaceSheet : GradeSheet
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
         _ids.Where(id => id.Kind == IdKind.Any).Select(id => (RosterField.Id, (int?)id.Column));
 
+    // An item with text may be where the instructor keeps extensions.
+    public override IEnumerable<int> OwnColumns =>
+        OtherColumns((heading, column) => column == _end || (Calculated().IsMatch(heading) && !RosterWords.IsAboutExtensions(heading)));
+
     public override IReadOnlyList<string> ExactNames => ["OrgDefinedId", "Username", EndOfLine];
 
     private bool HasEnglish => Columns.Head.Cells.Any(cell => cell.Contains(PointsGrade, StringComparison.OrdinalIgnoreCase));
@@ -65,4 +69,8 @@ internal sealed partial class BrightspaceSheet : GradeSheet
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Assignment();
+
+    // For example, 'Raft Weighted Grade <Numeric MaxPoints:30>' or 'Calculated Final Grade Numerator'.
+    [GeneratedRegex("(>|Numerator|Denominator|Scheme Symbol)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Calculated();
 }

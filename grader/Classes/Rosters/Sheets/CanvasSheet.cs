@@ -33,21 +33,21 @@ internal sealed partial class CanvasSheet : GradeSheet
 
     public override string Platform => "Canvas";
 
-    // Canvas translates the text '(read only)', so only the parenthesis counts.
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
         .. from column in Columns.Head.Cells.Index()
            let heading = Assignment().Match(column.Item.Trim())
            let possible = _possible?[column.Index].Trim() ?? ""
-           where heading.Success && !possible.StartsWith('(')
-           where !Totals.Any(total => column.Item.Contains(total, StringComparison.OrdinalIgnoreCase))
+           where heading.Success && !IsTotal(column.Item, column.Index)
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, possible),
     ];
+
+    public override IEnumerable<int> OwnColumns => Indexes(StudentColumns).Concat(OtherColumns(IsTotal));
 
     // An instructor's own roster may have 'Student', 'ID' and 'Extension (2)', too.
     public override bool IsCertain => _possible is not null || Columns.IndexOf("SIS User ID", "SIS Login ID") is not null
         ? Assignments.Count > 0
-        : Columns.IndexOf("login") is null && Assignments.Any(one => !RosterWords.SuggestsExtension(one.Name, cell: ""));
+        : Columns.IndexOf("login") is null && Assignments.Any(one => !RosterWords.SuggestsExtension(one.Name));
 
     public override char Separator => Columns.Table.Separator == ';' ? ';' : ',';
 
@@ -76,7 +76,9 @@ internal sealed partial class CanvasSheet : GradeSheet
     private static bool IsPointsPossible(TableRow row) =>
         row.Cells.Any(cell => Typography.Plain(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
 
-    private IEnumerable<int> Indexes(params string[] names) => names.Select(name => Columns.IndexOf(name)).OfType<int>();
+    // Canvas translates the text '(read only)', so only the parenthesis counts.
+    private bool IsTotal(string heading, int column) => _possible?[column].Trim() is ['(', ..]
+        || Totals.Any(total => heading.Contains(total, StringComparison.OrdinalIgnoreCase));
 
     [GeneratedRegex(@"^(?<name>.*)\((?<id>[0-9]+)\)$", RegexOptions.Singleline, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Assignment();

@@ -23,6 +23,9 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// <summary>The columns whose text may name the end of an extension.</summary>
     public virtual IReadOnlyList<int> StatusColumns => [];
 
+    /// <summary>The columns that the platform writes by itself, such as totals, apart from the <see cref="Assignments"/>.</summary>
+    public abstract IEnumerable<int> OwnColumns { get; }
+
     /// <summary>Whether the file can't be an ordinary roster that has some of the platform's headings.</summary>
     public virtual bool IsCertain => Assignments.Count > 0;
 
@@ -48,6 +51,21 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// <summary>Whether the cell for a score says that the student needn't do the assignment.</summary>
     public static bool IsExcused(string cell) => cell.Trim().ToUpperInvariant() is "EX" or "N/A" or "EXCUSED" or "EXEMPT";
 
+    /// <summary>Whether the cell for a score is Canvas's mark for an assignment that the student doesn't have, as in another
+    /// section.</summary>
+    public static bool IsUnassigned(string cell) => cell.Trim().ToUpperInvariant() is "N/A";
+
+    /// <summary>Lists the assignments that are stated to be the lab: by the instructor, or by having exactly the lab's name.</summary>
+    /// <remarks>A name that only contains the lab's is not enough, because an import would overwrite a 'Raft quiz' for the whole class. And
+    /// if part B is graded, 'Raft' is not certain beside a 'Raft B'.</remarks>
+    /// <param name="chosen">The value of <c>--grade-column</c>; null if it isn't given.</param>
+    public GradeColumn[] AssignmentsFor(LabNames labs, string? chosen)
+    {
+        if (chosen is null && this is MoodleSheet) return [.. Assignments];
+        if (chosen is null && Assignments.Any(column => labs.NamesOwnParts(column.Name))) return [];
+        return [.. Assignments.Where(column => column.IsCalled(chosen ?? labs.Own))];
+    }
+
     /// <summary>Whether a row below the header is a student's, if it has an id.</summary>
     public abstract bool IsStudent(TableRow row);
 
@@ -59,13 +77,23 @@ internal abstract class GradeSheet(NamedColumns columns)
 
     /// <summary>Says why a student must get no score, such as "Excused in Canvas"; null if a score can be entered.</summary>
     public virtual string? LockOf(TableRow row, GradeColumn assignment) =>
-        IsExcused(row[assignment.Index]) ? $"Excused in {Platform}" : null;
+        IsUnassigned(row[assignment.Index]) ? $"Not assigned in {Platform} (N/A)"
+        : IsExcused(row[assignment.Index]) ? $"Excused in {Platform}"
+        : null;
 
     /// <summary>Checks that the chosen column takes plain points.</summary>
     /// <exception cref="InputException">It doesn't.</exception>
     public virtual void Check(string path, GradeColumn assignment)
     {
     }
+
+    /// <summary>Lists the columns that have one of some headings.</summary>
+    protected IEnumerable<int> Indexes(params string[] names) => names.Select(name => Columns.IndexOf(name)).OfType<int>();
+
+    /// <summary>Lists the columns that are no assignments, and whose headings pass a test.</summary>
+    protected IEnumerable<int> OtherColumns(Func<string, int, bool> test) => Columns.Head.Cells.Index()
+        .Where(column => test(column.Item.Trim(), column.Index)).Select(column => column.Index)
+        .Except(Assignments.Select(assignment => assignment.Index));
 
     /// <summary>Whether a column's heading says that it has logins, e-mail addresses or student numbers.</summary>
     protected bool HasUniversityIds(int column) => RosterColumns.Ids.Except([RosterField.Id])

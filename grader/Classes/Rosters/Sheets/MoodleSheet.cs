@@ -36,6 +36,13 @@ internal sealed partial class MoodleSheet : GradeSheet
     private static readonly string[] Locks = ["Grade can be changed", "Bewertung kann geändert werden"];
     private static readonly string[] Noes = ["No", "Nein", "Non", "Não", "Nee", "否"];
 
+    // A worksheet has these columns only with some settings, so their places say nothing.
+    private static readonly string[] OptionalColumns =
+    [
+        "Department", "Institution", "Marker", "Marking workflow state", "Scale", "Online text", "Feedback comments",
+        "Texteingabe online", "Feedback als Kommentar", "Texte en ligne", "Texto en línea",
+    ];
+
     private readonly int _id;
     private readonly int? _maximum;
     private readonly int? _email;
@@ -84,6 +91,14 @@ internal sealed partial class MoodleSheet : GradeSheet
         }
     }
 
+    public override IEnumerable<int> OwnColumns =>
+    [
+        .. StatusColumns,
+        .. new[] { DueColumn - 1, DueColumn, DueColumn + 1, GradeIndex, _maximum, LockIndex }.OfType<int>(),
+        .. TimeColumns.Where(column => _students.All(row => IsTimeOrDash(row[column]))),
+        .. Indexes(OptionalColumns),
+    ];
+
     public override bool IsCertain =>
         HasParticipants() && (HasKnownWordForParticipant() || Columns.IndexOf(Maximums) is not null || HasLayoutOfWorksheet());
 
@@ -110,7 +125,7 @@ internal sealed partial class MoodleSheet : GradeSheet
     private int[] TimeColumns => field ??=
     [
         .. from column in Columns.Head.Cells.Index()
-           where column.Item.Trim() is [.., ')' or '）'] && !RosterWords.SuggestsExtension(column.Item, cell: "")
+           where column.Item.Trim() is [.., ')' or '）'] && !RosterWords.SuggestsExtension(column.Item)
            where !RosterWords.Headings[RosterField.Group].Contains(Names.Letters(column.Item.Split('(', '（')[0]))
            select column.Index,
     ];
@@ -145,6 +160,8 @@ internal sealed partial class MoodleSheet : GradeSheet
             throw new InputException($"{path} has no maximum grade; set the assignment's grade type to Point, then download it again");
     }
 
+    private static bool IsTimeOrDash(string cell) => cell.Trim() == "-" || cell.Count(char.IsDigit) >= TimeDigitsMin;
+
     private bool HasKnownWordForParticipant() => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null;
 
     private bool HasSamePointsInAllRows(int column) => _students.Select(row => PointsText.Read(row[column])).Distinct().ToArray() is [> 0];
@@ -164,8 +181,6 @@ internal sealed partial class MoodleSheet : GradeSheet
         bool hasRoomForStatusAndGrade = _maximum > _id + 2;
         bool hasRoomForLock = _maximum + 1 < submissionTime;
         return hasRoomForStatusAndGrade && hasRoomForLock && _students.All(row => IsTimeOrDash(row[gradeTime]));
-
-        static bool IsTimeOrDash(string cell) => cell.Trim() == "-" || cell.Count(char.IsDigit) >= TimeDigitsMin;
     }
 
     // For example, 'Participant 70' or 'Teilnehmer/in70'.

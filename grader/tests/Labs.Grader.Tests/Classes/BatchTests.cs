@@ -178,7 +178,7 @@ public sealed partial class BatchTests
         foreach (string folder in (string[])["class", "out"])
             Directory.Move(_class.PathOf($"{folder}/bob"), _class.PathOf($"{folder}/carol"));
 
-        var outcome = _class.Grade("out", "--resume", "--deadline", "2026-10-15, 20% a day");
+        var outcome = _class.Grade("out", "--resume", "--deadline", "2026-10-15");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         Assert.That(outcome.Output, Does.Contain("\n  Time unknown (2):\n    alice; carol: 5 (the time is unknown, so it counts as on time)\n"));
@@ -208,10 +208,10 @@ public sealed partial class BatchTests
         Git(_class.PathOf("class/team-7"), "add", ".");
         Git(_class.PathOf("class/team-7"), "-c", "user.name=Ana", "-c", "user.email=a", "commit", "--quiet", "--message", "work");
 
-        var outcome = _class.Grade("out", "--roster", "roster.csv", "--deadline", "2026-10-15 23:59 Z, 20% a day");
+        var outcome = _class.Grade("out", "--roster", "roster.csv", "--teams", "yes", "--deadline", "2026-10-15 23:59 Z, 20% a day");
 
-        const string Line = @"3 = 5 - 2 \(2 days late: submitted 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension; ";
-        Assert.That(outcome.Output, Does.Match($"\n    Cleo: no submission\n.*\n    Ana; Bo: {Line}the points of team-7"), outcome.Error);
+        const string Line = @"3 = 5 - 2 \(2 days late: submitted 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension";
+        Assert.That(outcome.Output, Does.Match($"\n    Cleo: no submission\n.*\n    Ana; Bo: {Line}; the points of team-7"), outcome.Error);
         Assert.That(_class.Read("out/team-7/report.txt"), Does.Match($"^echo: 3 of 5 points\n\nThis result counts for Ana; Bo.\nAna; Bo: {Line}"));
         string[] gradebook = _class.Read("out/gradebook.csv").Split("\r\n");
         Assert.That(SampleGradebook.Column(_class.Read("out/gradebook.csv"), "login"), Is.EqualTo(new[] { "ana", "bo", "cleo" }));

@@ -201,7 +201,7 @@ public sealed class CourseRulesTests
         Assert.That(page, Does.Not.Contain("no submission"));
     }
 
-    [TestCase("reds", "ana gets no points, but reds may be from the same student")]
+    [TestCase("reds", "ANA (ana) and BEN (ben) have several submissions: ana; reds")]
     [TestCase("stranger", "ana gets no points, but stranger may be from the same student")]
     public void No_points_is_no_final_score_if_another_submission_may_have_the_work(string other, string problem)
     {
@@ -210,7 +210,7 @@ public sealed class CourseRulesTests
         var row = sample.Rules.Apply(Ana, SampleResult.Of("", points: 10));
 
         Assert.That((row.FinalScore, row.Question?.Problem), Is.EqualTo(((decimal?)null, problem)));
-        Assert.That(sample.Rows[0].FinalScore, Is.EqualTo(30));
+        Assert.That(sample.Rows[0].FinalScore, Is.EqualTo(other == "reds" ? null : 30));
     }
 
     [Test]

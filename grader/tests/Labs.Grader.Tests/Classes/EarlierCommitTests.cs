@@ -80,7 +80,7 @@ public sealed class EarlierCommitTests
     [Test]
     public void The_end_of_a_run_names_the_cases_that_the_results_have_settled()
     {
-        using var echo = ClassOf("broken 15; right 25");
+        using var echo = ClassOf("broken 15; echo // >> Theirs.cs");
 
         var outcome = echo.Grade("out", "--deadline", Due);
 

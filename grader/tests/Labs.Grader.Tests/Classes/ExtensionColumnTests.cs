@@ -1,5 +1,4 @@
 using Labs.Grader.Classes;
-using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
@@ -20,38 +19,42 @@ public sealed class ExtensionColumnTests
     {
         var ana = Read($"login,{headings}\nana,{cells}").Members.Single();
 
-        Assert.That(string.Concat(ana.Extensions) + string.Concat(ana.UnreadExtensions.Select(_ => "?")), Is.EqualTo(found));
+        string doubts = new('?', ana.UnreadExtensions.Count + ana.UnknownCells.Count);
+        Assert.That(string.Concat(ana.Extensions) + doubts, Is.EqualTo(found));
     }
 
+    [TestCase("Extension (raft B)", "Extension (raft D)")]
+    [TestCase("Extension (raft part B)", "Extension (raft, parts A and C)")]
+    [TestCase("Extension raft (d)", "Extension (raft D)")]
+    [TestCase("Raft extension, Teil B", "Extra days (paxos B)")]
+    public void Only_the_extensions_of_the_graded_week_count(string own, string other) => Assert.That(
+        Read($"login,\"{own}\",\"{other}\"\nana,2,\nben,,3\n").Members.Select(one => (one.Extensions.Count, one.UnknownCells.Count)),
+        Is.EqualTo(new[] { (1, 0), (0, 0) }));
+
     [Test]
-    public void The_advice_to_ignore_a_column_keeps_all_others()
+    public void Ignoring_a_column_keeps_all_others()
     {
-        const string Text = $"Who,{Levels},Notes\nana,3,,,\nben,,2,,\ncy,,,1,\ndi,,,,changed section";
-        const string Option = "extra days=Extension (raft B)";
+        var roster = Read($"Who,{Levels},Notes\nana,3,,,\nben,,2,,\ncy,,,1,\ndi,,,,changed section", "login=Who", "ignore=notes");
 
-        string advice = Read(Text, "login=Who").Members[3].UnreadExtensions.Single().Fix;
-        var after = Read(Text, "login=Who", Option);
-
-        Assert.That(advice, Does.Contain($"{ShellWord.Quote("login=Who")} --roster-column {ShellWord.Quote(Option)} to ignore 'Notes'"));
-        Assert.That(after.Members.Select(one => string.Concat(one.Extensions)), Is.EqualTo(["of 3 days", "of 2 days", "of 1 day", ""]));
-        Assert.That(after.Members[3].UnreadExtensions, Is.Empty);
+        Assert.That(roster.Members.Select(one => string.Concat(one.Extensions)), Is.EqualTo(["of 3 days", "of 2 days", "of 1 day", ""]));
+        Assert.That(roster.Members[3].UnknownCells, Is.Empty);
     }
 
-    [Test]
-    public void No_option_is_offered_if_it_would_silence_another_column() => Assert.That(
-        Read("login,Notes,Accommodation\nana,changed section,\nben,,2").Members[0].UnreadExtensions.Single().Fix,
-        Does.StartWith("move each extension").And.Not.Contain("--roster-column"));
+    [TestCase("extra days=")]
+    [TestCase("ignore=extension")]
+    public void An_option_that_switches_off_the_extensions_leaves_the_other_columns_unknown(string option)
+    {
+        var ana = Read("login,extension,Granted\nana,2,3", option).Members.Single();
 
-    [Test]
-    public void Extensions_that_an_option_switches_off_are_named() => Assert.That(
-        Read("login,extension\nana,2", "extra days=").Notes.Single(), Does.EndWith("because of --roster-column: 'extension'."));
+        Assert.That((ana.Extensions.Count, ana.UnknownCells.Single().Column.Heading), Is.EqualTo((0, "Granted")));
+    }
 
     private static Roster Read(string text, params string[] columns)
     {
         using var folder = new ScratchFolder();
         folder.Write("roster.csv", text);
-        var parts = new GradedParts([new("A", "Election"), new("B", "Log")], ["B"], IsWhole: false);
-        var options = new RosterOptions { Labs = new("raft", ["raft"]) { Parts = parts }, Columns = RosterOptions.ColumnsOf(columns) };
+        var parts = new GradedParts(["A", "B", "C", "D"], ["B"], IsWhole: false);
+        var options = RosterOptions.Parse(columns) with { Labs = new("raft", ["raft", "paxos"]) { Parts = parts } };
         return RosterFile.Read($"{folder.Path}/roster.csv", options);
     }
 }

@@ -80,7 +80,7 @@ public sealed class GradeFileTests
     {
         string export = $"{people.Replace(',', '\t')}\tLast Access\t{total}\t{lab}\r\nÅlpha\tAna\ts01\t900001\t\t0\tNeeds Grading\r\n";
 
-        var (text, file) = Fill(Encoding.Unicode.GetBytes("\uFEFF" + export), column: null, Graded("900001", 27));
+        var (text, file) = Fill(Encoding.Unicode.GetBytes("\uFEFF" + export), "Lab 2", Graded("900001", 27));
 
         Assert.That((file.Name, text), Is.EqualTo(("blackboard.csv", $"\uFEFF{people},{lab}\r\nÅlpha,Ana,s01,900001,54\r\n")));
     }
@@ -89,7 +89,7 @@ public sealed class GradeFileTests
     [TestCase("Total Pts: 1,499 Score", "1349.1")]
     [TestCase("Gesamtpunktzahl: 1.000 Punktzahl", "900")]
     public void Blackboards_heading_may_have_thousands(string points, string score) => Assert.That(
-        Fill($"Last Name,First Name,Username,Student ID,\"Lab [{points}] |7\"\nAlpha,Ana,s01,901,\n", Graded("s01", 27)).Text,
+        Fill($"Last Name,First Name,Username,Student ID,\"kv-server [{points}] |7\"\nAlpha,Ana,s01,901,\n", Graded("s01", 27)).Text,
         Does.EndWith($",901,{score}\n"));
 
     [Test]
@@ -137,7 +137,8 @@ public sealed class GradeFileTests
         {
             "canvas.csv has 1 score in its column 'kv-server (901)'.",
             "Scores in Canvas that were replaced: Cleo 12.5 -> 30.",
-            "Excused in Canvas, so no score was entered: Ana; Ben.",
+            "Excused in Canvas, so no score was entered: Ana.",
+            "Not assigned in Canvas (N/A), so no score was entered: Ben.",
             "No final score, so the old entry was kept: Eve; Flo; Gus.",
             "Several submissions match each of these students, so canvas.csv has no score for them; add a roster with their ids: Dan.",
             "These students can't be matched to a row of canvas.csv with certainty, so their scores were not entered; add a roster with their ids: s07.",
@@ -147,8 +148,6 @@ public sealed class GradeFileTests
 
     [TestCase("kv-server-more (7),Kv-server (8)", null, "Kv-server (8)")]
     [TestCase("Kv-server first part (7),kv-server (8)", null, "kv-server (8)")]
-    [TestCase("The Kv-server lab (7),more-kv-server (8)", null, "The Kv-server lab (7)")]
-    [TestCase("Essay (7)", null, "Essay (7)")]
     [TestCase("Essay (7),kv-server (8)", "essay", "Essay (7)")]
     [TestCase("kv-server (7),kv-server (8)", "8", "kv-server (8)")]
     public void The_score_goes_into_the_labs_column_unless_another_is_chosen(string columns, string? chosen, string column)
@@ -161,11 +160,13 @@ public sealed class GradeFileTests
     [TestCase("Student,ID,kv-server-more (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'kv-server-more (7)'")]
     [TestCase("Student,ID,kv-server (7),kv-server (8)", null, "has more than one assignment for kv-server; choose one with --grade-column: ")]
     [TestCase("Student,ID,Lab 1: Raft (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'Lab 1: Raft (7)'")]
+    [TestCase("Student,ID,Essay (7)", null, "has no assignment for kv-server; ")]
+    [TestCase("Student,ID,The kv-server lab (7),Essay (8)", null, "has no assignment for kv-server; ")]
     [TestCase("Student,ID,FastKvServer (7)", null, "has no assignment for kv-server; ")]
     [TestCase("Student,ID,Essay (6),Fast kv-server (7)", null, "has no assignment for kv-server; ")]
     [TestCase("Student,ID,a (7)", "b", "has no assignment 'b'; its assignments are 'a (7)'")]
     [TestCase("Student,ID,kv-server (7)\nPoints Possible,,\"1,000\"", null, "the maximum points of 'kv-server (7)' are '1,000'; write a number such as ")]
-    [TestCase("Username,Lab [Total Pts: 30 Percentage] |7\ns01,", null, "the column 'Lab' shows 'Percentage', not points; ")]
+    [TestCase("Username,Lab [Total Pts: 30 Percentage] |7\ns01,", "Lab", "the column 'Lab' shows 'Percentage', not points; ")]
     [TestCase("Identifier,Grade,Scale,Last modified (grade)\nParticipant 1,,Fail Pass,-", null, "has no maximum grade; ")]
     [TestCase("login,name,email,points\ns01,Ana,a@example.edu,30", null, "is not a gradebook of Canvas, Blackboard or Brightspace, ")]
     public void An_unusable_grade_file_is_refused_with_a_suggestion(string export, string? column, string message) => Assert.That(

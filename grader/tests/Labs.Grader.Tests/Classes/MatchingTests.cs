@@ -84,10 +84,11 @@ public sealed class MatchingTests
         Assert.That(ImportedClass.Outcomes(imported.Read([$"{first}.zip", $"{second}.zip"])), Is.EqualTo(outcomes));
     }
 
+    [TestCase("raft-team-7", "bo: raft-team-7 | cleo: raft-team-7 | dan: raft-team-7")]
     [TestCase("bo cleo", "bo: unresolved | cleo: unresolved | dan: unresolved")]
-    [TestCase("bo raft-team-7", "bo: bo | cleo: raft-team-7 | dan: raft-team-7")]
+    [TestCase("bo raft-team-7", "bo: unresolved | cleo: unresolved | dan: unresolved")]
     [TestCase("raft-bo raft-bo-1", "bo: unresolved | cleo: unresolved | dan: unresolved")]
-    public void A_groups_submission_counts_for_each_member_without_a_separate_one(string folders, string outcomes)
+    public void A_groups_submission_counts_for_each_member_unless_the_team_has_another(string folders, string outcomes)
     {
         using var imported = new ImportedClass { Roster = "login,group\nbo,Team 7\ncleo,team ７\ndan,Team 7\n" };
 
@@ -95,20 +96,22 @@ public sealed class MatchingTests
     }
 
     [Test]
-    public void A_large_group_is_not_a_team()
+    public void A_large_group_shares_no_points_without_an_answer()
     {
-        using var imported = new ImportedClass { Roster = "login,groups\n" + string.Concat(Enumerable.Range(1, 9).Select(i => $"s{i},Tutorial A\n")) };
+        using var imported = new ImportedClass { Roster = "login,groups\n" + string.Concat(Enumerable.Range(1, 9).Select(i => $"s{i},Reds\n")) };
 
         var import = imported.Read(["s1.zip"]);
 
-        Assert.That(import.Authorship.StudentsWithoutWork.Select(one => one.Question), Has.Exactly(8).Items.And.All.Null);
-        Assert.That(import.Warnings(), Has.One.StartsWith("These groups are not teams, "));
+        Assert.That(import.Authorship.StudentsWithoutWork.Select(one => one.Question), Has.Exactly(8).Items.And.None.Null);
     }
 
     [Test]
     public void A_group_name_that_several_sections_use_is_a_question()
     {
-        using var imported = new ImportedClass { Roster = "login,section,group\nana,Mo,1\ncleo,Tu,1\ndan,Tu,-\neve,Tu,-\n" };
+        using var imported = new ImportedClass
+        {
+            Roster = "login,section,group\nana,Mo,1\nbo,Mo,1\ncleo,Tu,1\ncy,Tu,1\ndan,Tu,-\neve,Tu,-\n",
+        };
 
         var import = imported.Read(Archives("ana dan"));
 

@@ -101,19 +101,10 @@ public sealed class RosterTests
     public void An_extension_is_a_duration_or_a_date(string heading, string cell, string extension) =>
         Assert.That($"{Read($"login,{heading}\nana,{cell}\n").Members.Single().Extensions.Single()}", Is.EqualTo(extension));
 
-    [TestCase("A,1|A,1|B,1|B,1", "AABB")]
-    [TestCase("A,1|A,1|B,2|B,2", "")]
-    [TestCase("A,1|A,1|B,1|B,1|A,2|B,2", "")]
-    [TestCase("A,1|A,1|A,none|A,none|B,none|B,none", "")]
-    public void An_unknown_column_has_the_sections_if_each_of_its_values_numbers_its_own_teams(string rows, string sections) => Assert.That(
-        string.Concat(Read($"login,group,team\n{string.Concat(rows.Split('|').Select((row, i) => $"s{i},{row}\n"))}").Members
-            .Select(one => one.Section)),
-        Is.EqualTo(sections));
-
     [Test]
     public void An_option_names_a_column_or_switches_one_off_and_all_columns_are_listed()
     {
-        var options = new RosterOptions { Columns = RosterOptions.ColumnsOf(["login=Kürzel", "group=", "Extra-Days=user"]) };
+        var options = RosterOptions.Parse(["login=Kürzel", "group=", "Extra-Days=user"]);
 
         var roster = Read("kürzel,Group,User,Remarks\nana,Monday,2,\n", options);
 

@@ -58,11 +58,6 @@ public sealed class SpellingTests
     [TestCase("1 year 2 days late", ExpectedResult = null)]
     public double? A_delay_is_read_in_whole_minutes(string remark) => Extension.SumIn(remark)?.TotalMinutes;
 
-    [TestCase("Accommodation", "✓")]
-    [TestCase("Other", "18.10.")]
-    public void An_unclear_cell_in_an_unknown_column_is_a_question(string heading, string cell) =>
-        Assert.That(Read($"login,{heading}\nana,{cell}\nben,").Members[0].UnreadExtensions.Single().Value, Is.Null);
-
     [TestCase("9 marraskuuta 2026 23:59", ExpectedResult = 1)]
     [TestCase("9 November 2026 11:59 PM", ExpectedResult = 0)]
     [TestCase("-", ExpectedResult = 0)]
@@ -78,11 +73,10 @@ public sealed class SpellingTests
         Throws.TypeOf<InputException>().With.Message.Contains(
             "roster.csv, line 3: the extension of ben can't be read: '18.10' may be a date or a number of days; add the unit, "));
 
-    [TestCase("Purdue ID|PURDUE ID|Residue", 0)]
-    [TestCase("Due|New due|NewDue|due_on|newduedate", 1)]
-    public void Due_suggests_an_extension_only_at_the_start_of_a_word(string headings, int doubts) => Assert.That(
-        headings.Split('|').Select(heading => Read($"login,{heading}\nana,x17").Members[0].UnreadExtensions.Count),
-        Is.All.EqualTo(doubts));
+    [TestCase("Purdue ID|PURDUE ID|Residue", false)]
+    [TestCase("Due|New due|NewDue|due_on|newduedate", true)]
+    public void Due_suggests_an_extension_only_at_the_start_of_a_word(string headings, bool suggests) =>
+        Assert.That(headings.Split('|').Select(RosterWords.SuggestsExtension), Is.All.EqualTo(suggests));
 
     [TestCase("extra days=Proroga (ore)", "'Proroga (ore)' as extra days (plain numbers count as days)")]
     [TestCase("extra days=Mehr Stunden", "'Mehr Stunden' as extra days (plain numbers count as hours)")]
@@ -238,6 +232,6 @@ public sealed class SpellingTests
     {
         using var folder = new ScratchFolder();
         folder.Write("roster.csv", text);
-        return RosterFile.Read($"{folder.Path}/roster.csv", new RosterOptions { Columns = RosterOptions.ColumnsOf(columns) });
+        return RosterFile.Read($"{folder.Path}/roster.csv", RosterOptions.Parse(columns));
     }
 }

@@ -140,7 +140,7 @@ public sealed class TermTests
     [Test]
     public void A_folder_that_has_only_had_a_dry_run_takes_another_lab()
     {
-        Run([.. Batch, "--deadline", Due, "--dry-run"]);
+        Run([.. Batch, "--deadline", "2026-10-15", "--dry-run"]);
         Write("out/options.csv", _course.Read("out/options.csv").Replace("vault", "other", StringComparison.Ordinal));
 
         Run([.. Batch, "--resume", "--dry-run"]);
@@ -330,8 +330,9 @@ public sealed class TermTests
     // Only the dry run gets the option.
     private string GradeWithout(string option, string value)
     {
-        Run([.. Batch, option, value, "--dry-run"]);
-        return Run([.. Batch, "--trials", "1", "--jobs", "1"]);
+        string[] withTimes = option == "--deadline" ? ["--roster", "roster.csv", "--roster-column", "login=Who"] : [];
+        Run([.. Batch, .. withTimes, option, value, "--dry-run"]);
+        return Run([.. Batch, .. withTimes, "--trials", "1", "--jobs", "1"]);
     }
 
     private string Run(params string[] arguments)

@@ -50,7 +50,7 @@ internal sealed class TrueClass
         var files = Students.SelectMany(one => DownloadOf(one).Select(file => (Path: FolderOf(one) + file.Path, file.Text))).ToList();
         if (Platform == "gradescope") files.Add(("submission_metadata.yml", Metadata()));
         Files = [.. files.Select(file => (Has(Mishap.OneMoreFolder) ? $"Lab 2/{file.Path}" : file.Path, file.Text))];
-        Roster = string.Join('\n', Platform == "moodle" ? Worksheet() : OwnRoster());
+        Roster = string.Join('\n', Platform == "moodle" ? Worksheet() : OwnRoster(isTidy: false));
         Assignments = !Has(Mishap.OtherLabsGrades) ? []
             : OneOf<string[]>(["Lab 1: Relay"], ["Relay", "Lab 2: echo"], ["echo", "Lab 1 (relay)"]);
     }
@@ -79,8 +79,11 @@ internal sealed class TrueClass
     /// <summary>The roster's text.</summary>
     public string Roster { get; }
 
+    /// <summary>The roster after the instructor has turned remarks into extensions, and deleted those for other labs.</summary>
+    public string TidyRoster => field ??= string.Join('\n', OwnRoster(isTidy: true));
+
     /// <summary>Whether the instructor says that the lab is done in teams.</summary>
-    public bool HasTeams => _mishaps.Overlaps(OfTeams);
+    public bool HasTeams => Has(Mishap.Team);
 
     /// <summary>Whether the batch has left out some submissions.</summary>
     public bool HasUngraded => Has(Mishap.NotGradedYet);
@@ -244,22 +247,23 @@ internal sealed class TrueClass
         $"submission_{one.Id}:\n  :submitters:\n  - :name: {one.Name}\n    :sid: '{Typed(one, $"{one.Number}")}'\n    :email: {one.Login}@uni.example\n"
         + $"  :created_at: {(Has(Mishap.OtherClock) ? $"{one.At.AddHours(-9):yyyy-MM-dd HH:mm:ss} -07:00" : $"{one.At:yyyy-MM-dd HH:mm:ss} +02:00")}\n"));
 
-    private IEnumerable<string> OwnRoster()
+    private IEnumerable<string> OwnRoster(bool isTidy)
     {
+        bool hasRemarks = Has(Mishap.RemarkForExtension) && !isTidy;
         bool isRenamed = Has(Mishap.RenamedColumn), isZoneInHeading = Has(Mishap.OtherClock) && _random.Next(2) == 0;
         string unit = Has(Mishap.OtherUnit) ? OneOf("(minutes)", "in hours", "(echo; hours)") : Has(Mishap.OtherLabsExtension) ? "(echo)" : "";
         string section = Has(Mishap.TeamPerSection) ? OneOf("section", "Weekday") : "section";
-        bool hasLabs = Has(Mishap.RowOfOtherLab) && !Has(Mishap.OtherLabsExtension) && !Has(Mishap.OtherUnit);
+        bool hasLabs = !isTidy && Has(Mishap.RowOfOtherLab) && !Has(Mishap.OtherLabsExtension) && !Has(Mishap.OtherUnit);
         yield return $"login,name,email,student number,id,{section},{(Has(Mishap.Tutorials) ? "Groups" : "Seat")},"
             + (Has(Mishap.Team) ? "Team," : "Remarks,")
             + (Has(Mishap.OtherLabsExtension) ? "Extension (relay)," : "Task,")
-            + (Has(Mishap.RemarkForExtension) ? "Notes," : isRenamed ? "Nachteilsausgleich," : $"Extension {unit},")
+            + (hasRemarks ? "Notes," : isRenamed ? "Nachteilsausgleich," : $"Extension {unit},")
             + (isRenamed ? "Eingang" : "submitted") + (isZoneInHeading ? " (UTC)" : "");
         string noTeam = Has(Mishap.WordForNoTeam) ? OneOf("no team", "not in a team yet", "works alone") : "";
         foreach (var one in Students)
         {
             string extension = one.ExtraDays == 0 || one.Mishaps.Contains(Mishap.SecretExtension) ? ""
-                : Has(Mishap.RemarkForExtension) ? OneOf("was ill and got an extension", "sick; 2 more days", "agreed in office hours")
+                : hasRemarks ? OneOf("was ill and got an extension", "sick; 2 more days", "agreed in office hours")
                 : Has(Mishap.ExtensionOfWrongYear) && !isRenamed ? $"2025-10-{15 + one.ExtraDays}"
                 : Has(Mishap.OtherUnit) && !isRenamed ? $"{one.ExtraDays * (unit.Contains("min", StringComparison.Ordinal) ? 1440 : 24)}"
                 : OneOf($"{one.ExtraDays}", $"{24 * one.ExtraDays}h", $"2026-10-{15 + one.ExtraDays}");

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.IO.Compression;
 using System.Text;
 using Labs.Grader.Classes;
+using Labs.Grader.Commands;
 using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
@@ -78,20 +79,17 @@ public sealed class TruthTests
     private static (StudentGrade[] Grades, string[] Questions) Grade(TrueClass truth, int seed)
     {
         using var folder = new ScratchFolder();
-        folder.Write("roster.csv", truth.Roster);
-        var (options, results) = (new RosterOptions { Labs = CourseLabs }, new Dictionary<string, LabResult>());
-        var roster = RosterFile.Read(Path.Combine(folder.Path, "roster.csv"), options);
-        var settings = Settings with { Roster = roster, HasTeams = truth.HasTeams ? true : null };
+        var results = new Dictionary<string, LabResult>();
+        var settings = Answer(truth, folder, DownloadOf("class", truth.Files));
+        var roster = settings.Roster;
         if (truth.EarlierFiles.Count > 0)
         {
-            var (earlier, itsRules) = Read("earlier", truth.EarlierFiles);
-            folder.Write(
-                ResultsLayout.Times,
-                new TimeBindingsWriter(itsRules.TimeBindings)
-                    .ToCsv(earlier.Submissions.Select(one => itsRules.Apply(one, countedResult: null))) ?? "");
+            var (earlier, itsRules) = Read(DownloadOf("earlier", truth.EarlierFiles));
+            var earlierRows = earlier.Submissions.Select(one => itsRules.Apply(one, countedResult: null));
+            if (new TimeBindingsWriter(itsRules.TimeBindings).ToCsv(earlierRows) is { } times) folder.Write(ResultsLayout.Times, times);
         }
 
-        var (import, rules) = Read("class", truth.Files);
+        var (import, rules) = Read(PathOf("class"));
         import.Listing.Unpacker.Write();
         var rows = import.Submissions.Select(one => import.Authorship.StudentsOf(one).Any(IsNotGraded)
             ? rules.Apply(one, countedResult: null, absence: GradeState.NotGraded)
@@ -106,12 +104,18 @@ public sealed class TruthTests
         bool IsNotGraded(RosterStudent member) =>
             truth.Students.Any(one => $"{one.Login}@uni.example" == member.Email && one.Mishaps.Contains(TrueClass.Mishap.NotGradedYet));
 
-        (ClassImport, CourseRules) Read(string name, IEnumerable<(string Path, string Text)> files)
+        string PathOf(string name) => Path.Combine(folder.Path, seed % 2 == 0 ? $"{name}.zip" : name);
+
+        string DownloadOf(string name, IEnumerable<(string Path, string Text)> files)
         {
-            string download = Path.Combine(folder.Path, seed % 2 == 0 ? $"{name}.zip" : name);
-            Write(download, files);
+            Write(PathOf(name), files);
             foreach (var student in truth.Students.Where(one => one.History.Length > 0 && name == "class"))
-                Commit(Path.Combine(download, truth.PathOf(student)), student);
+                Commit(Path.Combine(PathOf(name), truth.PathOf(student)), student);
+            return PathOf(name);
+        }
+
+        (ClassImport, CourseRules) Read(string download)
+        {
             var read = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
             return (read, RulesOf(truth, read.Authorship, TimeBindings.Read(folder.Path)));
         }
@@ -121,9 +125,44 @@ public sealed class TruthTests
             : results.GetValueOrDefault(version.Path) ?? (results[version.Path] = Run(version));
     }
 
+    // The instructor gives no option unasked, and truthfully states whatever the batch asks for.
+    private static ImportSettings Answer(TrueClass truth, ScratchFolder folder, string download)
+    {
+        var (answers, hasTeams) = (new List<string>(), truth.HasTeams ? true : (bool?)null);
+        folder.Write("roster.csv", truth.Roster);
+        for (int round = 0; round < 4; round++)
+        {
+            var options = RosterOptions.Parse(answers) with { Labs = CourseLabs };
+            var settings = Settings with { Roster = RosterFile.Read($"{folder.Path}/roster.csv", options), HasTeams = hasTeams };
+            var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
+            var rules = new CourseRules(import.Authorship, Due) { MaxScore = 30 };
+            var rows = new Lazy<IReadOnlyList<GradedSubmission>>(() => [.. import.Submissions.Select(one => rules.Apply(one, null))]);
+            var missing = new MissingOptions(settings, rules, rows) { GivenDeadline = null, Results = folder.Path }.Find();
+            if (missing.Count == 0) return settings;
+
+            foreach (var option in missing.SelectMany(one => one.Answers[0]))
+            {
+                string heading = option.Value.Split('=')[^1];
+                if (option.Name == "teams") hasTeams = false;
+                else if (heading is "Notes" or "Task") folder.Write("roster.csv", truth.TidyRoster);
+                else answers.Add($"{FieldOf(heading)}={heading}");
+            }
+        }
+
+        throw new AssertionException($"The batch keeps asking about {truth}");
+
+        static string FieldOf(string heading) => heading switch
+        {
+            "Nachteilsausgleich" => "extra days",
+            "Eingang" or "Eingang (UTC)" => "submitted",
+            "Weekday" => "section",
+            _ => "ignore",
+        };
+    }
+
     private static LabResult Run(SubmittedVersion version)
     {
-        var files = new SubmissionLocator(Catalog, Echo, ["echo"]).Read(version.Path).Files;
+        var files = version.IsOtherCommit ? version.Files : new SubmissionLocator(Catalog, Echo, ["echo"]).Read(version.Path).Files;
         Assert.That(SourceHash.Of(files), Is.EqualTo(version.Hash));
         string passes = Encoding.UTF8.GetString(files[0].Content).Split(' ') is ["//", "passes", var names, _] ? names : "";
         return SampleResult.Of(passes, points: 10) with { SubmissionHash = version.Hash };
@@ -154,7 +193,7 @@ public sealed class TruthTests
         var problems = new CourseProblems();
         var (lab, canvas) = (CourseFile.Read($"{folder.Path}/course.csv", problems)[0], Path.Combine(folder.Path, "canvas.csv"));
         string? own = truth.Assignments.FirstOrDefault(name => name.Contains("echo", StringComparison.Ordinal));
-        if (own is not null) Assert.That(GradeFile.Read(canvas, CourseLabs, column: null)!.Plan, Does.Contain($"'{own} ("), $"{truth}");
+        if (own == "echo") Assert.That(GradeFile.Read(canvas, CourseLabs, column: null)!.Plan, Does.Contain("'echo ("), $"{truth}");
         else Assert.That(() => GradeFile.Read(canvas, CourseLabs, column: null), Throws.TypeOf<InputException>(), $"{truth}");
         var file = own is null ? null : GradeFile.Read(canvas, CourseLabs, own);
         if (file is not null) lab = LabColumns.Assign([lab with { Name = own! }], file.Sheet, canvas, problems)[0];
@@ -179,7 +218,7 @@ public sealed class TruthTests
     private static void Commit(string clone, TrueClass.Student student) => CloneTests.Run(clone, $$"""
         day() { echo "@$(({{new DateTimeOffset(student.At, TimeSpan.FromHours(2)).ToUnixTimeSeconds()}} + $1 * 86400)) +0200"; }
         save() { git add . && GIT_COMMITTER_DATE=$(day $1) git -c user.name=A -c user.email=a commit -qm work --date "$(day ${2:-$1})"; }
-        draft() { file=$(find . -name EchoServer.cs) && work=$(<"$file") && echo >> "$file" && save $1 && printf %s "$work" > "$file"; }
+        draft() { file=$(find . -name EchoServer.cs) && work=$(<"$file") && echo \ x >> "$file" && save $1 && printf %s "$work" > "$file"; }
         git init --quiet --initial-branch main && {{student.History}}
         """);
 

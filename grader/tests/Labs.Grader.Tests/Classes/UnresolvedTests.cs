@@ -20,42 +20,29 @@ public sealed class UnresolvedTests
     private const string OfInes = ",,\"20,00\",Oui,\"samedi 17 octobre 2026, 10:12\",-\n";
     private const string Ines = "Inès Martel_501_assignsubmission_file/lab.zip";
 
-    [TestCase(Roster, "Lab 2/ana.zip|Lab 2/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_in_one_more_folder_is_found")]
-    [TestCase(Roster, "ana.zip|ben.7z", 4, "^unresolved +ben.7z .*ben can't be opened: ", TestName = "The_dry_run_names_what_cannot_be_opened")]
-    [TestCase(Roster, "ana.zip|ben.bundle", 4, "^unresolved +ben.bundle .* is a Git bundle", TestName = "A_single_file_of_a_student_is_a_submission")]
-    [TestCase(Roster, "lab2-ana.zip|lab2-ben.tar.zst", 4, "^unresolved +lab2-ben.tar.zst .* a format that is not read", TestName = "An_archive_in_another_format_is_a_question")]
     [TestCase(Roster, $"{OnTime}|{TooLate}", 4, "^unresolved .*21-10-05(.*\n)*.*\\(5 days late\\) gets 0 points", TestName = "An_attempt_after_the_last_day_is_a_question")]
     [TestCase(Roster, $"{OnTime}|Lab 2_ana_attempt_2026-10-15-21-14-05_report.zip", 0, "^graded .*21-10-05", TestName = "A_report_does_not_replace_the_code")]
     [TestCase("id,name\n11,Li Wei\n12,Julia Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the name is that of another", TestName = "An_id_and_a_name_of_two_students_are_a_question")]
-    [TestCase(Tutorial, "Ana Rivera_501_assignsubmission_file/lab.zip", 4, "Ben Okafor \\(ben\\) may share the points of ", TestName = "A_tutorial_shares_no_points")]
     [TestCase($"{Worksheet}Remis - En retard de 1 jour 10 heures{OfInes}", Ines, 0, "^graded .*ines.*2026-10-17 10:12 +2 days late",
         TestName = "A_French_worksheet_has_the_time")]
     [TestCase($"{Worksheet}Remis{OfInes}", Ines, 4, "but Moodle doesn't mark it as late", TestName = "A_time_and_Moodle_s_mark_are_compared")]
     [TestCase($"{Worksheet}Remis - En retard de 10 heures{OfInes}", Ines, 4, "but Moodle says 'En retard de 10 h", TestName = "A_time_and_Moodle_s_delay_are_compared")]
     [TestCase($"{Worksheet}Remis - 3 mins 20 secs late{OfInes}", Ines, 4, "but Moodle says '3 mins 20 secs late'",
         TestName = "A_delay_with_seconds_is_compared")]
-    [TestCase("login,submitted,Extension (lab 2)\nana,2026-10-16 08:00,2\n", "ana.zip", 4, "ana is late, but .*'Extension .lab 2.'",
-        TestName = "A_remark_in_a_heading_is_not_dropped")]
-    [TestCase("login,submitted,Extension (RL)\nana,2026-10-16 08:00,2\n", "ana.zip", 4, "ana is late, but .*'Extension .RL.'", TestName = "An_abbreviation_in_a_heading_is_not_taken_for_a_zone")]
     [TestCase("login,submitted,extension,unit\nana,2026-10-17 08:00,12,hours\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_unit_of_an_extension_may_have_its_own_column")]
+    [TestCase("login,submitted,Extension (RL)\nana,2026-10-16 08:00,2\n", "ana.zip", 2, "could change a score: 'Extension .RL.'", TestName = "An_abbreviation_in_a_heading_is_not_taken_for_a_zone")]
+    [TestCase("login,submitted,extension,Extended until\nana,2026-10-16 08:00,,2026-10-18\n", "ana.zip", 2, "could change a score: 'Extended until'", TestName = "A_second_column_of_extensions_is_not_dropped")]
+    [TestCase("login,name,submitted\nana,Ana Rivera,2026-10-15\nben,Ben Okafor,\n", "ana.zip|ben.zip", 0, "Each day late costs 20 %(.*\n)*    Ben Okafor: the time is unknown", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
     [TestCase("login,submitted (CST)\nana,2026-10-15 08:00\n", "ana.zip", 2, "'CST' stands for several time zones", TestName = "A_zone_in_a_heading_is_not_dropped")]
     [TestCase("login,submitted,relay submitted,echo submitted\nana,2026-10-01,2026-10-02,2026-10-16\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_lab_s_own_column_comes_first")]
-    [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 20 %(.*\n)*    Ana Rivera; Ben Okafor: the time is unknown", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
     [TestCase("login,submitted\nana,2026-10-16 08:00\n", OnTime, 4, "has two times: 2026-10-16 08:00 .*line 2. and 2026-10-15 21:10",
         TestName = "Times_with_different_penalties_are_a_question")]
     [TestCase("login,submitted\nana,2026-10-15 22:00\n", OnTime, 0, "^graded ", TestName = "Times_with_the_same_penalty_are_no_question")]
     [TestCase("id,submitted\n11111,2026-10-15 22:00\n", "ana_LATE_11111_2210_lab.zip", 4, "but Canvas marks it as late", TestName = "A_time_and_Canvas_s_mark_are_compared")]
     [TestCase("login,submitted (UTC)\nana,2026-10-15 22:30\n", "ana.zip", 0, "1 day late", TestName = "A_heading_may_name_the_zone")]
-    [TestCase("login,submitted,Due date\nana,2026-10-16 08:00,2026-10-15\n", "ana.zip", 0, "1 day late", TestName = "An_unknown_column_that_changes_nothing_is_no_question")]
-    [TestCase("login,submitted,extension,Extended until\nana,2026-10-16 08:00,,2026-10-18\n", "ana.zip", 4, "ana is late, but .*'Extended until'", TestName = "A_second_column_of_extensions_is_a_question")]
     [TestCase("login,submitted\nana,2026-10-15 08:00\nben,2026-10-15 09:00\n", "ana.zip", 4, "the download has no files, for ben",
         TestName = "A_time_without_a_submission_is_a_question")]
     [TestCase(Roster, "1-55 - Ana Rivera - 16 oktober 2026 0930/lab.zip", 0, "^graded .*2026-10-16 09:30 +1 day late", TestName = "Brightspace_may_have_24_hours")]
-    [TestCase("login,section\nana,Mo\nben,Tu\n", "Mo/ana.zip|Tu/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_may_have_a_folder_for_each_section")]
-    [TestCase(Roster, "late/ana.zip|late/ben.zip|cy.zip", 4, "late contains the submissions of several students", TestName = "Another_folder_of_students_is_a_question")]
-    [TestCase(Tutorial, "Tuesday lab.zip", 4, "it is not clear whether Tuesday lab is a team", TestName = "A_folder_of_a_tutorial_shares_no_points")]
-    [TestCase("login,group,team\nana,A,Red\nben,A,Blue\ncy,B,Red\n", "ana.zip", 0, "^graded .*ana; cy as a teammate", TestName = "A_column_of_teams_comes_before_one_of_groups")]
-    [TestCase("login,team\nana,Red\nben,Red\n", "red.zip|ben/report.zip", 0, "^replaced +ben .*no work", TestName = "A_member_s_report_does_not_replace_the_team_s_code")]
     [TestCase("canvas id,name\n11,Ana Rivera\n12,Ben Okafor\n", "team7_11_2210_lab.zip", 4, "no teams for team7_11, whose members may include Ben", TestName = "A_team_that_the_roster_lacks_is_a_question")]
     [TestCase("canvas id,name\n11,Anna Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the Canvas ID matches, but the name differs", TestName = "A_number_and_a_family_name_are_not_enough")]
     public void The_dry_run_shows_what_will_cost_points(string roster, string entries, int status, string pattern)
@@ -63,6 +50,25 @@ public sealed class UnresolvedTests
         using var echo = ClassOf(roster, entries.Split('|'));
 
         var outcome = Run(echo, "--dry-run");
+
+        Assert.That(outcome.Output + outcome.Error, Does.Match($"(?m){pattern}"));
+        Assert.That(outcome.Status, Is.EqualTo(status));
+    }
+
+    [TestCase(Roster, "Lab 2/ana.zip|Lab 2/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_in_one_more_folder_is_found")]
+    [TestCase(Roster, "ana.zip|ben.7z", 4, "^unresolved +ben.7z .*ben can't be opened: ", TestName = "The_dry_run_names_what_cannot_be_opened")]
+    [TestCase(Roster, "ana.zip|ben.bundle", 4, "^unresolved +ben.bundle .* is a Git bundle", TestName = "A_single_file_of_a_student_is_a_submission")]
+    [TestCase(Roster, "lab2-ana.zip|lab2-ben.tar.zst", 4, "^unresolved +lab2-ben.tar.zst .* a format that is not read", TestName = "An_archive_in_another_format_is_a_question")]
+    [TestCase("login,section\nana,Mo\nben,Tu\n", "Mo/ana.zip|Tu/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_may_have_a_folder_for_each_section")]
+    [TestCase(Roster, "late/ana.zip|late/ben.zip|cy.zip", 4, "late contains the submissions of several students", TestName = "Another_folder_of_students_is_a_question")]
+    [TestCase(Tutorial, "Ana Rivera_501_assignsubmission_file/lab.zip", 4, "Ben Okafor \\(ben\\) may share the points of ", TestName = "A_tutorial_shares_no_points")]
+    [TestCase("login,team\nana,Red\nben,Red\n", "red.zip|ben/report.zip", 0, "^replaced +ben .*no work", TestName = "A_member_s_report_does_not_replace_the_team_s_code")]
+    public void The_dry_run_shows_whose_work_counts(string roster, string entries, int status, string pattern)
+    {
+        using var echo = ClassOf(roster, entries.Split('|'));
+        bool hasGroups = roster == Tutorial || roster.Contains(",team", StringComparison.Ordinal);
+
+        var outcome = RunUntimed(echo, hasGroups ? ["--dry-run", "--teams", "yes"] : ["--dry-run"]);
 
         Assert.That(outcome.Output + outcome.Error, Does.Match($"(?m){pattern}"));
         Assert.That(outcome.Status, Is.EqualTo(status));
@@ -78,8 +84,8 @@ public sealed class UnresolvedTests
         Assert.That(Run(echo, "--dry-run").Output, Does.Match($"(?m){pattern}"));
     }
 
-    [TestCase("commit 15 && commit 25", "10 days late. gets 0 points; ana~[0-9a-f]{7} .15 Oct 08:00, on time. may get points")]
-    [TestCase("save 01 && git checkout -qb work && commit 15 && git checkout -q main", "skeleton; .* on the branch work. may get points")]
+    [TestCase("commit 15 && commit 25", "there is earlier work in commit [0-9a-f]{7} .15 Oct 08:00, on time.")]
+    [TestCase("save 01 && git checkout -qb work && commit 15 && git checkout -q main", "The branch work has later work on this lab")]
     [TestCase("mv labs/echo/src . && commit 15 && echo notes > README && save 25", "^graded .* 2026-10-15 08:00")]
     [TestCase("commit 15 && echo notes > labs/echo/src/README && save 25", "^graded .* 2026-10-15 08:00")]
     [TestCase("commit 15 && commit 16 && git checkout -q HEAD~ -- . && save 17", "^graded .* 2026-10-15 08:00")]
@@ -114,24 +120,26 @@ public sealed class UnresolvedTests
         Assert.That(outcome.Output, Does.Contain("ana has only a date (roster.csv, line 2), but the penalty depends on the time of day."));
     }
 
-    [TestCase("yes", "Ben Okafor: the time is unknown, so it counts as on time; the points of ana (team: Lab group 3)")]
+    [TestCase("yes", "Ben Okafor: the points of ana (team: Lab group 3)")]
     [TestCase("no", "Ben Okafor: no submission")]
     public void One_option_says_whether_the_groups_are_teams(string teams, string line)
     {
         using var echo = ClassOf(Tutorial.Replace("Tuesday lab", "Lab group 3", StringComparison.Ordinal), "ana.zip");
 
-        var outcome = Run(echo, "--dry-run", "--teams", teams);
+        var outcome = RunUntimed(echo, "--dry-run", "--teams", teams);
 
         Assert.That(outcome.Output, Does.Contain(line));
         Assert.That(outcome.Status, Is.Zero);
     }
 
     [Test]
-    public void Teams_in_an_unknown_column_are_a_question()
+    public void Teams_that_no_column_names_are_a_question()
     {
         using var echo = ClassOf("login,Crew\nana,Red\nben,Red\n", "ana.zip");
 
-        Assert.That(Run(echo, "--dry-run", "--teams", "yes").Output, Does.Contain("no teams for ana, whose members may include ben."));
+        var outcome = RunUntimed(echo, "--dry-run", "--teams", "yes", "--roster-column", "ignore=Crew");
+
+        Assert.That(outcome.Output, Does.Contain("no teams for ana, whose members may include ben."));
     }
 
     [Test]
@@ -140,16 +148,18 @@ public sealed class UnresolvedTests
         using var echo = ClassOf("login,group\nana,Team 7\nben,Team 7\n", "echo-team-7.zip");
         AddSkeleton(echo, "echo-ana");
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Match("(?m)^replaced +echo-ana .*\ngraded +echo-team-7.zip +ana; ben "));
+        var outcome = RunUntimed(echo, "--dry-run", "--teams", "yes");
+
+        Assert.That(outcome.Output, Does.Match("(?m)^replaced +echo-ana .*\ngraded +echo-team-7.zip +ana; ben "));
     }
 
     [Test]
-    public void A_student_whose_own_work_counts_instead_of_the_teams_is_on_the_list()
+    public void A_student_whose_own_work_counts_instead_of_a_doubtful_teams_is_on_the_list()
     {
-        using var echo = ClassOf("login,team,submitted\nana,Red,2026-10-15 08:00\nben,Red,2026-10-15 08:00\n", "red.zip");
+        using var echo = ClassOf("login,team,submitted\nana,Tue,2026-10-15 08:00\nben,Tue,2026-10-15 08:00\n", "tue.zip");
         Add(echo, "ana.zip", "class Draft;");
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("\n    ana: ana counts, and red doesn't; on time"));
+        Assert.That(Run(echo, "--dry-run", "--teams", "yes").Output, Does.Contain("\n    ana: ana counts, and tue doesn't; on time"));
     }
 
     [TestCase("15", "graded +1-55")]
@@ -214,9 +224,9 @@ public sealed class UnresolvedTests
         using var echo = ClassOf("login,team\ngus,Red\nhal,Red\nivy,Red\n", "gus.zip");
         Add(echo, "hal.zip", "class Other;");
 
-        var asked = Run(echo, "--dry-run", "--teams", "yes");
+        var asked = RunUntimed(echo, "--dry-run", "--teams", "yes");
         File.WriteAllText(echo.PathOf("out/decisions.csv"), $"submission,student\n{decisions}");
-        var decided = Run(echo, "--dry-run", "--teams", "yes");
+        var decided = RunUntimed(echo, "--dry-run", "--teams", "yes");
 
         Assert.That(asked.Output, Does.Contain("1 case is unresolved").And.Contain("gus and hal and ivy may have several submissions: "));
         Assert.That(decided.Output, Does.Match(pattern));
@@ -254,10 +264,10 @@ public sealed class UnresolvedTests
         using var echo = ClassOf(Roster, "ana/my solution/lab.zip", "ben.7z");
         AddSkeleton(echo, "ana");
 
-        var asked = Run(echo);
+        var asked = RunUntimed(echo);
         var (before, page) = (Scores(echo), echo.Read("out/index.html"));
         File.AppendAllText(echo.PathOf("out/decisions.csv"), "ana/my solution/lab.zip,counts,,\n");
-        Run(echo, "--resume");
+        RunUntimed(echo, "--resume");
 
         Assert.That(
             asked.Output, Does.Contain("ana/labs/echo is the unchanged skeleton; ana/my solution/lab.zip gets 5 points"), asked.Error);
@@ -285,6 +295,9 @@ public sealed class UnresolvedTests
 
     private static LabsProcess.Outcome Run(EchoClass echo, params string[] options) =>
         echo.Grade("out", ["--roster", "roster.csv", "--deadline", Due, "--detailed-status", .. options]);
+
+    private static LabsProcess.Outcome RunUntimed(EchoClass echo, params string[] options) =>
+        echo.Grade("out", ["--roster", "roster.csv", "--detailed-status", .. options]);
 
     private static EchoClass ClassOf(string roster, params string[] entries)
     {

@@ -8,14 +8,16 @@ public sealed class StoredCommitsTests
 {
     [Test]
     [Category("Thorough")]
-    public void A_resume_keeps_the_earlier_commit_and_runs_no_trial()
+    public void A_resume_names_the_option_that_it_needs_and_then_keeps_the_earlier_commit()
     {
         using var folder = Unpacked();
         string gradebook = folder.Read("results/gradebook.csv");
         string upload = folder.Read("results/canvas.csv");
 
-        var outcome = LabsProcess.RunIn(folder.Path, "batch", "results");
+        var refused = LabsProcess.RunIn(folder.Path, "batch", "results");
+        var outcome = LabsProcess.RunIn(folder.Path, [.. new Terms.RefusedBatch(refused.Error).Commands[0]]);
 
+        Assert.That(refused.Error, Does.Contain("Name it with --grade-column. The last run filled 'Echo A (7)'."));
         Assert.That(outcome.Error, Is.Empty);
         string now = folder.Read("results/gradebook.csv");
         foreach (string column in (string[])["final_score", "with_late_days", "commit", "state", "framework", "arithmetic"])

@@ -14,7 +14,7 @@ public sealed class AnswerTests
     private static readonly Step Better = new(new Work(Passes: 6, Id: 3), Due.AddHours(4), 1);
     private static readonly Step Finished = new(new Work(Passes: 99, Id: 4), Due.AddHours(30), 2);
 
-    [TestCase("git")]
+    [TestCase("brightspace")]
     [TestCase("blackboard")]
     public void A_new_answer_replaces_the_old_one_and_the_old_one_can_come_back(string platform)
     {
@@ -62,9 +62,9 @@ public sealed class AnswerTests
     [Test]
     public void A_dry_run_does_not_pass_newer_work_off_as_answered()
     {
-        using var run = new TermRun(TermOf("git", Begun, Broken));
+        using var run = new TermRun(TermOf("blackboard", Begun, Broken));
         Instructor.Write(run, Week, Instructor.RowsOf(run, Ana, Week)[1]);
-        run.Write(TermOf("git", Begun, Broken, Better));
+        run.Write(TermOf("blackboard", Begun, Broken, Better));
 
         run.Batch(Week, "--dry-run");
         run.Batch(Week);
@@ -73,13 +73,13 @@ public sealed class AnswerTests
     }
 
     [Test]
-    public void Corrected_times_do_not_hide_the_question_of_which_commit_counts([Values(1, 2)] int corrected)
+    public void Corrected_times_do_not_hide_the_question_of_which_commit_counts()
     {
         using var ana = new OneStudent { Attempts = null };
         ana.Git("work 99 05T10:00; work 0 05T12:00");
         ana.Grade();
         string[] commits = ana.Rows;
-        ana.Decide([.. commits.TakeLast(corrected).Select(commit => $"{commit},,2026-11-06 10:00")]);
+        ana.Decide([.. commits.Select(commit => $"{commit},,2026-11-06 10:00")]);
 
         Assert.That(new[] { ana.Grade(), ana.Grade() }, Is.All.Empty);
         Assert.That(ana.Rows, Has.Length.EqualTo(2).And.EqualTo(commits));
@@ -106,7 +106,7 @@ public sealed class AnswerTests
     public void An_option_that_settles_several_questions_is_named_once()
     {
         Team[] teams = [.. Enumerable.Range(0, 3).Select(id => new Team([StudentOf(2 * id)], [new History([Begun, Broken])], false))];
-        using var run = new TermRun(TermOf("git") with { Teams = teams });
+        using var run = new TermRun(TermOf("blackboard") with { Teams = teams });
 
         foreach (string text in (string[])[run.Batch(Week), run.Batch(Week, "--dry-run"), run.Folder.Read("A/index.html")])
             Assert.That(text.Split("--attempts"), Has.Length.EqualTo(2).And.ItemAt(1).StartWith(" best should settle 3 cases"));

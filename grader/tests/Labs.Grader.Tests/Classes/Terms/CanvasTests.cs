@@ -95,7 +95,7 @@ public sealed class CanvasTests
         var course = new OneStudent();
         course.Folder.Write("roster.csv", roster);
         course.Folder.Write("export.csv", """
-            Student,ID,SIS Login ID,kv-server A (50)
+            Student,ID,SIS Login ID,kv-server (50)
             Points Possible,,,30
             Ana Roth,11,ana,
             Ben Ito,12,ben,

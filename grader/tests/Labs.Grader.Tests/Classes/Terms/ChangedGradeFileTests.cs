@@ -46,7 +46,7 @@ public sealed class ChangedGradeFileTests
 
         Assert.That(IsOutdated(old, now, named), Is.True);
         Assert.That(IsOutdated(old, now, [.. named, "--roster", "export.csv"]), Is.True);
-        Assert.That(IsOutdated(old, now), Is.False);
+        Assert.That(IsOutdated(old, now, "--roster-column", $"ignore={heading}"), Is.False);
     }
 
     [TestCase("submitted", "2026-11-07 10:00", "2026-11-05 10:00", ExpectedResult = true)]
@@ -61,6 +61,8 @@ public sealed class ChangedGradeFileTests
 
     [TestCase("extension", "2", ExpectedResult = true)]
     [TestCase("submitted", "2026-11-05 10:00", ExpectedResult = true)]
+    [TestCase("Late days", "2", ExpectedResult = true)]
+    [TestCase("Slip days (9)", "2", ExpectedResult = true)]
     [TestCase("extension", "", ExpectedResult = false)]
     [TestCase("Quiz (8),Quizzes Current Score", "3,75", ExpectedResult = false)]
     public bool A_new_column_counts_if_a_batch_would_read_it(string headings, string cells) =>

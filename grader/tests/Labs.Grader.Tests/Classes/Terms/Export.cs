@@ -29,6 +29,9 @@ internal sealed class Export
 
     public string Platform { get; }
 
+    /// <summary>Returns the name of a week's assignment.</summary>
+    public string AssignmentOf(Week week) => Platform == "moodle" ? "Grade" : _prefix + week.Part;
+
     /// <summary>Returns the export that has the column of a week, or of the total.</summary>
     /// <param name="uploaded">Returns a student's cell for a week whose scores were uploaded; null for an export before any upload.</param>
     public string Text(Week? wanted, Func<Student, Week, string>? uploaded = null)

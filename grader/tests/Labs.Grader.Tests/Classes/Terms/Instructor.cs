@@ -1,24 +1,12 @@
-using System.Text.RegularExpressions;
-
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Answers the grader's questions about a term.</summary>
-internal static partial class Instructor
+internal static class Instructor
 {
     /// <summary>Reads the advice in the overview, follows it, and resumes the batch.</summary>
     public static void FollowAdvice(TermRun run, Student student, Week week, Random random)
     {
         string note = run.Cell(student, week, "note");
-        string page = System.Net.WebUtility.HtmlDecode(run.Folder.Read($"{week.Part}/index.html"));
-        if (note.Contains("'changed section'", StringComparison.Ordinal))
-        {
-            string roster = $"roster-{week.Part}.csv";
-            var option = IgnoringOption().Match(page);
-            if (!option.Success) run.Folder.Write(roster, run.Folder.Read(roster).Replace("changed section", "", StringComparison.Ordinal));
-            run.Batch(week, option.Success ? ["--roster-column", option.Groups["value"].Value] : []);
-            return;
-        }
-
         string[] rows = RowsOf(run, student, week);
         Assert.That(rows, Is.Not.Empty, note);
         bool isAboutTime = note.Contains("'s submission time", StringComparison.Ordinal);
@@ -38,7 +26,4 @@ internal static partial class Instructor
     /// <summary>Adds a row to the decisions, with the cells of the columns 'student' and 'submitted'.</summary>
     public static void Write(TermRun run, Week week, string name, string cells = "counts,") =>
         File.AppendAllText(Path.Combine(run.Folder.Path, week.Part, "decisions.csv"), $"\"{name}\",{cells},\n");
-
-    [GeneratedRegex("--roster-column '(?<value>[^']*)' to ignore", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex IgnoringOption();
 }

@@ -89,7 +89,7 @@ public sealed class MissingWorkTests
 
     private static OneStudent Class()
     {
-        var ana = new OneStudent();
+        var ana = new OneStudent { HasPenalty = false };
         ana.Folder.Write("roster.csv", "login,name,canvas id\nana,Ana Roth,11\nben,Ben Ito,12\n");
         ana.Folder.Write("course.csv", "results\nout\n");
         return ana;

@@ -47,7 +47,7 @@ public sealed class MoodleFeedbackTests
 
     private static string Output(string name, params string[] entries)
     {
-        using var ana = new OneStudent();
+        using var ana = new OneStudent { HasPenalty = false };
         ana.Folder.Write("roster.csv", $"login,name\nana,Ana Roth\nother,{name}\n");
         ana.Download([.. entries.Select((entry, passes) => ($"{entry}/Server.cs", passes))]);
         ana.Run("--feedback", "back");

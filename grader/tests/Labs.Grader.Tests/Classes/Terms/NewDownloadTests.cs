@@ -154,7 +154,7 @@ public sealed class NewDownloadTests
 
     private static OneStudent Graded(string file, string attempts = "best")
     {
-        var ana = new OneStudent { Attempts = attempts };
+        var ana = new OneStudent { Attempts = attempts, HasPenalty = file != InMoodle };
         ana.Download((file, 99));
         ana.Grade();
         return ana;

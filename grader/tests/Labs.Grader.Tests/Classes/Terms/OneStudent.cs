@@ -9,6 +9,9 @@ internal sealed class OneStudent : IDisposable
 
     public string? Attempts { get; init; } = "best";
 
+    /// <summary>Whether late work loses points. A batch accepts that only if some submission has a time.</summary>
+    public bool HasPenalty { get; init; } = true;
+
     /// <summary>What the last batch has printed.</summary>
     public string Output { get; private set; } = "";
 
@@ -51,7 +54,7 @@ internal sealed class OneStudent : IDisposable
         List<string> arguments =
         [
             "batch", Term.Lab, "class", "--out", "out", "--part", "A", "--resume", "--trials", "1", "--roster", "roster.csv",
-            "--deadline", "2026-11-05 23:59 UTC, 1 point a day, 3 days", .. options,
+            "--deadline", HasPenalty ? "2026-11-05 23:59 UTC, 1 point a day, 3 days" : "2026-11-05 23:59 UTC", .. options,
         ];
         if (Attempts is not null) arguments.AddRange(["--attempts", Attempts]);
         Output = TermRun.Run(Folder, arguments, graded: []);

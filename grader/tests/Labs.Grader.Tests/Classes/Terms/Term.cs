@@ -19,6 +19,9 @@ internal sealed record Term(int Seed, string Platform, string? Attempts, int Lat
         && Teams[student.Id / 2] is { Members.Length: 1 } team && team.Histories[week.Index].Steps.Length == 0
         && student.Weeks[week.Index] is { Added: null, Set: null, IsExcused: false, IsExcusedOnPlatform: false };
 
+    /// <summary>The rule that chooses a version. For clones, the default is the best one.</summary>
+    public string? Policy => Attempts ?? (Platform == "git" ? "best" : null);
+
     public Term WithStudents(Func<Student, Student> change) =>
         this with { Teams = [.. Teams.Select(team => team with { Members = [.. team.Members.Select(change)] })] };
 

@@ -135,6 +135,7 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
             ($"{word} ({Term.Lab})", one => Spelling.Extension(one.LabExtension, isInHours)),
             ($"{word} (raft)", _ => "3"),
             ("Notes", one => one.HasNote ? "changed section" : ""),
+            ("Major", _ => term.Seed % 3 == 0 ? "Physics" : ""),
             ("submitted", one => times.TryGetValue(one, out var at) ? Spelling.Time(at) : ""),
         ];
         foreach (var own in term.Weeks)

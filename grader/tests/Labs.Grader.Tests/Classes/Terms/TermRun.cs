@@ -71,13 +71,16 @@ internal sealed class TermRun : IDisposable
         ];
         if (Term.Attempts is not null) arguments.AddRange(["--attempts", Term.Attempts]);
         if (Term.Teams.Any(team => team.Members.Length > 1)) arguments.AddRange(["--teams", "yes"]);
-        if (IsUploaded(week)) arguments.AddRange(["--grade-file", $"export-{week.Part}.csv"]);
+        if (IsUploaded(week))
+            arguments.AddRange(["--grade-file", $"export-{week.Part}.csv", "--grade-column", new Export(Term).AssignmentOf(week)]);
 
         _graded[week.Part] = [];
         _columns.Clear();
-        _printed[week.Part] = Run(Folder, arguments, _graded[week.Part], IsFaulty);
+        if (RefusedBatch.Of(() => RunWith(arguments)) is { } refusal) RunWith(CommandIn(refusal, week));
         _everGraded.UnionWith(_graded[week.Part].Select(one => (week.Part, one.Name, one.Source)));
         return Printed(week);
+
+        void RunWith(List<string> command) => _printed[week.Part] = Run(Folder, command, _graded[week.Part], IsFaulty);
     }
 
     /// <summary>Runs a batch with made-up results, and returns what it prints.</summary>
@@ -149,6 +152,15 @@ internal sealed class TermRun : IDisposable
         .ToDictionary();
 
     public void Dispose() => Folder.Dispose();
+
+    // A batch may ask only about the roster's two unknown columns, and only if they could matter.
+    private List<string> CommandIn(RefusedBatch refusal, Week week)
+    {
+        bool couldMatter = Term.Teams.Any(team => team.Members.Length > 1 || new TrueScore(Term, team.Members[0], week).HasLateWork);
+        Assert.That(couldMatter, $"a needless refusal: {refusal.Message}");
+        Assert.That(refusal.Problems.Single(), Does.Match("could change a score: ('(Notes|Major)'[;.] )+The command"));
+        return refusal.Commands.Single();
+    }
 
     private string[] Column(Week? week, string name)
     {

@@ -78,6 +78,8 @@ public sealed class TermTruthTests
     public void One_version_a_day_gives_the_same_scores_as_uploads_and_as_commits(int seed)
     {
         var term = new TermGenerator(seed).Draw("blackboard", "brightspace");
+        // Uploads and clones have different defaults.
+        term = term with { Attempts = term.Attempts ?? "best" };
 
         using var uploads = new TermRun(term);
         using var commits = new TermRun(term with { Platform = "git" });

@@ -34,14 +34,15 @@ internal sealed class TrueScore(Term term, Student student, Week week)
         {
             if (IsSet || DidNothing) return true;
             bool hasRivals = term.Attempts != "latest" && Steps.Length > 1;
-            bool noteMayMatter = _team.Members.Any(member => member.HasNote) && Steps.Any(IsAfterDeadline);
-            return !_team.Histories[week.Index].IsOdd && !noteMayMatter && !IsLateWithTooManyCandidates && !(hasRivals && OfWork(0) == 0);
+            return !_team.Histories[week.Index].IsOdd && !IsLateWithTooManyCandidates && !(hasRivals && OfWork(0) == 0);
         }
     }
 
     /// <summary>Whether all work was done before the deadline, and the latest gets points.</summary>
     public bool IsPunctualWithPoints =>
         Steps is [.., var last] && PointsOf(last.Work) > 0 && !Steps.Any(IsAfterDeadline);
+
+    public bool HasLateWork => Steps.Any(IsAfterDeadline);
 
     public Step[] Steps => _team.Histories[week.Index].Steps;
 
@@ -50,7 +51,7 @@ internal sealed class TrueScore(Term term, Student student, Week week)
 
     // Beside the latest commit, the grader grades only eight. If the latest is late, it asks about the others.
     private bool IsLateWithTooManyCandidates =>
-        term is { Platform: "git", Attempts: "best" }
+        term is { Platform: "git", Policy: "best" }
         && DaysLate(TimeOf(Steps[^1].Work), OwnDue) > 0
         && Versions("best").Except([Steps[^1].Work, Work.Skeleton]).Count() > 8;
 
@@ -89,7 +90,7 @@ internal sealed class TrueScore(Term term, Student student, Week week)
     public decimal AfterPenalty(Work work) => ScoreOf(work, lateDays: 0);
 
     /// <summary>Returns the points of the version that counts, before any adjustment.</summary>
-    public decimal OfWork(int lateDays) => Steps.Length == 0 ? 0 : Versions(term.Attempts).Max(work => ScoreOf(work, lateDays));
+    public decimal OfWork(int lateDays) => Steps.Length == 0 ? 0 : Versions(term.Policy).Max(work => ScoreOf(work, lateDays));
 
     private bool IsAfterDeadline(Step step) => (step.RebasedAt ?? step.At) > week.Due || step.CorrectedTo > week.Due;
 

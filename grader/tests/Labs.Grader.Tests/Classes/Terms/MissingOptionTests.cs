@@ -1,0 +1,307 @@
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>Tests that a batch asks in one message for all that could change the scores of a class, and for nothing else.</summary>
+/// <remarks>Ana and Bo hand in the same work, which gets 30 points. Each late day costs 3 of them.</remarks>
+[Parallelizable(ParallelScope.Children)]
+public sealed class MissingOptionTests
+{
+    private const string Due = "2026-10-15 23:59 America/New_York, 10% a day, 3 days";
+    private const string OnTime = "2026-10-15 10:00";
+    private const string Late = "2026-10-17 10:00";
+    private const string Canvas = "Student,ID,SIS User ID,SIS Login ID,Section";
+
+    [TestCase("Late days")]
+    [TestCase("Days granted")]
+    [TestCase("Extension (lab 2)")]
+    [TestCase("Extension (Raft KV)")]
+    [TestCase("Extension (kv-server A-C)")]
+    [TestCase("Bo's; \"odd\", $heading")]
+    public void An_unknown_column_of_a_late_student_must_be_ignored_or_named(string heading)
+    {
+        string escaped = heading.Replace("\"", "\"\"", StringComparison.Ordinal);
+        using var folder = ClassWith($"login,submitted,\"{escaped}\"\nana,{OnTime},\nbo,{Late},2");
+
+        var refusal = Refusal(folder);
+
+        Assert.That(refusal.Problems.Single(), Does.Contain($"'{heading}'"));
+        Assert.That(Directory.Exists($"{folder.Path}/out/bo"), Is.False);
+        Assert.That(Paste(folder, refusal), Is.EqualTo("30 24"));
+        Assert.That(Run(folder, "batch", "out"), Is.EqualTo("30 24"), "the answer is remembered");
+        Assert.That(Run(folder, "batch", "out", "--roster-column", $"extra days={heading}"), Is.EqualTo("30 30"));
+    }
+
+    [TestCase("Major", "Physics", "Law", OnTime, "30 30")]
+    [TestCase("Graduation", "2028-06-30", "2027-06-30", OnTime, "30 30")]
+    [TestCase("Enrolled", "2026-09-01 10:00", "2026-09-02", OnTime, "30 30")]
+    [TestCase("Notes", "ill in May", "", Late, "30 24")]
+    [TestCase("Extension (raft)", "1", "2", Late, "30 24")]
+    [TestCase("Extension in hours (raft part B)", "1", "2", Late, "30 24")]
+    [TestCase("Extension (KV Server B)", "1", "2", Late, "30 24")]
+    [TestCase("github_id", "77", "78", Late, "30 24")]
+    public void A_column_that_cannot_matter_costs_no_step(string heading, string ofAna, string ofBo, string timeOfBo, string scores)
+    {
+        using var folder = ClassWith($"login,submitted,{heading}\nana,{OnTime},{ofAna}\nbo,{timeOfBo},{ofBo}");
+
+        Assert.That(Run(folder, First()), Is.EqualTo(scores));
+    }
+
+    [TestCase("Resubmitted", "", Late, OnTime)]
+    [TestCase("Resubmitted", "", "17 loka 2026 10:00", OnTime)]
+    [TestCase("extension,Lab", ",", "2,Lab 1", Late)]
+    [TestCase("Group number", "1", "1", OnTime)]
+    [TestCase("Partner", "bo", "ana", OnTime)]
+    [TestCase("", "", "2", Late)]
+    public void A_column_that_may_have_a_time_or_a_team_or_may_limit_an_extension_is_asked_about(
+        string headings, string ofAna, string ofBo, string timeOfBo)
+    {
+        using var folder = ClassWith($"login,submitted,{headings}\nana,{OnTime},{ofAna}\nbo,{timeOfBo},{ofBo}");
+
+        var refusal = Refusal(folder);
+
+        Assert.That(refusal.Problems.Single(), Does.Contain(headings is "" ? "column 3, without" : $"'{headings.Split(',')[^1]}'"));
+        Assert.That(Paste(folder, refusal), Does.StartWith("30 "));
+    }
+
+    [TestCase("Pair", "1", "1", "group=Pair", "30 30")]
+    [TestCase("Team,Team (lab 2)", "1,1", "1,2", "group=Team (lab 2)", "30 24")]
+    [TestCase("Team,Team (lab 2)", "1,1", "2,1", "group=Team (lab 2)", "30 30")]
+    public void With_teams_each_unknown_column_is_asked_about(string headings, string ofAna, string ofBo, string answer, string scores)
+    {
+        using var folder = ClassWith($"login,submitted,{headings}\nana,{OnTime},{ofAna}\nbo,{Late},{ofBo}");
+
+        Assert.That(Refusal(folder, "--teams", "yes").Problems.Single(), Does.Contain($"'{answer.Split('=')[1]}'"));
+        Assert.That(Run(folder, First("--teams", "yes", "--roster-column", answer)), Is.EqualTo(scores));
+    }
+
+    [Test]
+    public void Naming_a_column_of_extensions_does_not_drop_the_others()
+    {
+        using var folder = ClassWith($"login,submitted,extension,Granted\nana,{OnTime},,1\nbo,{Late},2,");
+
+        Assert.That(Refusal(folder, "--roster-column", "extra days=Granted").Problems.Single(), Does.Contain("'extension'"));
+    }
+
+    [Test]
+    public void Groups_need_the_option_for_teams_and_each_answer_has_its_command()
+    {
+        using var folder = ClassWith($"login,submitted,group\nana,{OnTime},1\nbo,{Late},1");
+
+        var refusal = Refusal(folder);
+
+        Assert.That(refusal.Commands.Select(command => Run(folder, [.. command])), Is.EqualTo(["30 30", "30 24"]));
+    }
+
+    [TestCase("Late days", true)]
+    [TestCase("Slip days (4712)", true)]
+    [TestCase("Extension days (4712)", true)]
+    [TestCase("Extension (raft) (4712)", false)]
+    [TestCase("Extra credit (4712)", false)]
+    [TestCase("Extra reading (4712)", false)]
+    [TestCase("Quizzes Unposted Current Score", false)]
+    public void Of_a_gradebook_only_added_columns_and_assignments_about_extensions_are_asked_about(string heading, bool isAsked)
+    {
+        using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{Late}");
+        folder.Write("export.csv", $"{Canvas},kv-server (1),{heading}\nPoints Possible,,,,,30,\nAna,11,41,ana,A,,\nBo,12,42,bo,A,,2\n");
+
+        var refusal = RefusedBatch.Of(() => Run(folder, First("--grade-file", "export.csv")));
+
+        Assert.That(refusal?.Problems.Single().Contains($"'{heading}'", StringComparison.Ordinal) ?? false, Is.EqualTo(isAsked));
+        Assert.That(Run(folder, First("--grade-file", "export.csv", "--roster-column", $"extra days={heading}")), Is.EqualTo("30 30"));
+    }
+
+    [TestCase("name,canvas_user_id,user_id,login_id,sections,group_name,canvas_group_id,group_id", "Ana,11,41,ana,A,Team 1,7,8")]
+    [TestCase("First Name,Last Name,SID,Email,Role,Sections,Submission Count", "Ana,Roth,41,ana@uni.example,Student,A,3")]
+    [TestCase($"{Canvas},Root Account,Quiz (5),Current Score\nPoints Possible,,,,,,5,(read only)", "Ana,11,41,ana,A,uni,4,80")]
+    [TestCase(
+        "Last Name,First Name,Username,Student ID,Last Access,Availability,Sum [Total Pts: up to 5 Score] |1,Quiz [Total Pts: 5 Score] |2",
+        "Roth,Ana,ana,41,2026-10-20 10:00:00,Yes,4,4")]
+    [TestCase(
+        "Username,Quiz Points Grade <Numeric MaxPoints:5>,Quiz Scheme Symbol,Calculated Final Grade Numerator,End-of-Line Indicator",
+        "#ana,4,80 %,4,#")]
+    [TestCase(
+        "Identifier,Full name,Email address,Status,Marker,Grade,Maximum Grade,Grade can be changed,Last modified (submission),Online text,"
+            + "Last modified (grade),Feedback comments",
+        "Participant 1,Ana,ana@uni.example,Submitted,Tom,4,5.00,Yes,17 October 2026 10:00,Hello,20 October 2026 10:00,Good")]
+    public void The_own_columns_of_a_platform_are_not_unknown(string header, string row)
+    {
+        using var folder = new ScratchFolder();
+        folder.Write("own.csv", $"{header}\n{row}\n");
+        folder.Write("added.csv", $"{header.Insert($"{header}\n".IndexOf('\n', StringComparison.Ordinal), ",Granted")}\n{row},2\n");
+
+        Assert.That(Unknown("own.csv"), Is.Empty);
+        Assert.That(Unknown("added.csv"), Is.EqualTo(["Granted"]));
+
+        IEnumerable<string> Unknown(string file) =>
+            Classes.RosterFile.Read($"{folder.Path}/{file}").Members[0].UnknownCells.Select(cell => cell.Column.Heading);
+    }
+
+    [TestCase("Lab 1 (1),kv-server demo (2)")]
+    [TestCase("Lab 1 (1),KV server reading quiz (2)")]
+    [TestCase("Lab 1 (1),kv-server (2),kv-server A (3)")]
+    [TestCase("Lab 1 (1)")]
+    public void Only_a_named_column_gets_the_scores_and_each_assignment_has_its_command(string assignments)
+    {
+        using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{OnTime}");
+        folder.Write("export.csv", $"{Canvas},{assignments}\nAna,11,41,ana,A\nBo,12,42,bo,A\n");
+
+        var refusal = Refusal(folder, "--grade-file", "export.csv");
+
+        Assert.That(refusal.Commands, Has.Length.EqualTo(assignments.Split(',').Length));
+        foreach (var (command, assignment) in refusal.Commands.Zip(assignments.Split(',')))
+        {
+            Run(folder, [.. command]);
+            Assert.That(folder.Read("out/canvas.csv"), Does.StartWith($"{Canvas},{assignment}\n"));
+        }
+    }
+
+    [Test]
+    public void A_folder_that_lacks_its_column_is_offered_the_one_that_was_filled_last()
+    {
+        using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{Late}");
+        folder.Write("export.csv", $"{Canvas},Quiz (1),Lab 1: kv-server (2)\nAna,11,41,ana,A\nBo,12,42,bo,A\n");
+        Run(folder, First("--grade-file", "export.csv", "--grade-column", "2"));
+
+        var refusal = RefusedBatch.Of(() => Run(folder, "batch", "out", "--forget", "grade-column"))!;
+
+        Assert.That(refusal.Problems.Single(), Does.EndWith("The last run filled 'Lab 1: kv-server (2)'."));
+        Assert.That(refusal.Commands[0], Is.EqualTo(["batch", "out", "--forget", "grade-column", "--grade-column", "Lab 1: kv-server"]));
+    }
+
+    [TestCase("kv-server design", "30 30", "--grade-column", "Lab 1")]
+    [TestCase("Lab 1: kv-server", "30 ", "--grade-column", "Lab 1: kv-server")]
+    [TestCase("kv-server demo", "30 30", "--roster-column", "ignore=kv-server demo (2)")]
+    public void An_excuse_in_a_column_that_mentions_the_lab_is_a_question(string heading, string scores, params string[] answer)
+    {
+        using var folder = ClassWith($"{Canvas},submitted,Lab 1 (1),{heading} (2)\nAna,11,41,ana,A,{OnTime},,\nBo,12,42,bo,A,{OnTime},,EX");
+
+        Run(folder, First());
+
+        Assert.That(SampleGradebook.Column(folder.Read("out/gradebook.csv"), "state"), Is.EqualTo(["graded", "unresolved"]));
+        Assert.That(Run(folder, ["batch", "out", .. answer]), Is.EqualTo(scores));
+    }
+
+    [Test]
+    public void Not_assigned_excuses_only_a_student_without_work_and_its_cell_stays()
+    {
+        using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{OnTime}\ncy,");
+        folder.Write("export.csv", $"{Canvas},kv-server (1)\nAna,11,41,ana,A,\nBo,12,42,bo,B,N/A\nCy,13,43,cy,B,N/A\n");
+
+        Assert.That(Run(folder, First("--grade-file", "export.csv")), Is.EqualTo("30 30 "));
+        Assert.That(SampleGradebook.Column(folder.Read("out/gradebook.csv"), "state")[2], Is.EqualTo("excused"));
+        Assert.That(folder.Read("out/canvas.csv"), Does.Contain("ana,A,30\n").And.Contain("bo,B,N/A\n"));
+    }
+
+    [TestCase("login\nana\nbo", "30 30")]
+    [TestCase($"login,Eingang,Major\nana,{OnTime},Law\nbo,{Late},Law", "30 24")]
+    public void A_penalty_needs_a_known_time(string roster, string scores)
+    {
+        using var folder = ClassWith(roster);
+
+        var refusal = Refusal(folder);
+
+        Assert.That(refusal.Problems[0], Does.Contain("no submission has a known time"));
+        Assert.That(Paste(folder, refusal), Is.EqualTo(scores));
+    }
+
+    [Test]
+    public void A_deadline_without_a_penalty_needs_neither_a_zone_nor_a_time()
+    {
+        using var folder = ClassWith("login,Major\nana,Law\nbo,Law");
+
+        Assert.That(Run(folder, [.. First()[..^1], "2026-10-15"]), Is.EqualTo("30 30"));
+    }
+
+    [TestCase($"login|submitted/ana|{OnTime}/bo|{OnTime}", $"login|submitted/ana|{OnTime}/bo|{Late}", "30 30", "30 24")]
+    [TestCase($"login|submitted/ana|{OnTime}/bo|{Late}", "Extensions/Bo has two days", "30 24")]
+    [TestCase("Distributed systems", $"login|submitted/ana|{OnTime}/bo|{Late}", "30 24")]
+    public void Sheets_that_could_change_a_score_need_a_choice(string first, string second, params string[] scores)
+    {
+        using var folder = ClassWithSheets(first, second);
+
+        var refusal = Refusal(folder);
+
+        Assert.That(refusal.Problems.Single(), Does.Contain("--roster-sheet"));
+        Assert.That(refusal.Commands.Select(command => Graded(command)), Is.EqualTo(scores));
+
+        string Graded(List<string> command)
+        {
+            if (Directory.Exists($"{folder.Path}/out")) Folders.Delete($"{folder.Path}/out");
+            return Run(folder, [.. command]);
+        }
+    }
+
+    [Test]
+    public void A_sheet_that_cannot_matter_costs_no_step()
+    {
+        using var folder = ClassWithSheets($"login|submitted/ana|{OnTime}/bo|{OnTime}", "login|phone/ana|555 0100");
+
+        Assert.That(Run(folder, First()), Is.EqualTo("30 30"));
+    }
+
+    [Test]
+    public void One_message_has_all_that_is_missing_and_its_command_keeps_the_remembered_columns()
+    {
+        using var folder = ClassWith($"Who,submitted\nana,{OnTime}\nbo,2026-10-18 10:00");
+        Run(folder, First("--roster-column", "login=Who"));
+        folder.Write("roster.csv", "Who,submitted,team,Major\nana,2026-10-14 10:00 UTC,1,Law\nbo,2026-10-25 10:00 UTC,1,Law");
+        folder.Write("export.csv", $"{Canvas},Lab 1 (1),Notes\nAna,11,41,ana,A,,ill\nBo,12,42,bo,A,,\n");
+        folder.Write("deadline.txt", "# Lab 1\nOct 15, 2026 11:59 PM\n10% a day; 3 days\n");
+
+        var refusal = RefusedBatch.Of(
+            () => Run(folder, "batch", "out", "--deadline", "deadline.txt", "--grade-file=export.csv", "--quiet"))!;
+
+        Assert.That(refusal.Problems, Has.Length.EqualTo(5));
+        Assert.That(refusal.Problems[2], Does.Contain("in deadline.txt has a penalty, but no time zone"));
+        Assert.That(Paste(folder, refusal), Is.EqualTo("30 30"));
+        Assert.That(Run(folder, "batch", "out"), Is.EqualTo("30 30"));
+    }
+
+    [Test]
+    public void A_share_is_refused_for_a_late_student_of_another_share([Values("1/2", "2/2")] string share)
+    {
+        using var folder = ClassWith($"login,submitted,Granted\nana,{OnTime},\nbo,{Late},2");
+
+        Assert.That(Refusal(folder, "--shard", share).Problems.Single(), Does.Contain("'Granted'"));
+    }
+
+    private static string[] First(params string[] options) =>
+    [
+        "batch", Term.Lab, "class", "--out", "out", "--resume", "--part", "A", "--trials", "1", "--roster", "roster.csv", .. options,
+        "--deadline", Due,
+    ];
+
+    private static RefusedBatch Refusal(ScratchFolder folder, params string[] options) =>
+        RefusedBatch.Of(() => Run(folder, First(options))) ?? throw new AssertionException("The batch was not refused.");
+
+    private static string Paste(ScratchFolder folder, RefusedBatch refusal) => Run(folder, [.. refusal.Commands[0]]);
+
+    // Returns the final scores.
+    private static string Run(ScratchFolder folder, params string[] arguments)
+    {
+        TermRun.Run(folder, [.. arguments], graded: []);
+        return string.Join(' ', SampleGradebook.Column(folder.Read("out/gradebook.csv"), "final_score"));
+    }
+
+    private static ScratchFolder ClassWith(string roster)
+    {
+        var folder = new ScratchFolder();
+        folder.Write("roster.csv", roster);
+        foreach (string login in (string[])["ana", "bo"])
+            folder.Write($"class/{login}/Server.cs", MadeUpGrader.SourceOf(new Work(99, Id: 1)));
+        return folder;
+    }
+
+    // In each sheet, slashes separate the rows, and bars the cells.
+    private static ScratchFolder ClassWithSheets(string first, string second)
+    {
+        var folder = ClassWith("");
+        File.WriteAllBytes($"{folder.Path}/roster.csv", TableTests.Book(Rows(second), cover: Rows(first)));
+        return folder;
+
+        static string Rows(string sheet) =>
+            string.Concat(sheet.Split('/').Select((row, i) => $"<row r='{i + 1}'>{Cells(row, i + 1)}</row>"));
+
+        static string Cells(string row, int line) =>
+            string.Concat(row.Split('|').Select((text, i) => $"<c r='{(char)('A' + i)}{line}' t='inlineStr'><is><t>{text}</t></is></c>"));
+    }
+}
