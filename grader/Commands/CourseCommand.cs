@@ -38,9 +38,10 @@ internal sealed class CourseCommand(CommandContext context)
     private readonly Option<string?> _gradeColumn = Inputs.Value(
         "--grade-column", "NAME", "The name or number of the assignment in the grade file (default: the one named Labs)");
 
+    private readonly Option<string?> _encoding = Inputs.Encoding();
     private readonly Option<string[]> _forget = KeptOptions.Forget();
 
-    protected override Symbol[] Symbols => [_course, _out, _lateDays, _gradeFile, _gradeColumn, _forget];
+    protected override Symbol[] Symbols => [_course, _out, _lateDays, _gradeFile, _gradeColumn, _encoding, _forget];
 
     protected override int Run(ParseResult parsed)
     {
@@ -48,8 +49,10 @@ internal sealed class CourseCommand(CommandContext context)
         var folder = Context.PathOf(parsed.GetRequiredValue(_out));
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
 
-        var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn], paths: [_gradeFile]);
-        var completed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []);
+        var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn, _encoding], paths: [_gradeFile]);
+        var completed = UseEncodingOf(options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []));
+        // The encoding may be a remembered one.
+        (course, folder) = (Context.PathOf(course.Shown), Context.PathOf(folder.Shown));
         var totals = AddUp(course, completed);
         var changes = Write(totals, folder, inputs: [course, PathOf(completed, _gradeFile)]);
         options.Save(completed);
