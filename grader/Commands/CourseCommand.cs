@@ -64,20 +64,20 @@ internal sealed class CourseCommand(CommandContext context)
     // Writes the files, and returns the lines that say which totals have changed since the last run.
     private static IEnumerable<string> Write(Totals totals, UserPath folder, UserPath?[] inputs)
     {
+        var ofBatches = totals.Labs.Select(lab => lab.Results).OfType<ResultsFolder>().SelectMany(lab => BatchInputs.FilesOf(lab.Folder));
+        UserPath[] allInputs = [.. inputs.OfType<UserPath>(), .. ofBatches];
+        string?[] names = [TotalsName, ResultsLayout.Options, totals.GradeFile?.Name];
+        var outputs = names.OfType<string>().Select(name => folder.Combine(name));
+        if (outputs.FirstOrDefault(output => allInputs.Any(input => RealPath.AreSame(input, output))) is { } both)
+            throw new InputException($"{both} would be overwritten; choose another folder with --out");
+
         OutputFile.CreateFolder(folder);
         var path = folder.Combine(TotalsName);
         string? previousTable = File.Exists(path) ? InputFile.ReadText(path) : null;
         string table = totals.Gradebook.Write();
-        WriteUnlessInput(path, Encoding.UTF8.GetBytes(table), inputs);
-        if (totals.GradeFile is { } filled) WriteUnlessInput(folder.Combine(filled.Name), filled.Content, inputs);
+        OutputFile.Write(path, Encoding.UTF8.GetBytes(table));
+        if (totals.GradeFile is { } filled) OutputFile.Write(folder.Combine(filled.Name), filled.Content);
         return ClassChanges.Between(previousTable, table, scores: "total");
-    }
-
-    private static void WriteUnlessInput(UserPath path, byte[] content, UserPath?[] inputs)
-    {
-        if (inputs.OfType<UserPath>().Any(input => RealPath.AreSame(input, path)))
-            throw new InputException($"{path} would be overwritten; choose another folder with --out");
-        OutputFile.Write(path, content);
     }
 
     private Totals AddUp(UserPath course, ParseResult parsed)
@@ -136,9 +136,10 @@ internal sealed class CourseCommand(CommandContext context)
     {
         try
         {
+            using var held = new ResultsLock(results.Folder, isShared: true);
             new BatchOutputs(results).AddTotals(totals);
         }
-        catch (GraderException)
+        catch (Exception error) when (error is GraderException or InputException)
         {
             Context.Print($"{results.Folder} can't be written, so its next batch won't say if these totals become out of date.");
         }

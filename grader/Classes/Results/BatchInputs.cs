@@ -61,6 +61,12 @@ internal static class BatchInputs
         return File.Exists(path) ? Read(path).Find(input => !input.IsWholeFile)?.Column : null;
     }
 
+    /// <summary>Lists the files that a folder's last batch has read.</summary>
+    public static IEnumerable<UserPath> FilesOf(UserPath folder) =>
+        ResultsLayout.Find(folder, ResultsLayout.Inputs) is var path && File.Exists(path)
+            ? Read(path).Select(input => folder.Resolve(input.Name))
+            : [];
+
     private static List<Input> Read(UserPath path)
     {
         if (NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null) is not { } columns) return [];

@@ -61,6 +61,23 @@ public sealed class LostFileTests
         Assert.That(ana.Folder.Read("out/export.csv"), Is.EqualTo(Gradebook));
     }
 
+    [TestCase("canvas.csv", "export.csv")]
+    [TestCase("export.csv", "canvas.csv")]
+    public void The_course_overwrites_neither_its_own_grade_file_nor_that_of_a_batch(string ofCourse, string ofBatch)
+    {
+        using var ana = Graded();
+        ana.Folder.Write(ofCourse, Gradebook);
+        ana.Folder.Write(ofBatch, Gradebook);
+        ana.Folder.Write("course.csv", "results\nout\n");
+        ana.Grade("--grade-file", ofBatch);
+
+        var outcome = Run(ana, "course", "course.csv", "--out", ".", "--grade-file", ofCourse, "--grade-column", "Labs");
+
+        Assert.That(outcome.Error, Does.Contain("canvas.csv would be overwritten"));
+        Assert.That(ana.Folder.Read("canvas.csv"), Is.EqualTo(Gradebook));
+        Assert.That($"{ana.Folder.Path}/totals.csv", Does.Not.Exist);
+    }
+
     private static OneStudent Graded()
     {
         var ana = new OneStudent();
