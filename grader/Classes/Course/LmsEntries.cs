@@ -34,7 +34,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
             if (isCertain && cells.Any(cell => Excuses(cell, score))) return Excuse(lab, score, name);
 
             // A gradebook from before release 1.19.0 takes N/A for an excuse, whatever the student has handed in.
-            if (score.HasWorkDespiteMark && cells.Any(IsNotAssigned))
+            if (score.HasWorkDespiteMark && cells.Any(GradeSheet.IsUnassigned))
             {
                 _remarks.Add(($"No total until you run \"{lab.ResumeCommand}\", because N/A doesn't excuse a student with work", name));
                 return score with { Note = "work despite N/A" };
@@ -44,7 +44,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
             bool getsTotals = PlainText.Line(column.Heading) == file.Heading;
             bool isSettled = score.Scores.Count > 0 || score.IsExcused;
             if (getsTotals || !isSettled) return score;
-            if (cells.Any(IsNotAssigned) && !score.IsExcused)
+            if (cells.Any(GradeSheet.IsUnassigned) && !score.IsExcused)
                 _remarks.Add(($"The column '{HeadingOf(lab)}' has N/A for these students, but their work for {lab.Name} counts", name));
 
             // Several weeks of a lab may have filled the same column. An excuse is left here if the row may be another student's.
@@ -58,11 +58,9 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
 
     private static string HeadingOf(CourseLab lab) => PlainText.Line(lab.Column!.Heading);
 
-    private static bool IsNotAssigned(string cell) => cell.Equals("N/A", StringComparison.OrdinalIgnoreCase);
-
     // Canvas also writes N/A for a student who has another section's assignment. So N/A excuses only if there certainly is no work.
     private static bool Excuses(string cell, LabScore score) =>
-        IsNotAssigned(cell) ? score.Note == GradeState.NoSubmission : GradeSheet.IsExcused(cell);
+        GradeSheet.IsUnassigned(cell) ? score.Note == GradeState.NoSubmission : GradeSheet.IsExcused(cell);
 
     // The LMS's points for one point of the lab. As in an upload, nothing is scaled if a maximum is unknown.
     private static decimal ScaleOf(CourseLab lab, LabScore score) =>

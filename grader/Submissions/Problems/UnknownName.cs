@@ -59,7 +59,7 @@ internal static class UnknownName
     {
         if (owner is ITypeSymbol) return problem with { Help = "check the spelling, or declare it in that type" };
         if (firstWord == "Labs")
-            return problem with { Help = "use only Labs.Framework, the types in the lab's folder api, and the namespaces of your own files" };
+            return problem with { Help = "use only Labs.Framework, the types in the lab's api folder, and your own namespaces" };
         if (isInUsing || owner is not null)
             return problem with { Note = NoPackages, Help = "remove it, and use only .NET itself and Labs.Framework" };
         return problem with { Help = "check the spelling, or declare it; types of NuGet packages can't be used" };
