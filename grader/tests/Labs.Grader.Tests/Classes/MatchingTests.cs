@@ -98,7 +98,8 @@ public sealed class MatchingTests
     [Test]
     public void A_large_group_shares_no_points_without_an_answer()
     {
-        using var imported = new ImportedClass { Roster = "login,groups\n" + string.Concat(Enumerable.Range(1, 9).Select(i => $"s{i},Reds\n")) };
+        string rows = string.Concat(Enumerable.Range(1, 9).Select(i => $"s{i},Reds\n"));
+        using var imported = new ImportedClass { Roster = $"login,groups\n{rows}" };
 
         var import = imported.Read(["s1.zip"]);
 
