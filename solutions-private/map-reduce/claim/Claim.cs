@@ -11,7 +11,7 @@ public sealed class Claim
     {
         var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 2, reduces: 2);
         cluster.Start(plan with { MapTime = file => 15.Seconds() });
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults.Limit);
         Expect.Safety(cluster.Watch.Maps.Values.All(starts => starts == 1), "a map was started twice");
     }
 }
