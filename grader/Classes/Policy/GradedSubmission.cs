@@ -54,4 +54,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
 
     /// <summary>The names of the authors, for display.</summary>
     public string Names => Authors.Count == 0 ? Submission.Name : string.Join("; ", Authors.Select(author => author.Name));
+
+    /// <summary>Names the students of the submission, each with the submission's name, but leaves some of them out.</summary>
+    public IEnumerable<string> NamesExcept(IEnumerable<Recipient> leftOut) => Grades.Count == 0
+        ? [$"the author of {Submission.Name}"]
+        : Grades.Select(grade => grade.Recipient).Except(leftOut).Select(student => $"{student.Name} ({Submission.Name})");
 }

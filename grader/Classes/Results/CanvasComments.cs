@@ -21,7 +21,7 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
     public IEnumerable<string> Unreached()
     {
         bool isCanvas = rows.SelectMany(row => row.Submission.First.Uploads).Any(upload => upload.Canvas is not null);
-        return isCanvas ? rows.SelectMany(Unreached) : [];
+        return isCanvas ? rows.SelectMany(row => row.NamesExcept(AddressOf(row) is { } file ? Reached(row, file) : [])) : [];
     }
 
     // A text or a link has no file that a comment could answer.
@@ -35,14 +35,6 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
         ".cs" => 1,
         _ => 2,
     };
-
-    private IEnumerable<string> Unreached(GradedSubmission row)
-    {
-        string name = row.Submission.Name;
-        if (row.Grades.Count == 0) return [$"the author of {name}"];
-        var reached = AddressOf(row) is { } file ? Reached(row, file) : [];
-        return row.Grades.Select(grade => grade.Recipient).Except(reached).Select(student => $"{student.Name} ({name})");
-    }
 
     // Lists the students who would get a comment on a file; none if somebody else would get it, too.
     private List<Recipient> Reached(GradedSubmission row, CanvasDownload file)

@@ -43,7 +43,7 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
                 .. NoteOnUnreached("Moodle would skip these students because of their folders' names", MoodleFeedback.Unreached(rows)),
                 .. NoteOnUnreached(
                     $"{folder} has no report for these students, because Moodle would give it to the account that uploaded the work",
-                    misaddressed.SelectMany(MoodleFeedback.StudentsOf),
+                    misaddressed.SelectMany(row => row.NamesExcept([])),
                     $"report.txt from their folders in {results.Folder}"),
                 .. NameList.Note(
                     "A team's report doesn't show a member's own adjustment or excuse, so tell these students yourself",

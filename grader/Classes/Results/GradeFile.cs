@@ -9,7 +9,6 @@ namespace Labs.Grader.Classes;
 /// <summary>A grade file from a learning platform, in which one assignment's column is filled in.</summary>
 internal sealed partial class GradeFile
 {
-    private readonly GradeSheet _sheet;
     private readonly RosterColumns _people;
     private readonly GradeColumn _column;
     private readonly decimal? _possible;
@@ -17,7 +16,7 @@ internal sealed partial class GradeFile
 
     private GradeFile(string path, GradeSheet sheet, GradeColumn column)
     {
-        (_sheet, _people, _column) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
+        (Sheet, _people, _column) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
         _possible = column.Possible.Length == 0 ? null : PointsText.Read(column.Possible) switch
         {
             null => throw new InputException(
@@ -43,14 +42,14 @@ internal sealed partial class GradeFile
     public string Heading => PlainText.Line(_column.Heading);
 
     /// <summary>The file's content.</summary>
-    public GradeSheet Sheet => _sheet;
+    public GradeSheet Sheet { get; }
 
     /// <summary>The warning if the column may be for other parts than the graded ones; otherwise there is none.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     private PersonIndex<Enrolled> Index => field ??= new(_students, student => student.Person);
 
-    private string Name => $"{_sheet.Platform.ToLowerInvariant()}.csv";
+    private string Name => $"{Sheet.Platform.ToLowerInvariant()}.csv";
 
     /// <summary>Reads a grade file of any platform; returns null if the instructor has named none.</summary>
     /// <param name="path">The file, or null.</param>
@@ -86,27 +85,27 @@ internal sealed partial class GradeFile
     {
         var found = scores.Select(score => (Score: score, Match: Index.Find(score.Person))).ToList();
         var owned = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Rows[0], one => one.Score);
-        var locks = owned.ToLookup(own => _sheet.LockOf(own.Key.Rows[0], _column), own => own.Key);
+        var locks = owned.ToLookup(own => Sheet.LockOf(own.Key.Rows[0], _column), own => own.Key);
         var entered = locks[null].Where(student => owned[student].Count() == 1)
             .ToDictionary(student => student, student => Scaled(owned[student].Single()));
-        var capped = entered.Keys.Where(student => _sheet.IsCapped && entered[student] > _possible).ToList();
+        var capped = entered.Keys.Where(student => Sheet.IsCapped && entered[student] > _possible).ToList();
         foreach (var student in capped) entered[student] = _possible!.Value;
         string[] notes =
         [
             $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{Scaling(scores)}.",
-            .. _sheet is CanvasSheet ? UnequalTeams(teams ?? [], entered) : [],
+            .. Sheet is CanvasSheet ? UnequalTeams(teams ?? [], entered) : [],
             .. NameList.Note(
-                $"Scores in {_sheet.Platform} that were replaced",
+                $"Scores in {Sheet.Platform} that were replaced",
                 entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
                     .Select(one => $"{one.Key.Person.Label} {OldScore(one.Key)} -> {PointsText.Write(one.Value)}")),
             .. NameList.Note(
-                $"{_sheet.Platform} accepts no score above the maximum, so these students got the maximum",
+                $"{Sheet.Platform} accepts no score above the maximum, so these students got the maximum",
                 capped.Select(student => student.Person.Label)),
             .. locks.Where(same => same.Key is not null)
                 .SelectMany(same => NameList.Note($"{same.Key}, so no score was entered", same.Select(student => student.Person.Label))),
             .. NameList.Note(
                 "No final score, so the old entry was kept",
-                _students.Where(student => !owned.Contains(student) && _sheet.LockOf(student.Rows[0], _column) is null)
+                _students.Where(student => !owned.Contains(student) && Sheet.LockOf(student.Rows[0], _column) is null)
                     .Select(student => student.Person.Label)),
         ];
         string[] problems =
@@ -118,7 +117,7 @@ internal sealed partial class GradeFile
                 $"These students can't be matched to a row of {Name} with certainty, so their scores were not entered; add a roster with their ids",
                 found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Person.Label)),
             .. NameList.Note(
-                $"Not found in the file from {_sheet.Platform}, so their scores were not entered",
+                $"Not found in the file from {Sheet.Platform}, so their scores were not entered",
                 found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Person.Label)),
         ];
         return new FilledGradeFile(Name, Write(entered), notes, problems);
@@ -167,24 +166,24 @@ internal sealed partial class GradeFile
         if (scores.All(score => score.MaxScore == _possible)) return "";
         string max = string.Join(" or ", scores.Select(score => PointsText.Write(score.MaxScore)).Distinct());
         return _possible is { } possible
-            ? $", scaled from {max} to the {PointsText.Write(possible)} points of the assignment in {_sheet.Platform}"
-            : $", of {max} points; the assignment has no points in {_sheet.Platform}";
+            ? $", scaled from {max} to the {PointsText.Write(possible)} points of the assignment in {Sheet.Platform}"
+            : $", of {max} points; the assignment has no points in {Sheet.Platform}";
     }
 
     // Platforms read numbers in the instructor's language, so scores get the decimal mark that the export has.
     private byte[] Write(Dictionary<Enrolled, decimal> entered)
     {
-        int[] kept = [.. _sheet.Kept(_column)];
+        int[] kept = [.. Sheet.Kept(_column)];
         int[] names = [.. _people[RosterField.Name], .. _people[RosterField.FirstName], .. _people[RosterField.LastName]];
-        var numbers = _sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_column.Index)).Prepend(_column.Possible);
+        var numbers = Sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_column.Index)).Prepend(_column.Possible);
         char mark = numbers.FirstOrDefault(cell => Fraction().IsMatch(cell)) is { } sample
             ? sample.Last(letter => letter is '.' or ',')
             : '.';
-        string end = _sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
+        string end = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
         var lines = new List<string[]>();
-        Append(column => _sheet.ExactNames.FirstOrDefault(name => _sheet.Columns.IndexOf(name) == column)
-            ?? _sheet.Columns.Head[column].Trim());
-        if (_sheet.SecondRow is { } second) Append(column => second[column]);
+        Append(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
+            ?? Sheet.Columns.Head[column].Trim());
+        if (Sheet.SecondRow is { } second) Append(column => second[column]);
         foreach (var (student, row) in _students.SelectMany(student => student.Rows, (student, row) => (student, row)))
         {
             string score = entered.TryGetValue(student, out decimal points)
@@ -194,7 +193,7 @@ internal sealed partial class GradeFile
         }
 
         // Canvas can't read a quotation mark after a byte order mark, so only the cells that need them get any.
-        return Encoding.UTF8.GetBytes((_sheet.HasMark ? "\uFEFF" : "") + CsvFile.WriteSparingly(lines, _sheet.Separator, end));
+        return Encoding.UTF8.GetBytes((Sheet.HasMark ? "\uFEFF" : "") + CsvFile.WriteSparingly(lines, Sheet.Separator, end));
 
         void Append(Func<int, string> cell) => lines.Add([.. kept.Select(cell)]);
     }

@@ -11,7 +11,7 @@ internal static partial class MoodleFeedback
     public static IEnumerable<string> Unreached(IReadOnlyList<GradedSubmission> rows)
     {
         bool isMoodle = rows.SelectMany(row => row.Submission.First.Uploads).Any(upload => MoodlePlatform.IsEntry(upload.Entry.Name));
-        return isMoodle ? rows.Where(row => !Accepted().IsMatch(row.Submission.Name)).SelectMany(StudentsOf) : [];
+        return rows.Where(row => isMoodle && !Accepted().IsMatch(row.Submission.Name)).SelectMany(row => row.NamesExcept([]));
     }
 
     /// <summary>Whether the account in a folder's name may belong to somebody for whom the submission doesn't count.</summary>
@@ -27,13 +27,6 @@ internal static partial class MoodleFeedback
             var members = match.IsCertain ? match.Rows : roster.Group(uploader.Name);
             return members.Count > 0 && members.All(member => students.Exists(student => student.Member?.Login == member.Login));
         }
-    }
-
-    /// <summary>Names the students of a submission, each with the submission's name.</summary>
-    public static IEnumerable<string> StudentsOf(GradedSubmission row)
-    {
-        string name = row.Submission.Name;
-        return row.Grades.Count == 0 ? [$"the author of {name}"] : row.Grades.Select(grade => $"{grade.Recipient.Name} ({name})");
     }
 
     // Moodle splits a name at its underscores, and needs the participant's number and a kind of submission in the second to fourth parts.
