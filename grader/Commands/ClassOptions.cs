@@ -67,14 +67,13 @@ internal sealed class ClassOptions
         if (file is null && gradeFile is null && options.Written.Count > 0) throw NeedsRoster(_columns);
 
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
-        var (roster, gradeFileColumns) = RosterFiles.Read(file, gradeFile, options);
+        var roster = RosterFiles.Read(file, gradeFile, options);
         if (gradeColumn is not null && gradeFile is null && roster.Columns?.Assignment is null)
             throw new InputException("--grade-column needs a grade file, or a roster that is a gradebook with this assignment; add --grade-file FILE");
 
         return new ImportSettings
         {
             Roster = roster,
-            GradeFileColumns = gradeFileColumns,
             Platform = platform,
             Encoding = context.Encoding,
             HasTeams = parsed.GetValue(_teams) is { } teams ? teams == "yes" : null,

@@ -52,8 +52,8 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             + "times or teams. Copy any that count for this lab into";
 
         // The option --roster-sheet doesn't apply to a grade file, whose first sheet gets the scores.
-        if (columns.Options.TakesScores)
-            return new($"{problem} '{read}', and have the other sheets ignored.", [[.. unread.Select(Ignoring)]]);
+        StoredOption[] ignoring = [.. unread.Select(RosterOptions.HeadingOfSheet).Select(Ignoring)];
+        if (columns.Options.TakesScores) return new($"{problem} '{read}', and have the other sheets ignored.", [ignoring]);
 
         var rosters = unread.Where(sheet => RosterHeader.IsIn(Table.Read(file, sheet), columns.Options)).Prepend(read!);
         return new($"{problem} the roster's sheet, and name that sheet with --roster-sheet.", [.. rosters.Select(SheetOption)]);
@@ -91,8 +91,8 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 
     private MissingOption? AboutGradeColumn()
     {
-        if (settings.GradeFileColumns is not { Assignment: null, Options.GradeColumn: null, Sheet: { Assignments: [_, ..] } sheet } columns)
-            return null;
+        var columns = settings.Roster.GradeFileColumns;
+        if (columns is not { Assignment: null, Options.GradeColumn: null, Sheet: { Assignments: [_, ..] } sheet }) return null;
 
         var last = BatchInputs.FilledColumnIn(Results) is { } heading ? GradeColumn.Formerly(sheet.Assignments, heading) : null;
         var labs = columns.Options.Labs;

@@ -17,19 +17,14 @@ internal sealed class IneffectiveDecisions(
         where problem is not null
         select $"{decision.Place} {problem}.";
 
-    /// <exception cref="InputException">Some rows name nothing. The message lists all of them.</exception>
-    public void RefuseUnknownNames()
-    {
-        // If the download has nothing similar, an 'ignore' has already had its way.
-        var refused =
-            from decision in import.Settings.Decisions.All
-            where !IsKnown(decision)
-            let meant = MeantBy(decision.Submission)
-            where !decision.Ignores || meant is not null
-            let fix = meant is null ? $"write a name from {MatchingTable.FileName}, or delete the row" : $"write '{PlainText.Line(meant)}' if you mean that, or delete the row"
-            select $"{decision.Place}: no submission or version is called '{PlainText.Line(decision.Submission)}'; {fix}";
-        if (string.Join('\n', refused) is [_, ..] message) throw new InputException(message);
-    }
+    /// <summary>Lists the rows to refuse, each with its fix. An 'ignore' is among them only if the download has a similar name.</summary>
+    public IEnumerable<string> UnknownNames() =>
+        from decision in import.Settings.Decisions.All
+        where !IsKnown(decision)
+        let meant = MeantBy(decision.Submission)
+        where !decision.Ignores || meant is not null
+        let fix = meant is null ? $"write a name from {MatchingTable.FileName}, or delete the row" : $"write '{PlainText.Line(meant)}' if you mean that, or delete the row"
+        select $"{decision.Place}: no submission or version is called '{PlainText.Line(decision.Submission)}'; {fix}";
 
     private static bool IsAbout(Decision decision, IEnumerable<string> names) => names.Any(name => name.Trim() == decision.Submission);
 

@@ -20,13 +20,15 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         from cell in student.Rows().SelectMany(row => row.UnknownCells)
         select (student, cell.Column, cell.Text);
 
-    // A known extension doesn't take a student off this list, because an unknown column may say that it is for another lab.
+    // A known extension doesn't take a student off this list, because an unknown column may say that it is for another lab. Nor does an
+    // excuse while a teammate needs a score, because one member's extension holds for the whole team.
     private HashSet<string> LateLogins => field ??= Penalty is null ? [] :
     [
         .. from row in rows.Value
            where row.HandedIn.Any(version => version.Lateness.At is { } at ? CostsPoints(at) : version.Lateness.Version.IsLate == true)
+           where row.Grades.Any(grade => !grade.Recipient.IsSet)
            from grade in row.Grades
-           where grade.Recipient is { IsSet: false, Member: not null }
+           where grade.Recipient.Member is not null
            select grade.Recipient.Member!.Login,
     ];
 

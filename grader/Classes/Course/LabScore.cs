@@ -17,7 +17,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
     /// <summary>Whether the student needn't do the lab, so that the total leaves it out.</summary>
     public bool IsExcused => Note == GradeState.Excused;
 
-    /// <summary>Whether the student has handed in work, but was excused by a mark in the LMS.</summary>
+    /// <summary>Whether a mark in the LMS has excused a student whose work has points, which an untouched skeleton hasn't.</summary>
     public bool HasWorkDespiteMark { get; init; }
 
     /// <summary>The student's name, or else an id.</summary>
@@ -59,7 +59,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             string note = StateOf(columns, row) is (GradeState.NoSubmission or GradeState.Excused) and var state ? state : "no final score";
             return new LabScore(member, note == GradeState.NoSubmission ? [0] : [], MaxScore: 0, note)
             {
-                HasWorkDespiteMark = note == GradeState.Excused && Cell("student").Length > 0 && Cell("adjustments").Length == 0,
+                HasWorkDespiteMark = note == GradeState.Excused && PointsText.Read(Cell("score")) > 0 && Cell("adjustments").Length == 0,
             };
         }
 

@@ -70,9 +70,6 @@ internal sealed record ImportSettings
     /// <summary>The students; their ids settle names that can be read in several ways.</summary>
     public Roster Roster { get; init; } = Roster.None;
 
-    /// <inheritdoc cref="GradeFileUse.Columns"/>
-    public RosterColumns? GradeFileColumns { get; init; }
-
     public Decisions Decisions { get; init; } = Decisions.None;
 
     /// <summary>The names of the submissions that the results folder has seen, the oldest first.</summary>

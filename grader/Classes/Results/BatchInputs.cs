@@ -105,7 +105,7 @@ internal static class BatchInputs
     private static string HashOfRow(GradeFileCells cells, string[] headings, int row) => headings[row] switch
     {
         GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns => HashOf(cells.Outside(headings)),
-        var filled when row == 0 => HashOf(cells.Excuses(filled)),
+        var filled when row == 0 => HashOf(cells.Excuses(filled, isFormer: headings.Contains(GradeFileCells.FormerOtherColumns))),
         var read => HashOf(cells.In(read)),
     };
 

@@ -28,8 +28,9 @@ internal sealed class GradeFileCells(GradeSheet sheet)
         HeadingsOf(DecidingIn(_usual).Where(column => column != batch.Assignment)).Except(HeadingsReadBy(batch));
 
     /// <summary>Lists the students who are excused in the column that gets the scores.</summary>
-    public IEnumerable<string> Excuses(string heading) =>
-        CellsOf(Called(heading), (row, column) => GradeSheet.IsExcused(row[column]) ? "excused" : "");
+    /// <param name="isFormer">Whether the record is from release 1.18.0, which took N/A for any other excuse.</param>
+    public IEnumerable<string> Excuses(string heading, bool isFormer) => CellsOf(Called(heading), (row, column) =>
+        !isFormer && GradeSheet.IsUnassigned(row[column]) ? "unassigned" : GradeSheet.IsExcused(row[column]) ? "excused" : "");
 
     /// <summary>Lists the cells of a column that are not empty, each with its student.</summary>
     public IEnumerable<string> In(string heading) => CellsOf(Called(heading), TextOf);

@@ -29,6 +29,10 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>The columns of the file that the students were read from; null unless there is exactly one file.</summary>
     public RosterColumns? Columns => Sources is [var only] ? only.Columns : null;
 
+    /// <summary>The grade file's columns; null without one, or if --roster-sheet has chosen a sheet that may not get the scores.</summary>
+    public RosterColumns? GradeFileColumns =>
+        Sources.FirstOrDefault(source => source.Columns.Options is { TakesScores: true, Sheet: null })?.Columns;
+
     /// <summary>The rows that add no student.</summary>
     public IReadOnlyList<LeftOut> LeftOut { get; init; } = [];
 

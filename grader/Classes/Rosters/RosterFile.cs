@@ -29,7 +29,7 @@ internal static class RosterFile
         var students = linesByStudent.ConvertAll(lines => Combine(path, lines));
         CheckForSharedNumbers(path, students);
 
-        string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !options.Ignores(name))];
+        string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !IsIgnored(name, options))];
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
         return new Roster([.. students.Select(line => line.Student)])
         {
@@ -46,8 +46,10 @@ internal static class RosterFile
         var first = Table.Read(file, options.Sheet);
         if (options.Sheet is not null || first.OtherSheets.Count == 0) return first;
         var sheets = first.OtherSheets.Select(name => Table.Read(file, name)).Prepend(first);
-        return sheets.FirstOrDefault(sheet => !options.Ignores(sheet.Sheet!) && RosterHeader.IsIn(sheet, options), first);
+        return sheets.FirstOrDefault(sheet => !IsIgnored(sheet.Sheet!, options) && RosterHeader.IsIn(sheet, options), first);
     }
+
+    private static bool IsIgnored(string sheet, RosterOptions options) => options.Ignores(RosterOptions.HeadingOfSheet(sheet));
 
     // An ordinary roster may have some of a platform's headings. In doubt, the table is the platform's only if it is to take the scores.
     private static GradeSheet? GradeSheetOf(Table table, RosterOptions options)

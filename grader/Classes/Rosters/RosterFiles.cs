@@ -9,23 +9,17 @@ internal static class RosterFiles
     private static readonly RosterField[] InEitherFile = [RosterField.ExtraDays, RosterField.Submitted, RosterField.Group];
 
     /// <summary>Reads the files. Each may be null, and both may be the same file.</summary>
-    /// <returns>The roster, and the grade file's columns if they are known.</returns>
-    public static (Roster Roster, RosterColumns? GradeFileColumns) Read(UserPath? rosterFile, UserPath? gradeFile, RosterOptions options)
+    public static Roster Read(UserPath? rosterFile, UserPath? gradeFile, RosterOptions options)
     {
         if (gradeFile is null)
-            return (ReadIfAny(rosterFile, options), null);
+            return ReadIfAny(rosterFile, options);
 
         if (rosterFile is not null && RealPath.AreSame(rosterFile, gradeFile))
-        {
-            var both = RosterFile.Read(rosterFile, options with { TakesScores = true });
-
-            // A grade file is read without --roster-sheet, so a chosen sheet doesn't tell its columns.
-            return (both, options.Sheet is null ? both.Columns : null);
-        }
+            return RosterFile.Read(rosterFile, options with { TakesScores = true });
 
         var grades = RosterFile.Read(gradeFile, OptionsOfGradeFile(options, hasRoster: rosterFile is not null));
         var roster = ReadIfAny(rosterFile, options with { MayLack = [.. InEitherFile.Where(grades.Columns!.Options.Columns.ContainsKey)] });
-        return (roster.With(grades), grades.Columns);
+        return roster.With(grades);
     }
 
     private static Roster ReadIfAny(UserPath? file, RosterOptions options) => file is null ? Roster.None : RosterFile.Read(file, options);

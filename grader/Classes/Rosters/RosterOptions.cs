@@ -11,7 +11,7 @@ internal sealed record RosterOptions
     /// <summary>The headings of columns that replace the usual ones. An empty heading switches a field off.</summary>
     public IReadOnlyDictionary<RosterField, string> Columns { get; init; } = new Dictionary<RosterField, string>();
 
-    /// <summary>The headings of the columns, and the names of the sheets, that the instructor has declared irrelevant.</summary>
+    /// <summary>The headings that the instructor has declared irrelevant. A sheet has its <see cref="HeadingOfSheet"/> here.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
     /// <summary>The name of a workbook's sheet; null for the first that has a roster's header.</summary>
@@ -56,8 +56,12 @@ internal sealed record RosterOptions
         return new RosterOptions { Columns = columns, Ignored = ignored, Written = values };
     }
 
-    /// <summary>Whether the instructor has a column or a sheet ignored. Case, spaces and punctuation don't matter.</summary>
+    /// <summary>Whether the instructor has a column ignored. Case, spaces and punctuation don't matter.</summary>
     public bool Ignores(string heading) => Ignored.Any(ignored => KeyOf(ignored) == KeyOf(heading));
+
+    /// <summary>Returns what stands for a sheet after <c>ignore=</c>.</summary>
+    /// <remarks>The name alone won't do, because ignoring a sheet 'Extensions' must not switch off a column of that name.</remarks>
+    public static string HeadingOfSheet(string name) => $"sheet {name}";
 
     /// <summary>Writes the option that ignores a column. It repeats the other columns, because a new value replaces all old ones.</summary>
     public string ArgumentsToIgnore(string heading) => string.Join(

@@ -152,6 +152,23 @@ public sealed class CourseTests
         Assert.That(Totals("total"), Is.EqualTo(["30"]));
     }
 
+    [TestCase("Labs attendance (7),Quiz (8)")]
+    [TestCase("Labs attendance (7)")]
+    [TestCase("Syllabus agreement (7)")]
+    public void The_totals_go_into_no_column_that_has_only_a_similar_name_or_is_the_only_one(string assignments)
+    {
+        AddLab("one", new([Member("ana")], Submissions("ana")));
+        _folder.Write("course.csv", "results\none\n");
+        _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,{assignments}\nANA,1,ana,4\n");
+
+        Assert.That(Run("--grade-file", "canvas.csv").Error, Does.Contain("has no assignment for labs; choose one with --grade-column"));
+        Assert.That(Directory.Exists($"{_folder.Path}/out"), Is.False);
+
+        Run("--grade-file", "canvas.csv", "--grade-column", "7");
+
+        Assert.That(_folder.Read("out/canvas.csv"), Does.EndWith(",ana,30\n"));
+    }
+
     // Ana has 30 of 30 points, Ben has handed in nothing, Cy is excused, and Di has a set score of 10. The assignment has 20 points.
     [TestCase("ana", "", "100")]
     [TestCase("ana", "20.00", "100")]

@@ -76,6 +76,12 @@ public sealed class ChangedGradeFileTests
     public bool Extensions_and_excuses_count_but_scores_and_new_students_do_not(string rows) =>
         IsOutdated(Gradebook("Quiz (8),extension", ",1"), $"{Canvas},Quiz (8),extension\n{rows}\n");
 
+    [TestCase("N/A", "EX", ExpectedResult = true)]
+    [TestCase("EX", "N/A", ExpectedResult = true)]
+    [TestCase("EX", "Excused", ExpectedResult = false)]
+    public bool Not_assigned_is_not_the_same_as_excused(string before, string after) =>
+        IsOutdated($"{Canvas}\nAna Roth,11,ana,{before}\n", $"{Canvas}\nAna Roth,11,ana,{after}\n");
+
     [Test]
     public void The_record_of_an_older_release_covers_a_heading_with_due_inside_a_word()
     {

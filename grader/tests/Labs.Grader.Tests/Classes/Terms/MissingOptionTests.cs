@@ -257,6 +257,61 @@ public sealed class MissingOptionTests
     }
 
     [Test]
+    public void The_same_message_has_a_decision_that_names_nothing()
+    {
+        using var folder = ClassWith($"login,submitted,Granted\nana,{OnTime},\nbo,{Late},2");
+        folder.Write("out/decisions.csv", "submission,student\nzoe,counts\n");
+
+        Assert.That(Refusal(folder).Problems, Has.Length.EqualTo(2).And.Some.Contains("no submission or version is called 'zoe'"));
+    }
+
+    [Test]
+    public void A_column_that_matters_only_in_a_later_download_is_asked_about_then_and_the_refusal_changes_no_file()
+    {
+        using var folder = ClassWith($"login,submitted,Granted\nana,{OnTime},\nbo,{OnTime},\ncy,,2");
+        Assert.That(Run(folder, First()), Is.EqualTo("30 30 "));
+        folder.Write("class/cy/Server.cs", MadeUpGrader.SourceOf(new Work(99, Id: 2)));
+        folder.Write("roster.csv", $"login,submitted,Granted\nana,{OnTime},\nbo,{OnTime},\ncy,{Late},2");
+        string[] before = Contents();
+
+        var refusal = RefusedBatch.Of(() => Run(folder, "batch", "out", "--encoding", "windows-1252"))!;
+
+        Assert.That(Contents(), Is.EqualTo(before));
+        Assert.That(refusal.Commands[0], Is.EqualTo(["batch", "out", "--encoding", "windows-1252", "--roster-column", "ignore=Granted"]));
+        Assert.That(Paste(folder, refusal), Is.EqualTo("30 30 24"));
+
+        string[] Contents() =>
+        [
+            .. Directory.EnumerateFiles($"{folder.Path}/out", "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+                .Select(file => $"{file}: {File.ReadAllText(file)}"),
+        ];
+    }
+
+    [Test]
+    public void An_excused_teammate_may_have_the_extension_of_a_late_team()
+    {
+        using var folder = ClassWith($"login,submitted,team\nana,{Late},1\nbo,{Late},1");
+        folder.Write("export.csv", $"{Canvas},kv-server (1),Slip days (2)\nAna,11,41,ana,A,EX,2\nBo,12,42,bo,A,,\n");
+        string[] options = ["--teams", "yes", "--grade-file", "export.csv"];
+
+        Assert.That(Run(folder, First([.. options, "--roster-column", "extra days=Slip days (2)"])), Is.EqualTo(" 30"));
+        Assert.That(Refusal(folder, [.. options, "--forget", "roster-column"]).Problems.Single(), Does.Contain("'Slip days (2)'"));
+    }
+
+    [Test]
+    public void Ignoring_a_sheet_of_the_grade_file_keeps_a_column_of_that_name()
+    {
+        // The second sheet is called 'Class', which is also a heading for sections.
+        using var folder = ClassWithSheets("Student|ID|SIS Login ID|kv-server (1)/Ana|11|ana/Bo|12|bo", "Bo has two days");
+        File.Move($"{folder.Path}/roster.csv", $"{folder.Path}/export.xlsx");
+        folder.Write("roster.csv", $"login,submitted,Class\nana,{OnTime},A\nbo,{Late},B");
+
+        Paste(folder, Refusal(folder, "--grade-file", "export.xlsx"));
+
+        Assert.That(SampleGradebook.Column(folder.Read("out/gradebook.csv"), "section"), Is.EqualTo(["A", "B"]));
+    }
+
+    [Test]
     public void A_share_is_refused_for_a_late_student_of_another_share([Values("1/2", "2/2")] string share)
     {
         using var folder = ClassWith($"login,submitted,Granted\nana,{OnTime},\nbo,{Late},2");

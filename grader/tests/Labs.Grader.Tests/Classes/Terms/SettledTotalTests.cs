@@ -62,6 +62,21 @@ public sealed class SettledTotalTests
         Assert.That(Percentages(folder), Is.EqualTo(["100", "85.72"]));
     }
 
+    [Test]
+    public void A_student_who_is_not_assigned_a_lab_gets_a_total_despite_an_untouched_skeleton()
+    {
+        using var folder = new ScratchFolder();
+        folder.Write("export.csv", "Student,ID,SIS Login ID,one (7),two (8),Labs (9)\nAna,1,ana,,,\nCy,3,cy,N/A,,\n");
+        folder.Write($"class-one/cy/{MadeUpGrader.SourcePath}", MadeUpGrader.SourceOf(Work.Skeleton));
+        Grade(folder, "one", "login\nana\ncy\n", ["ana"], "--grade-file", "export.csv", "--grade-column", "one");
+        Grade(folder, "two", "login\nana\ncy\n", ["ana", "cy"]);
+        Assert.That(SampleGradebook.Column(folder.Read("one/gradebook.csv"), "state"), Is.EqualTo(["graded", "excused"]));
+
+        Course(folder, "--grade-file", "export.csv");
+
+        Assert.That(Percentages(folder), Is.EqualTo(["100", "100"]));
+    }
+
     [TestCase("0 days")]
     [TestCase("1 day")]
     [TestCase("10% a day, 1 free day, 1 day")]
