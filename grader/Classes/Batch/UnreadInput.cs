@@ -27,9 +27,8 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         .. from row in rows.Value
            where row.HandedIn.Any(version => version.Lateness.At is { } at ? CostsPoints(at) : version.Lateness.Version.IsLate == true)
            where row.Grades.Any(grade => !grade.Recipient.IsSet)
-           from grade in row.Grades
-           where grade.Recipient.Member is not null
-           select grade.Recipient.Member!.Login,
+           from student in rules.Authorship.CopiesOf(row.Submission).SelectMany(rules.Authorship.StudentsOf)
+           select student.Login,
     ];
 
     /// <summary>Returns the first unknown column that has times; null if none has.</summary>

@@ -288,9 +288,10 @@ public sealed class MissingOptionTests
     }
 
     [Test]
-    public void An_excused_teammate_may_have_the_extension_of_a_late_team()
+    public void An_excused_teammate_may_have_the_extension_of_a_late_team([Values] bool hasOwnCopy)
     {
-        using var folder = ClassWith($"login,submitted,team\nana,{Late},1\nbo,{Late},1");
+        using var folder = ClassWith($"login,submitted,team\nana,{(hasOwnCopy ? Late : "")},1\nbo,{Late},1");
+        if (!hasOwnCopy) Folders.Delete($"{folder.Path}/class/ana");
         folder.Write("export.csv", $"{Canvas},kv-server (1),Slip days (2)\nAna,11,41,ana,A,EX,2\nBo,12,42,bo,A,,\n");
         string[] options = ["--teams", "yes", "--grade-file", "export.csv"];
 
