@@ -11,6 +11,8 @@ namespace Labs.Grader.Commands;
 /// <param name="rows">All submissions of the class, with the rules applied.</param>
 internal sealed class MissingOptions(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)
 {
+    private const int CellLengthMax = 40;
+
     private readonly UnreadInput _unread = new(settings, rules, rows);
 
     /// <summary>The value of <c>--deadline</c>; null if it isn't given.</summary>
@@ -26,7 +28,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     {
         MissingOption[] sheets = [.. settings.Roster.Sources.Where(source => _unread.SheetsMatter(source, LacksTimes)).Select(AboutSheets)];
         var times = LacksTimes ? _unread.FindColumnOfTimes() : null;
-        var columns = _unread.Columns(mayAnyoneBeLate: times is not null).Where(column => column != times);
+        var cells = _unread.Columns(mayAnyoneBeLate: times is not null).Where(cell => cell.Column != times).ToList();
         MissingOption?[] all =
         [
             AboutGradeColumn(),
@@ -34,7 +36,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             AboutTeams(),
             AboutZone(),
             LacksTimes ? AboutTimes(times, mayBeInOtherSheet: sheets.Length > 0) : null,
-            .. settings.Roster.Sources.Select(source => AboutColumns(source, [.. columns.Where(one => one.Columns == source.Columns)])),
+            .. settings.Roster.Sources.Select(source => AboutColumns(source, cells.FindAll(cell => cell.Column.Columns == source.Columns))),
         ];
         return [.. all.OfType<MissingOption>()];
     }
@@ -78,15 +80,18 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             : new($"{Fix} The command drops the deadline instead, so that nobody is late.", [[Option(MissingOption.Forget, "deadline")]]);
     }
 
-    private static MissingOption? AboutColumns(RosterSource source, UnknownColumn[] columns)
+    // Pasting the command ignores all these columns, so the message shows a cell of each, from which a real extension can be recognized.
+    private static MissingOption? AboutColumns(RosterSource source, List<(RosterStudent Student, UnknownColumn Column, string Text)> cells)
     {
-        if (columns.Length == 0) return null;
-        var names = columns.Select(one => one.Heading is "" ? $"column {one.Index + 1}, without a heading" : $"'{one.Heading}'");
+        if (cells.Count == 0) return null;
+        var names = cells.Select(cell => $"{NameOf(cell.Column)} ({cell.Student.Login} has '{PlainText.Line(cell.Text, CellLengthMax)}')");
         return new(
             $"{source.File} has columns that Labs doesn't know, and that could change a score: {string.Join("; ", names)}. The command "
-                + "ignores them. If one has extensions, submission times or teams, write 'extra days', 'submitted' or 'group' in place of "
-                + "its 'ignore'.",
-            [[.. columns.Select(column => Ignoring(column.Heading))]]);
+                + "ignores them. If one has extensions, submission times or teams, replace its word ignore with extra-days, submitted or "
+                + "group.",
+            [[.. cells.Select(cell => Ignoring(cell.Column.Heading))]]);
+
+        static string NameOf(UnknownColumn one) => one.Heading is "" ? $"column {one.Index + 1}, without a heading" : $"'{one.Heading}'";
     }
 
     private MissingOption? AboutGradeColumn()

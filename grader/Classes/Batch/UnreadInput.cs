@@ -34,17 +34,17 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
     /// <summary>Returns the first unknown column that has times; null if none has.</summary>
     public UnknownColumn? FindColumnOfTimes() => Cells.Where(cell => TimesIn(cell.Text).Any()).Select(cell => cell.Column).FirstOrDefault();
 
-    /// <summary>Lists the unknown columns that could change a score.</summary>
+    /// <summary>Lists the unknown columns that could change a score, each with the first of its cells that could.</summary>
     /// <param name="mayAnyoneBeLate">Whether the times of the submissions are still to be named.</param>
-    public IEnumerable<UnknownColumn> Columns(bool mayAnyoneBeLate)
+    public IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> Columns(bool mayAnyoneBeLate)
     {
         var mattering =
             from cell in Cells
             let zone = cell.Column.Columns.ZoneOf(cell.Column.Index)
             let mayBeTimeOrTeam = !cell.Column.IsAssignment && (MayHaveTeams(cell.Column.Heading) || MayBeLateTime(cell.Text, zone))
             where mayAnyoneBeLate || mayBeTimeOrTeam || LateLogins.Contains(cell.Student.Login)
-            select cell.Column;
-        return mattering.Distinct().OrderBy(column => column.Index);
+            select cell;
+        return mattering.DistinctBy(cell => cell.Column).OrderBy(cell => cell.Column.Index);
     }
 
     /// <summary>Whether the unread sheets of a workbook could change a score. Their rows can't be tied to students, so any late student is

@@ -23,11 +23,11 @@ public sealed class MissingOptionTests
 
         var refusal = Refusal(folder);
 
-        Assert.That(refusal.Problems.Single(), Does.Contain($"'{heading}'"));
+        Assert.That(refusal.Problems.Single(), Does.Contain($"'{heading}' (bo has '2')"));
         Assert.That(Directory.Exists($"{folder.Path}/out/bo"), Is.False);
         Assert.That(Paste(folder, refusal), Is.EqualTo("30 24"));
         Assert.That(Run(folder, "batch", "out"), Is.EqualTo("30 24"), "the answer is remembered");
-        Assert.That(Run(folder, "batch", "out", "--roster-column", $"extra days={heading}"), Is.EqualTo("30 30"));
+        Assert.That(Run(folder, "batch", "out", "--roster-column", $"extra-days={heading}"), Is.EqualTo("30 30"));
     }
 
     [TestCase("Major", "Physics", "Law", OnTime, "30 30")]

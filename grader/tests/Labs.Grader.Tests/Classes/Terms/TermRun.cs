@@ -158,7 +158,7 @@ internal sealed class TermRun : IDisposable
     {
         bool couldMatter = Term.Teams.Any(team => team.Members.Length > 1 || new TrueScore(Term, team.Members[0], week).HasLateWork);
         Assert.That(couldMatter, $"a needless refusal: {refusal.Message}");
-        Assert.That(refusal.Problems.Single(), Does.Match("could change a score: ('(Notes|Major)'[;.] )+The command"));
+        Assert.That(refusal.Problems.Single(), Does.Match("could change a score: ('(Notes|Major)' [(][^()]+[)][;.] )+The command"));
         return refusal.Commands.Single();
     }
 
