@@ -63,21 +63,21 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         static StoredOption[] SheetOption(string sheet) => [Option("roster-sheet", sheet)];
     }
 
-    private static MissingOption AboutTimes(UnknownColumn? times, bool mayBeInOtherSheet)
+    private MissingOption AboutTimes(UnknownColumn? times, bool mayBeInOtherSheet)
     {
-        const string Problem = "The deadline has a penalty, but no submission has a known time.";
+        string problem = $"{rules.Deadline} But no submission has a known time.";
         if (times is not null)
         {
             return new(
-                $"{Problem} The command takes the times from the column '{times.Heading}'.",
+                $"{problem} The command takes the times from the column '{times.Heading}'.",
                 [[Option(MissingOption.RosterColumn, $"submitted={times.Heading}")]]);
         }
 
-        const string Fix = $"{Problem} Add a column 'submitted' to the roster, use Moodle's grading worksheet as the roster, unpack the "
+        string fix = $"{problem} Add a column 'submitted' to the roster, use Moodle's grading worksheet as the roster, unpack the "
             + $"archive if it contains clones, or enter the late submissions' times in {Decisions.FileName}.";
         return mayBeInOtherSheet
-            ? new(Fix, [[]])
-            : new($"{Fix} The command drops the deadline instead, so that nobody is late.", [[Option(MissingOption.Forget, "deadline")]]);
+            ? new(fix, [[]])
+            : new($"{fix} The command drops the deadline instead, so that nobody is late.", [[Option(MissingOption.Forget, "deadline")]]);
     }
 
     // Pasting the command ignores all these columns, so the message shows a cell of each, from which a real extension can be recognized.
