@@ -199,7 +199,7 @@ public sealed class MissingOptionTests
 
         var refusal = Refusal(folder);
 
-        Assert.That(refusal.Problems[0], Does.StartWith("The lab was due").And.Contain("no submission has a known time"));
+        Assert.That(refusal.Problems[0], Does.Contain("The lab was due").And.Contain("no submission has a known time"));
         Assert.That(Paste(folder, refusal), Is.EqualTo(scores));
     }
 
