@@ -1,27 +1,36 @@
 namespace Labs.Testing;
 
-/// <summary>Reads what a declared service has stored, with the operations that need no new input.</summary>
-/// <remarks>A store is read with <c>get(key)</c> for each key. A queue shows its content only to <c>pop()</c>, so that update is repeated
-/// until the queue is empty. The results are judged later, with the rest of the history.</remarks>
-/// <param name="earlier">The calls so far, from which the inputs are taken.</param>
-/// <param name="dice">Draws a sample if there are too many inputs.</param>
-/// <param name="call">Calls an operation; returns null if no answer will come.</param>
+/// <summary>Reads back what a service has stored at the end of a trial, because only a read can reveal a lost write.</summary>
+/// <remarks>
+/// <para>The class knows the service only from its declaration, so it has to work out which operations reveal the state. It prefers
+/// <i>observers</i>: reads, and updates whose inputs are all keys. For a store, it calls <c>get(key)</c> for each key that was written. A
+/// queue reveals its content only through <c>pop()</c>, so that update is repeated until the queue is empty.</para>
+/// <para>This class only makes the calls. Their results are checked later, with the rest of the history. A change to which calls are made
+/// alters the trials of existing labs, so it must raise <see cref="Release.SameFinalReadsSince"/> and
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
+/// <param name="earlier">The calls whose effects should be read back. The inputs of the final reads are taken from them.</param>
+/// <param name="dice">Picks a random sample if there are too many inputs.</param>
+/// <param name="call">Calls an operation and returns the text of its result, or null if none will come. Null ends the reads.</param>
 internal sealed class FinalReads(
     ServiceDeclaration service, IReadOnlyList<PastCall> earlier, Dice dice, Func<ServiceOperation, object?[], Task<string?>> call)
 {
-    // An operation that keeps returning the same has nothing more to show, like an attempt to take a lock that is held.
+    // An operation that returns the same result this many times in a row has nothing more to reveal. An example is trying to take a lock
+    // that is held.
     private const int EqualResultsMax = 4;
 
-    // The numbers of inputs for one operation. Updates cost more than reads, so fewer are used if a read shows the state, too.
+    // Limits on how many different inputs one operation is called with. Updates cost more than reads, so an update gets the lower limit if
+    // a read reveals the same state.
     private const int InputsMax = 1000;
-    private const int UpdatesBesideReadsMax = 30;
+    private const int InputsMaxIfReadExists = 30;
 
-    /// <summary>Calls each read for all that was written. Then empties what only a change can show, such as a queue.</summary>
+    /// <summary>Calls the operations that reveal the state, with the inputs that the earlier calls suggest.</summary>
     public async Task RunAsync()
     {
+        // Sorting by role puts the reads before the updates, which may remove what is stored.
         foreach (var operation in RevealingOperations().OrderBy(operation => operation.Role))
         {
-            foreach (object?[] input in InputsOf(operation))
+            foreach (object?[] input in ChooseInputs(operation))
             {
                 bool wasAnswered = await DrainAsync(operation, input);
                 if (!wasAnswered)
@@ -30,13 +39,14 @@ internal sealed class FinalReads(
         }
     }
 
-    // The operations whose results show the state. A service without an observer shows it only in the results of its updates.
+    // Normally these are the observers, plus any update that is the only way to look up an id. A service without observers reveals its
+    // state only through the results of its updates, so all updates are used.
     private List<ServiceOperation> RevealingOperations() => service.Operations.Any(operation => operation.IsObserver)
         ? [.. service.Operations.Where(operation => operation.IsObserver || IsOnlyUseOfId(operation))]
         : [.. service.Operations.Where(operation => operation.Role == OperationRole.Update)];
 
-    // Calls an operation until it answers as an empty service would, keeps giving the same result, or has had a call for each item that
-    // may be stored, and one more. Unless it may remove items, it is called only once. Returns false if an answer doesn't come.
+    // Calls an operation once or, if it may remove items, until nothing seems to be left. That is when it returns what an empty service
+    // would, keeps returning the same result, or has been called once more than there can be items. Returns false if a call gets no result.
     private async Task<bool> DrainAsync(ServiceOperation operation, object?[] input)
     {
         var resultsWhenEmpty = operation.Outcomes(service.Initial, input).Select(outcome => outcome.Answer.Text).ToList();
@@ -56,11 +66,14 @@ internal sealed class FinalReads(
         return true;
     }
 
-    // An update like a counter's never empties anything. It is called only once if a read shows the same state.
+    // Whether an update may behave like pop(), and so is worth repeating. A counter's next() looks similar, but returns new results
+    // forever, so it is not repeated if a read reveals the same state.
     private bool MayRemoveItems(ServiceOperation operation, object?[] input) =>
-        operation is { Role: OperationRole.Update, IsObserver: true } && !(AlwaysHasNewResult(operation, input) && HasRead(operation));
+        operation is { Role: OperationRole.Update, IsObserver: true }
+        && !(AlwaysHasNewResult(operation, input) && HasMatchingRead(operation));
 
-    // Each earlier change by another operation may have stored an item, unless the two calls have different keys.
+    // An upper bound on the items that the update could remove. Each earlier write or update of another operation may have stored one item,
+    // unless both calls have keys and the keys differ.
     private int ItemsMax(ServiceOperation update, object?[] input)
     {
         string? key = update.KeyOf(input);
@@ -68,12 +81,13 @@ internal sealed class FinalReads(
         return changes.Count(other => key is null || (other.Operation.KeyOf(other.Input) ?? key) == key);
     }
 
-    // An update such as claim(id) may be the only way to see what is stored under an id.
+    // Whether the only input of an update is a value that the service returned earlier, as in claim(id), and no observer takes a result of
+    // the same operation. The update is then the only way to see what is stored under the id. (Words describe the inputs.)
     private bool IsOnlyUseOfId(ServiceOperation operation) =>
         operation is { Role: OperationRole.Update, Words: [{ Source: { } source }] }
         && !service.Operations.Any(other => other.IsObserver && other.Words.Any(word => word.Source?.Operation == source.Operation));
 
-    // Whether the first few calls in an empty service all have different results in the model.
+    // Whether the update behaves like a counter: in the model, its first few calls on an empty service all return different results.
     private bool AlwaysHasNewResult(ServiceOperation update, object?[] input)
     {
         HashSet<string> results = [];
@@ -87,14 +101,14 @@ internal sealed class FinalReads(
         return results.Count == EqualResultsMax;
     }
 
-    // Whether a read takes the same input as the update, apart from the caller.
-    private bool HasRead(ServiceOperation update) => service.Operations.Any(other =>
+    // Whether some read takes the same inputs as the update, not counting an input that identifies the calling client.
+    private bool HasMatchingRead(ServiceOperation update) => service.Operations.Any(other =>
         other.Role == OperationRole.Read && other.Words.SequenceEqual(update.Words.Where(word => !word.IsCaller)));
 
-    private List<object?[]> InputsOf(ServiceOperation operation)
+    private List<object?[]> ChooseInputs(ServiceOperation operation)
     {
         var inputs = new ReadInputs(earlier).Of(operation);
-        int most = operation.Role == OperationRole.Update && HasRead(operation) ? UpdatesBesideReadsMax : InputsMax;
-        return inputs.Count <= most ? inputs : [.. dice.Shuffled(inputs)[..most]];
+        int limit = operation.Role == OperationRole.Update && HasMatchingRead(operation) ? InputsMaxIfReadExists : InputsMax;
+        return inputs.Count <= limit ? inputs : [.. dice.Shuffled(inputs)[..limit]];
     }
 }

@@ -1,14 +1,21 @@
 namespace Labs.Testing;
 
-/// <summary>Draws the inputs of a declared service's operations, and the values of its steps.</summary>
+/// <summary>Generates random arguments for the operations of a service, and for the extra steps that its lab defines.</summary>
+/// <remarks>
+/// <para>To <i>draw</i> is to choose at random, and a <i>word</i> (<see cref="IStepWord"/>) describes one parameter. <see cref="WordDice"/>
+/// draws an argument for each word, and calls back into this class for strings. Independent random strings would rarely make two calls
+/// interact, so keys come from a small pool (<see cref="TextDraw"/>), and reads ask for values that were written before.</para>
+/// <para>Adding, removing or reordering a random choice changes the plan that a seed produces; see
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
 internal sealed class InputDraw
 {
     private readonly Dice _dice;
     private readonly TextDraw _texts;
     private readonly WordDice _words;
-    private readonly List<string> _values = [];
+    private readonly List<string> _drawnValues = [];
 
-    // Set before each use of _words, for its calls of DrawText.
+    // An extra argument for the DrawText callback. It is set before each use of _words.
     private bool _isDrawingWrite;
 
     public InputDraw(Dice dice, TimeSpan timeout)
@@ -17,11 +24,13 @@ internal sealed class InputDraw
         _words = new WordDice(dice, timeout, DrawText);
     }
 
+    /// <summary>Chooses the pools of keys and values for a trial. Call it before drawing any arguments.</summary>
     public void DrawStyle() => _texts.DrawStyle(mayRepeat: true);
 
-    /// <summary>Draws the values of an operation's step.</summary>
-    /// <param name="keySource">An earlier call whose key it should use, if any.</param>
-    /// <exception cref="DeclarationException">A word has no value.</exception>
+    /// <summary>Draws the arguments of a call, in the form in which a plan stores them
+    /// (<see cref="ServiceOperation.PlanWords"/>).</summary>
+    /// <param name="keySource">Another call with which the new call should share a key, or null to choose the keys freely.</param>
+    /// <exception cref="DeclarationException">A parameter has no values to choose from.</exception>
     public object?[] Draw(ServiceOperation operation, PastCall? keySource = null)
     {
         object?[] values = DrawWords(operation.PlanWords, isWrite: !operation.IsObserver)
@@ -31,7 +40,7 @@ internal sealed class InputDraw
         return values;
     }
 
-    /// <summary>Draws the values of a step; returns null if one of its words has none.</summary>
+    /// <summary>Draws the arguments of a step that the lab defines. Returns null if a parameter has no values to choose from.</summary>
     public object?[]? Draw(StepForm step) => DrawWords(step.Words, isWrite: true);
 
     private object?[]? DrawWords(IStepWord[] words, bool isWrite)
@@ -40,23 +49,25 @@ internal sealed class InputDraw
         return _words.Draw(words);
     }
 
-    // Replaces the first key with one of the source's keys, unless the values have one of those already. After put("a", "x"), for
-    // example, get("b") becomes get("a").
+    // Makes the new call touch a key of the source call: after put("a", "x"), get("b") becomes get("a"). It replaces the first key
+    // argument, unless some argument already equals one of the keys of the source.
     private void ShareKey(ServiceOperation operation, object?[] values, PastCall source)
     {
-        int place = Array.FindIndex(operation.PlanWords, word => word.IsKey);
-        if (place < 0)
+        int keyIndex = Array.FindIndex(operation.PlanWords, word => word.IsKey);
+        if (keyIndex < 0)
             return;
-        var word = operation.Words[place];
+        var word = operation.Words[keyIndex];
         var sourceWords = source.Operation.Words;
-        var keys = source.Input
+        // Only keys that are valid for this parameter qualify: they must have its type, and the word must be able to parse them.
+        var sourceKeys = source.Input
             .Where((key, i) => sourceWords[i].IsKey && sourceWords[i].Type == word.Type && word.TryRead(word.Write(key), out _))
             .ToList();
-        if (keys.Count > 0 && !keys.Intersect(values).Any())
-            values[place] = _dice.Pick(keys);
+        if (sourceKeys.Count > 0 && !sourceKeys.Intersect(values).Any())
+            values[keyIndex] = _dice.Pick(sourceKeys);
     }
 
-    // WordDice calls this for each text. For a key, it passes the number of the step's earlier keys, and for a value null.
+    // WordDice calls this for each string. keysBefore is null for a value. For a key, it is the number of string keys that the same call
+    // has drawn already. A further key, as in transfer(from, to), usually differs from the first.
     private string DrawText(int? keysBefore) => keysBefore switch
     {
         null => DrawValue(),
@@ -66,10 +77,10 @@ internal sealed class InputDraw
 
     private string DrawValue()
     {
-        // A read asks for what was written.
-        if (!_isDrawingWrite && _values.Count > 0)
-            return _dice.Pick(_values);
-        _values.Add(_texts.NextValue(_values));
-        return _values[^1];
+        // A read that takes a value should ask for one that has been written.
+        if (!_isDrawingWrite && _drawnValues.Count > 0)
+            return _dice.Pick(_drawnValues);
+        _drawnValues.Add(_texts.NextValue(_drawnValues));
+        return _drawnValues[^1];
     }
 }

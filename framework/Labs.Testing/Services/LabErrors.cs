@@ -5,20 +5,26 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>Tells a lab's exceptions from a submission's. The lab's calls of the clerk and its given code run on nodes, too.</summary>
+/// <summary>Decides whether an exception on a node is the lab's fault, so that a student is not blamed for a bug in the tests.</summary>
+/// <remarks>Nodes mostly run the submission, but they also run code of the lab: the lambdas that call the student's client, and any
+/// programs that the lab provides. Only the stack trace tells them apart. The lab is blamed only if the trace has no frame of the
+/// submission at all.</remarks>
 internal static class LabErrors
 {
-    /// <summary>Whether the lab's code or the comparison of results has thrown an exception, without a call by the submission.</summary>
-    /// <param name="error">The exception, which has escaped from a node.</param>
-    /// <param name="lab">The assemblies of the suite and the contract.</param>
+    /// <summary>Whether the exception was thrown by the lab's code or by the comparison of results, and the submission was not on the
+    /// stack.</summary>
+    /// <param name="error">An exception that has escaped from a node.</param>
+    /// <param name="lab">The assemblies of the lab's test suite and of the interfaces that the student implements.</param>
     public static bool Has(Exception error, params Assembly[] lab)
     {
-        var types = new StackTrace(error).GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>().ToList();
-        if (types.Exists(type => TypeOrigin.IsSubmission(type.Assembly)))
+        var frameTypes = new StackTrace(error).GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>().ToList();
+        if (frameTypes.Exists(type => TypeOrigin.IsSubmission(type.Assembly)))
             return false;
-        // An exception that begins at an await was put into the task by whoever returned it.
-        var origin = types.Find(type => !TypeOrigin.IsLibrary(type) || type == typeof(TaskAwaiter));
-        bool isComparison = origin == typeof(ContentText) || origin == typeof(ActualContentText);
-        return origin is not null && (lab.Contains(origin.Assembly) || isComparison);
+        // Find the innermost frame outside the .NET libraries, but stop at TaskAwaiter too. A trace that starts at an await means that
+        // someone, perhaps the submission, returned a faulted task, so the lab's code that awaited the task is not to blame.
+        var thrower = frameTypes.Find(type => !TypeOrigin.IsLibrary(type) || type == typeof(TaskAwaiter));
+        // Results are compared as text, and these two classes write that text.
+        bool isComparison = thrower == typeof(ContentText) || thrower == typeof(ActualContentText);
+        return thrower is not null && (lab.Contains(thrower.Assembly) || isComparison);
     }
 }

@@ -3,53 +3,67 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>Tries the model of a declared service with one operation after the other, before any solution is judged by it.</summary>
+/// <summary>Tests the model of a service with random sequences of calls, so that a mistake of the lab's author is found before any
+/// submission is judged by that model.</summary>
+/// <remarks>
+/// <para>The model is the author's sequential specification: it maps a state and an input to the allowed results and next states. A
+/// <i>walk</i> applies random calls to the model alone, one at a time, without any servers. It finds a model that throws, mutates its
+/// state, or depends on something that the linearizability checker can't see.</para>
+/// <para>The walks also note which operations block and which change the state. They are only a sample, so they can miss rare
+/// behaviour.</para>
+/// </remarks>
 internal static class ModelWalk
 {
-    private const int Walks = 12;
+    private const int WalkCount = 12;
     private const int Steps = 25;
     private const int Clients = 2;
 
+    /// <summary>Runs the walks, and returns what they have shown about the operations.</summary>
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
     public static ModelFacts Run(ServiceDeclaration service)
     {
         var facts = new ModelFacts([], []);
-        for (int walk = 0; walk < Walks; walk++)
+        for (int walk = 0; walk < WalkCount; walk++)
         {
             var history = Walk(service, new Dice(service.Cluster.World.RandomFor("model", walk)), facts);
-            // The walk is legal as a whole. If one key's share of it is not, the keys don't keep the operations apart.
+            // The model itself produced this history, so the checker should accept it. But the checker splits a history by keys, and treats
+            // states with equal content as the same. So a rejection means that the declared keys, or the compared content, leave out
+            // something on which a result depends.
             var result = new LinearizabilityChecker(service.Model).Check(new History(history), new CheckLimit { StatesMax = 100_000 });
-            if (result.Contradictions is [var wrong, ..])
+            if (result.Contradictions is [var contradiction, ..])
             {
-                string cause = wrong.Blocked.Meaning!.Keys.Length > 0
+                string cause = contradiction.Blocked.Meaning!.Keys.Length > 0
                     ? "the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all"
                     : "the content of the state; if the order of a set or a dictionary matters, declare a list or an OrderedDictionary; leave nothing that matters out of CompareBy";
                 throw new DeclarationException(
-                    $"the result of {OperationText.Call(wrong.Blocked)} depends on more than {cause}, and let the model use no fields");
+                    $"the result of {OperationText.Call(contradiction.Blocked)} depends on more than {cause}, and let the model use no fields");
             }
         }
 
         return facts;
     }
 
-    /// <summary>Names the types that the model can compare only by their private fields. Call it after <see cref="Run"/>.</summary>
+    /// <summary>Warns about types that can be compared only by their private fields. Call it after <see cref="Run"/>.</summary>
     public static IEnumerable<string> Warnings(ServiceDeclaration service) =>
-        OrdersOf(service).Equality.Warnings(service.Operations.Select(operation => (operation.Name, operation.ResultType)));
+        SearchModelOf(service).Equality.Warnings(service.Operations.Select(operation => (operation.Name, operation.ResultType)));
 
-    private static CustomSearchModel OrdersOf(ServiceDeclaration service) => (CustomSearchModel)service.Model.Orders!;
+    private static CustomSearchModel SearchModelOf(ServiceDeclaration service) => (CustomSearchModel)service.Model.Orders!;
 
+    // Runs one walk, adds its observations to the facts, and returns its history.
     private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
         var (inputs, known, fingerprints) =
-            (new InputDraw(dice, service.Timeout), new KnownResults(service.Operations), OrdersOf(service).NewFingerprints());
+            (new InputDraw(dice, service.Timeout), new KnownResults(service.Operations), SearchModelOf(service).NewFingerprints());
         inputs.DrawStyle();
         List<Operation> history = [];
         object? state = service.Initial;
         foreach (var (step, (operation, input)) in Calls(service, dice, inputs, known).Index())
         {
+            // Each call begins at an even time and returns at the next odd one, so no calls overlap.
             var entry = operation.Begin(0, input, 2 * step);
             try
             {
+                // Called only for its checks: it throws if the model throws or mutates the state.
                 entry.Meaning!.CheckedOutcomes(state, fingerprints.Of);
             }
             catch (Exception error)
@@ -57,6 +71,7 @@ internal static class ModelWalk
                 throw new DeclarationException($"{OperationText.Call(entry)} fails in the model: {error.Message.TrimEnd('.')}", error);
             }
 
+            // No outcome means that the call would block in this state, like take() on an empty queue. Leave it out of the history.
             if (operation.Outcomes(state, input) is not [_, ..] outcomes)
             {
                 facts.Blocking.Add(operation.Name);
@@ -74,30 +89,34 @@ internal static class ModelWalk
         return history;
     }
 
-    // The walk ends by reading each input as a key. That shows an input which names a piece of the state, but isn't declared as a key.
+    // Generates the calls of a walk. This must stay lazy, because an input may be the result of an earlier call, which Walk passes to
+    // KnownResults between two items.
     private static IEnumerable<(ServiceOperation, object?[])> Calls(
         ServiceDeclaration service, Dice dice, InputDraw inputs, KnownResults known)
     {
-        List<(object? Value, IStepWord Word)> used = [];
+        List<(object? Value, IStepWord Word)> nonKeyInputs = [];
         for (int step = 0; step < Steps; step++)
         {
             var operation = dice.Pick(service.Operations);
             object?[] input = known.Resolve(step % Clients, operation, inputs.Draw(operation));
-            used.AddRange(input.Zip(operation.Words).Where(one => !one.Second.IsKey));
+            nonKeyInputs.AddRange(input.Zip(operation.Words).Where(argument => !argument.Second.IsKey));
             yield return (operation, input);
         }
 
+        // Finally, use each input that was not a key as the key of a read. If move(from, to) declares only 'from' as a key, then get(to)
+        // shows an effect that the checker can't explain, and the missing key is reported.
         foreach (var reader in service.Operations.Where(operation => operation is { IsObserver: true, Words: [{ IsKey: true }] }))
         {
             var key = reader.Words[0];
-            var values = used.Where(one => one.Value is not null && one.Word.Type == key.Type).Select(one => one.Value);
+            var values = nonKeyInputs.Where(argument => argument.Value is not null && argument.Word.Type == key.Type)
+                .Select(argument => argument.Value);
             foreach (object? value in values.DistinctBy(key.Write).Where(value => key.TryRead(key.Write(value), out _)))
                 yield return (reader, [value]);
         }
     }
 }
 
-/// <summary>The behaviour that the operations of a model have shown.</summary>
-/// <param name="Blocking">The names of the operations that had to wait for another state.</param>
-/// <param name="Changing">The names of the operations that changed the state.</param>
+/// <summary>What <see cref="ModelWalk"/> has seen the operations of a model do.</summary>
+/// <param name="Blocking">The names of the operations that had no outcome in some state, so that a call would have had to wait.</param>
+/// <param name="Changing">The names of the operations that changed the state at least once.</param>
 internal sealed record ModelFacts(HashSet<string> Blocking, HashSet<string> Changing);

@@ -2,47 +2,56 @@ using System.Collections;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the inputs with which an operation shows what earlier calls have stored.</summary>
-/// <remarks>Say that <c>distance(from, to)</c> reads what <c>link(from, to)</c> writes, and that all four inputs are keys of one type.
-/// After <c>link(a, b)</c>, the inputs are (a, a) and (b, b), which cover each value, and then (a, b) and (b, a), the call's other
-/// combinations.</remarks>
+/// <summary>Chooses the arguments with which to call a reading operation at the end of a trial, so that it reveals what earlier calls have
+/// stored.</summary>
+/// <remarks>
+/// <para>Nothing declares which read belongs to which write. So each parameter (<i>word</i>) of the reader gets those earlier arguments and
+/// results that fit it. Instead of trying all combinations of them, the class uses each argument at least once, and then adds the
+/// combinations of values that occurred together in one call.</para>
+/// <para>Say that <c>distance(from, to)</c> reads what <c>link(from, to)</c> writes, and that all four parameters are keys of one type.
+/// After <c>link(a, b)</c>, the inputs are (a, a) and (b, b), which cover each value, and then (a, b) and (b, a), the other combinations
+/// from that call.</para>
+/// </remarks>
 internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
 {
-    /// <summary>Lists each value of each word at least once, and then each combination that one call has written or returned.</summary>
+    /// <summary>Lists the inputs for an operation, without duplicates. Each input is an array with one argument per parameter.</summary>
     public List<object?[]> Of(ServiceOperation reader)
     {
-        var used = reader.Words.Select(UsedValues).ToList();
-        int rows = used.Select(values => values.Count).DefaultIfEmpty(1).Max();
-        var inputs = Enumerable.Range(0, rows).Select(Row).ToList();
+        // First cover each value of each parameter. An operation without parameters gets one empty input.
+        var valuesPerWord = reader.Words.Select(UsedValues).ToList();
+        int rowCount = valuesPerWord.Select(values => values.Count).DefaultIfEmpty(1).Max();
+        var inputs = Enumerable.Range(0, rowCount).Select(Row).ToList();
+        // Then add the combinations from each call that returned or wrote a value which the reader can take.
         foreach (var (i, call) in earlier.Index())
         {
             bool isChange = call.Operation.Role != OperationRole.Read;
-            if (reader.Words.Any(word => ResultsOf(call, word).Any() || (isChange && InputsOf(call, word).Any())))
+            if (reader.Words.Any(word => FittingResults(call, word).Any() || (isChange && FittingInputs(call, word).Any())))
                 inputs.AddRange(Combinations(reader, call, Row(i)));
         }
 
         return [.. inputs.DistinctBy(input => string.Join('\n', reader.Words.Zip(input, (word, value) => word.Write(value))))];
 
-        // The i-th value of each word. A word with fewer values begins again with its first.
-        object?[] Row(int i) => [.. used.Select(values => values[i % values.Count])];
+        // The i-th value of each parameter. A parameter with fewer values wraps around.
+        object?[] Row(int i) => [.. valuesPerWord.Select(values => values[i % values.Count])];
     }
 
-    // The Cartesian product of the call's values for each word, because a read may take its keys in another order than the change.
-    // A word for which the call has no value gets the one in 'fallbacks'.
+    // The Cartesian product of the call's values that fit each parameter, because the reader may take its keys in another order than the
+    // call did. If none of the call's values fits a parameter, it gets its entry in 'fallbacks'.
     private static List<object?[]> Combinations(ServiceOperation reader, PastCall call, object?[] fallbacks)
     {
         List<object?[]> inputs = [[]];
         foreach (var (word, fallback) in reader.Words.Zip(fallbacks))
         {
-            var values = InputsOf(call, word).Concat(ResultsOf(call, word)).DefaultIfEmpty(fallback).ToList();
-            inputs = [.. inputs.SelectMany(_ => values, object?[] (start, value) => [.. start, value])];
+            var values = FittingInputs(call, word).Concat(FittingResults(call, word)).DefaultIfEmpty(fallback).ToList();
+            inputs = [.. inputs.SelectMany(_ => values, object?[] (prefix, value) => [.. prefix, value])];
         }
 
         return inputs;
     }
 
-    // The call's inputs that a reader's word can take. A list of keys, for example, gives each of its items to a word for one key.
-    private static IEnumerable<object?> InputsOf(PastCall call, IStepWord word)
+    // The call's arguments that fit a parameter of the reader. If the call took a list of keys and the parameter is a single key, each item
+    // of the list is a candidate.
+    private static IEnumerable<object?> FittingInputs(PastCall call, IStepWord word)
     {
         foreach (var (value, callWord) in call.Input.Zip(call.Operation.Words))
         {
@@ -54,25 +63,29 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
         }
     }
 
-    private static IEnumerable<object?> ResultsOf(PastCall call, IStepWord word)
+    // The value from the call's result that fits a parameter of the reader, if any. Usually the parameter is declared to take the results
+    // of that operation (its Source), such as a receipt.
+    private static IEnumerable<object?> FittingResults(PastCall call, IStepWord word)
     {
         if (word.Source is { } source)
             return source.Operation == call.Operation.Name && source.Take(call.Result) is { } value ? [value] : [];
-        // A change may also return a number that a read takes from a fixed range.
+        // Even without such a declaration, an update may return a number that the reader accepts because it lies in its fixed range.
         return call.Operation.Role == OperationRole.Update && !word.HasTexts && Accepts(word, call.Result) ? [call.Result] : [];
     }
 
-    // Keys fit only keys, callers only callers, and earlier results only those from the same source.
+    // A key fits only a key, a client's number only a client's number, and an earlier result only a parameter with the same source.
     private static bool HaveSameRole(IStepWord first, IStepWord second) =>
         first.IsKey == second.IsKey && first.IsCaller == second.IsCaller && first.Source == second.Source;
 
+    // A word checks a value's range when it parses it, so print the value and parse it again. An earlier result needs only the right type.
     private static bool Accepts(IStepWord word, object? value) =>
         word.Type.IsInstanceOfType(value) && (word.Source is not null || word.TryRead(word.Write(value), out _));
 
+    // Never empty: if no earlier argument fits the parameter, the list holds an example value.
     private List<object?> UsedValues(IStepWord word) =>
-        [.. earlier.SelectMany(call => InputsOf(call, word)).DistinctBy(word.Write).DefaultIfEmpty(ExampleInput.ValueFor(word))];
+        [.. earlier.SelectMany(call => FittingInputs(call, word)).DistinctBy(word.Write).DefaultIfEmpty(ExampleInput.ValueFor(word))];
 }
 
-/// <summary>A call that a client has made.</summary>
-/// <param name="Result">Its result; null if that is unknown.</param>
+/// <summary>The operation, arguments and result of a call, from which the arguments of other calls are derived.</summary>
+/// <param name="Result">The result, or null if it is unknown.</param>
 internal sealed record PastCall(ServiceOperation Operation, object?[] Input, object? Result = null);

@@ -5,7 +5,19 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The content of a <see cref="Service{TClerk, TState}"/>, with the nodes and the history of one trial.</summary>
+/// <summary>Holds and validates what a lab's author has declared about a service, and generates the lab's scenarios from it.</summary>
+/// <remarks>
+/// <para>The author derives from <see cref="Service{TClerk, TState}"/>, whose constructor fills in this object. This class has no type
+/// parameters, so the rest of the framework can work with any service. Each trial constructs the service anew, so an instance also holds
+/// the nodes and the history of one trial.</para>
+/// <para>A declaration is incomplete until the author's constructor has finished. So checks that involve several settings belong in
+/// <see cref="Check"/>. <c>Demand</c> throws a <see cref="DeclarationException"/>, whose message should tell the author what to
+/// change.</para>
+/// </remarks>
+/// <param name="size">The number of servers in this trial.</param>
+/// <param name="model">The sequential specification against which the history is checked.</param>
+/// <param name="initial">The model's state before the first operation.</param>
+/// <param name="path">The source file of the author's class.</param>
 internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel model, object? initial, string path)
     : DeclaredSystem(cluster, size, path)
 {
@@ -25,19 +37,28 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
 
     public IReadOnlyList<NodeHandle> ClientHandles { get; private set; } = [];
 
-    /// <summary>Whether each operation has a text as its key, so that new keys leave the old state alone.</summary>
+    /// <summary>Whether every operation has a key and all keys are strings. Calls with fresh keys then leave the existing state
+    /// alone.</summary>
     public bool HasOnlyTextKeys =>
-        _operations.TrueForAll(one => one.Words.Any(word => word.IsKey) && one.Words.All(word => !word.IsKey || word.HasTexts));
+        _operations.TrueForAll(operation =>
+            operation.Words.Any(word => word.IsKey) && operation.Words.All(word => !word.IsKey || word.HasTexts));
 
+    /// <summary>The fault-free time that the servers get before some of them are taken away and the rest must still answer. Null if the
+    /// author has not set it.</summary>
     public TimeSpan? CatchUp { get; set; }
 
+    /// <summary>The author's checks that hold only while there are no faults, such as a budget of messages. Each gets an idle
+    /// client.</summary>
     public List<Func<NodeHandle, Task>> HealthChecks { get; } = [];
 
+    /// <summary>The author's hook that adds steps to the generated scenarios, and limits their faults.</summary>
     public required Action<StepKinds, SearchFaults, SearchTime> DefineSteps { get; init; }
 
-    /// <summary>Begins operations of a client inside a step; null unless the trial is a search.</summary>
+    /// <summary>Starts operations of a client in the background, from inside one of the author's steps. It is null in a hand-written
+    /// scenario, which has no such steps.</summary>
     public Action<NodeHandle, Func<Task>>? Operate { get; set; }
 
+    // Rules and History are created on first use, because they need the complete declaration.
     public ServiceRules Rules => field ??= new ServiceRules(this);
 
     public ServiceHistory History => field ??= new ServiceHistory(this);
@@ -46,6 +67,8 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
         ClientHandles =
             HandlesOf(Add("client", faults, start, () => Cluster.World.AddClients("client", ClientCount, (node, _) => start(node))));
 
+    /// <summary>Adds a single node that is neither a server nor a client, such as a master that the lab provides, and returns its
+    /// address.</summary>
     public string AddGiven(string name, Harm faults, Func<INode, object> start)
     {
         Demand(
@@ -62,18 +85,22 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
         _operations.Add(operation);
     }
 
+    /// <summary>Creates the description of a parameter whose value must come from an earlier result, such as a version.</summary>
+    /// <param name="operation">The name of the operation that returns the value.</param>
+    /// <param name="take">Extracts the value from a result, or returns null if the result has none.</param>
+    /// <param name="first">The value to use until some result has supplied one.</param>
     public StepWord<T> ResultOf<TResult, T>(string operation, Func<TResult, T?> take, T first)
     {
-        var source = _operations.Find(one => one.Name == operation);
+        var source = _operations.Find(candidate => candidate.Name == operation);
         Demand(source is not null, $"no operation named '{operation}' is declared before this line; declare it first");
         Demand(source!.ResultType == typeof(TResult), $"the result of '{operation}' has the type {source.ResultType.Name}, not {typeof(TResult).Name}");
-        return new("RESULT", ContentText.Of, Read, () => $"a result of {operation}, such as {ContentText.Of(first)}")
+        return new("RESULT", ContentText.Of, ParseJson, () => $"a result of {operation}, such as {ContentText.Of(first)}")
         {
             Source = new(operation, result => result is null ? null : take((TResult)result), first),
             Draw = _ => first,
         };
 
-        static (bool, T) Read(string text)
+        static (bool, T) ParseJson(string text)
         {
             try
             {
@@ -86,7 +113,7 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
         }
     }
 
-    /// <summary>Checks what can be checked only when the declaration is complete.</summary>
+    /// <summary>Validates the complete declaration.</summary>
     /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
     public void Check()
     {
@@ -102,6 +129,8 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
         Demand(
             _operations.Exists(operation => operation.Role != OperationRole.Read),
             "no operation changes the state; declare one with Write or Update");
+        // A server is "away" while it is crashed, paused or cut off. MayBeAway is the number of such servers that the service must
+        // tolerate.
         foreach (int servers in GroupSizes)
         {
             int away = MayBeAway(servers);
@@ -122,12 +151,14 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
             "CatchUp must be positive, and at most ten times ProgressLimit");
     }
 
-    /// <summary>Checks the declaration, and returns its scenarios and rules.</summary>
+    /// <summary>Validates the declaration and its model, and returns the generated scenarios and the rules that they enforce.</summary>
     /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
     public OwnScenarios Describe()
     {
         Check();
         var facts = ModelWalk.Run(this);
+        // The ladder lists the scenarios, from no faults to all, and each rung is one scenario. A trial runs on its own new instance of the
+        // service, so the callback must use that instance's declaration, and not this one.
         var ladder = new Ladder(
             this, (declared, rung) => new ServiceSearch(((IDeclaredService)declared).Declaration, rung, facts).RunAsync());
         ladder.AddWithoutFaults("One_client_gets_right_answers", clients: 1);
@@ -136,7 +167,7 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     }
 }
 
-/// <summary>A <see cref="Service{TClerk, TState}"/> of any types.</summary>
+/// <summary>Gives access to a <see cref="Service{TClerk, TState}"/> without knowing its type arguments.</summary>
 internal interface IDeclaredService : IDeclaresScenarios
 {
     ServiceDeclaration Declaration { get; }

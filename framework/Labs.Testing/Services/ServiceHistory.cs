@@ -4,15 +4,25 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Lets the clients of a declared service call its operations, records them, and checks them at any end of the trial.</summary>
+/// <summary>Performs and records the clients' calls to a service during one trial, and checks at the end that they are
+/// linearizable.</summary>
+/// <remarks>
+/// <para>The check runs however the trial ends, even after a timeout, so that a wrong answer can't hide behind a milder failure. It
+/// compares the calls with the <i>model</i>, the sequential specification in the service's declaration.</para>
+/// <para>A call whose client has crashed may or may not have taken effect. So it stays in the history forever as a call that has not
+/// returned, although nobody waits for it any more.</para>
+/// </remarks>
 internal sealed class ServiceHistory
 {
-    private const int PlacesMax = 20;
+    // When the check fails, the trace shows only this many operations from the end of the longest legal order.
+    private const int TracedOrderLengthMax = 20;
 
     private readonly ServiceDeclaration _service;
     private readonly World _world;
     private readonly List<ServiceCall> _calls = [];
-    private readonly List<ServiceCall> _open = [];
+
+    // The calls that have not returned, including those whose clients have crashed.
+    private readonly List<ServiceCall> _openCalls = [];
 
     public ServiceHistory(ServiceDeclaration service)
     {
@@ -23,14 +33,17 @@ internal sealed class ServiceHistory
 
     public IReadOnlyList<ServiceCall> Calls => _calls;
 
+    /// <summary>The returned values, such as versions, that later calls can take as input.</summary>
     public KnownResults Known { get; }
 
+    /// <summary>Says whether the history can grow further without becoming too expensive to check.</summary>
     public HistoryRoom Room { get; }
 
-    /// <summary>The calls whose clients wait for an answer.</summary>
-    public IEnumerable<ServiceCall> Waiting => _open.Where(call => !call.Ended.IsCompleted);
+    /// <summary>The calls that have not returned, and whose clients are still waiting for them.</summary>
+    public IEnumerable<ServiceCall> Waiting => _openCalls.Where(call => !call.Ended.IsCompleted);
 
-    /// <summary>Lets a client call an operation within the cluster's patience, if that is set.</summary>
+    /// <summary>Makes a call and waits for its answer. If the cluster has an operation timeout (<c>Patience</c>), exceeding it fails the
+    /// trial.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public async Task<ServiceAnswer> CallWithPatienceAsync(NodeHandle client, ServiceOperation operation, object?[] input)
     {
@@ -45,48 +58,58 @@ internal sealed class ServiceHistory
         return call.Answer ?? throw new NodeDownException(client.Node.Address);
     }
 
+    /// <summary>Starts a call and records it, without waiting for its answer.</summary>
+    /// <exception cref="InvalidOperationException">The client is still busy with another call.</exception>
     public ServiceCall Begin(NodeHandle client, ServiceOperation operation, object?[] input)
     {
+        // A call from before the client's last crash doesn't make the client busy.
         if (Waiting.FirstOrDefault(other => other.Client == client && other.Life == client.Node.Incarnation && client.IsUp) is { } busy)
             throw new InvalidOperationException($"{busy}, and has no answer yet; a client does one operation at a time");
         input = operation.CalledBy(client.Id, input);
+        // NextMoment never returns the same time twice, so calls and returns at the same virtual instant keep their order.
         var call = new ServiceCall(client, operation, input, operation.Begin(client.Id, input, _world.NextMoment().Ticks));
-        Room.NoteCall(operation.Role, _open.Count(other => !other.Entry.IsRead));
+        Room.NoteCall(operation.Role, _openCalls.Count(other => !other.Entry.IsRead));
         _calls.Add(call);
-        _open.Add(call);
+        _openCalls.Add(call);
         call.Began = Note(call, EventKind.Invoke);
         call.Ended = PerformAsync(call);
         return call;
     }
 
-    /// <summary>Fails the run if the operations are not linearizable.</summary>
+    /// <summary>Fails the trial if the calls are not linearizable.</summary>
     private void Check() =>
         Expect.Linearizable(_world, _service.Model, _calls.Select(call => call.Entry), _service.Rules.Linearizable.Describe, found: Note);
 
-    /// <summary>Decides whether the service may be in a state in which the model lets none of the waiting calls return.</summary>
-    /// <param name="more">A further call that is about to begin, if any.</param>
+    /// <summary>Decides whether all waiting calls may be legitimately blocked, like <c>take()</c> on an empty queue.</summary>
+    /// <remarks>The real state of the service is unknown, so the question is put to the linearizability checker. The waiting calls are
+    /// replaced by an artificial read at the end of the history. That read is legal only in a state in which the model has no outcome for
+    /// any of them. If this history is linearizable, the service may be in such a state.</remarks>
+    /// <param name="more">A call that has not begun yet, but should be treated as waiting too; or null.</param>
     public BlockVerdict JudgeBlocking(Operation? more = null)
     {
         var waiting = Waiting.ToList();
+        // Only updates can block. The model always has an outcome for a read or a write.
         if (waiting.Exists(call => call.Operation.Role != OperationRole.Update))
             return BlockVerdict.OneMustReturn;
         var calls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.Meaning!).ToList();
         if (calls is not [var first, ..])
             return BlockVerdict.AllMayWait;
+        // Recorded times can be slightly ahead of the clock, and the artificial read must come after all of them.
         long now = Math.Max(_world.Now.Ticks, _calls.Select(call => call.Entry.Return ?? call.Entry.Call).DefaultIfEmpty().Max()) + 1;
-        // The question becomes one more read, which is legal only in such a state.
-        var blocked = first with
+        // The artificial read touches the keys of all waiting calls. An empty list of keys stands for the whole state.
+        var meaning = first with
         {
             IsRead = true,
             Keys = calls.Exists(call => call.Keys.Length == 0) ? [] : [.. calls.SelectMany(call => call.Keys)],
             Outcomes = state => calls.Exists(call => call.Outcomes(state).Any()) ? [] : [("", state)],
         };
-        var question =
-            new Operation(-1, OperationKind.Defined, blocked.Keys.FirstOrDefault(""), now, now) { Value = "", Meaning = blocked };
-        var related = _service.Model.Orders!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), question]))
-            .First(group => group.Any(entry => ReferenceEquals(entry, question)));
+        var fakeRead =
+            new Operation(-1, OperationKind.Defined, meaning.Keys.FirstOrDefault(""), now, now) { Value = "", Meaning = meaning };
+        // Check only the operations that are connected to the artificial read through their keys.
+        var relatedOperations = _service.Model.Orders!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), fakeRead]))
+            .First(group => group.Any(entry => ReferenceEquals(entry, fakeRead)));
         var limit = new CheckLimit { StatesMax = 100 * HistoryRoom.OrdersMax };
-        var verdict = new LinearizabilityChecker(_service.Model).Check(new History(related), limit).Verdict;
+        var verdict = new LinearizabilityChecker(_service.Model).Check(new History(relatedOperations), limit).Verdict;
         return verdict switch
         {
             CheckVerdict.Ok => BlockVerdict.AllMayWait,
@@ -100,19 +123,20 @@ internal sealed class ServiceHistory
         ServiceAnswer? answer = null;
         try
         {
-            // The text is written on the client's node, so the student's code can't change the result afterwards.
+            // CallAsync turns the result into text while still on the client's node, so the student's code can't alter it afterwards.
             await call.Client.Node.InvokeAsync(async (object clerk) => { answer = await call.Operation.CallAsync(clerk, call.Input); });
         }
         catch (NodeDownException)
         {
-            // The operation may have had its effect, or not.
+            // The client has crashed. The operation may or may not have taken effect, so the call stays open.
             return;
         }
 
         call.Answer = answer;
         call.Entry = call.Entry with { Return = _world.NextMoment().Ticks, Value = answer!.Text };
-        _open.Remove(call);
-        // The lab's function may throw, and this task may never be awaited.
+        _openCalls.Remove(call);
+        // Learn runs a function of the lab's author, which may throw. This task may never be awaited, so the exception could get lost.
+        // SuiteCode.Run ends the trial with it instead.
         _world.SuiteCode.Run(() => Learn(call, answer));
         call.Returned = Note(call, EventKind.Return);
     }
@@ -130,16 +154,18 @@ internal sealed class ServiceHistory
         }
     }
 
-    // Shows the evidence in the trace: the place of each operation in the longest legal order, and the operation that doesn't fit.
+    // Adds the evidence for a failed check to the trace: the end of the longest legal order, and the operation that can't follow it.
     private void Note(Contradiction found)
     {
-        for (int i = Math.Max(0, found.Prefix.Count - PlacesMax); i < found.Prefix.Count; i++)
+        for (int i = Math.Max(0, found.Prefix.Count - TracedOrderLengthMax); i < found.Prefix.Count; i++)
             Note(CallOf(found.Prefix[i]), EventKind.Order, $"{i + 1} of {found.Prefix.Count} in the longest legal order: ", i + 1);
         Note(CallOf(found.Blocked), EventKind.Conflict, "doesn't fit into any legal order: ");
 
         ServiceCall CallOf(Operation entry) => _calls.First(call => ReferenceEquals(call.Entry, entry));
     }
 
+    // Adds an event about a call to the trace, and returns the event's number, or 0 if the run isn't traced. 'finding' is a prefix for the
+    // text. 'place' is the call's position in the longest legal order, counted from 1, or 0 for other kinds of event.
     private int Note(ServiceCall call, EventKind kind, string finding = "", int place = 0)
     {
         if (!_world.Tester.IsLogging)
@@ -156,11 +182,16 @@ internal sealed class ServiceHistory
     }
 }
 
-/// <summary>What the model says about the calls that wait for an answer.</summary>
+/// <summary>Whether the model allows the waiting calls to stay unanswered.</summary>
 internal enum BlockVerdict
 {
+    /// <summary>The history allows no state in which all of the calls would block.</summary>
     OneMustReturn,
+
+    /// <summary>The history allows a state in which all of the calls would block.</summary>
     AllMayWait,
+
+    /// <summary>The checker reached its limit before it could tell.</summary>
     Undecided,
 }
 
@@ -173,10 +204,11 @@ internal sealed class ServiceCall(NodeHandle client, ServiceOperation operation,
 
     public object?[] Input => input;
 
-    /// <summary>The client's incarnation at the time of the call.</summary>
+    /// <summary>The client's incarnation at the time of the call. It changes when the client restarts.</summary>
     public int Life { get; } = client.Node.Incarnation;
 
-    /// <summary>The call as the checker sees it.</summary>
+    /// <summary>The call as the linearizability checker sees it. On return, it is replaced by a copy that has the return time and the
+    /// result.</summary>
     public Operation Entry { get; set; } = entry;
 
     /// <summary>The answer; null until the call has returned.</summary>
@@ -185,10 +217,10 @@ internal sealed class ServiceCall(NodeHandle client, ServiceOperation operation,
     /// <summary>A task that completes when the call returns, or its client crashes.</summary>
     public Task Ended { get; set; } = Task.CompletedTask;
 
-    /// <summary>The trace event of the call; 0 if there is none.</summary>
+    /// <summary>The number of the trace event for the start of the call, or 0 if there is none.</summary>
     public int Began { get; set; }
 
-    /// <summary>The trace event of the return; 0 if there is none.</summary>
+    /// <summary>The number of the trace event for the return, or 0 if there is none.</summary>
     public int Returned { get; set; }
 
     public override string ToString() => $"{client} calls {OperationText.Call(Entry)}";

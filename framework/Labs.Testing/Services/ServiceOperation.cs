@@ -4,39 +4,51 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>An operation of a declared service, without the types of its input and result.</summary>
+/// <summary>Describes one operation of a service, such as <c>put(key, value)</c>: its parameters, how to call it, and what its model
+/// allows.</summary>
+/// <remarks>The lab's author declares an operation with typed lambdas in <see cref="Service{TClerk, TState}"/>. Here the types are erased,
+/// so that the framework can generate and check calls for any service. An <i>input</i> is an array with one argument for each of the
+/// <see cref="Words"/>, in the same order.</remarks>
 internal sealed class ServiceOperation(string name, OperationRole role, IStepWord[] words, Type resultType)
 {
     public string Name => name;
 
     public OperationRole Role => role;
 
+    /// <summary>The parameters. Each word can generate, print and parse its values, and says whether it is a <i>key</i>, which names the
+    /// part of the state that a call touches.</summary>
     public IReadOnlyList<IStepWord> Words => words;
 
     public Type ResultType => resultType;
 
-    /// <summary>Whether a client can call it with nothing but keys, to learn something about the state.</summary>
+    /// <summary>Whether the operation is suited to inspecting the state: it is a read, or an update that takes nothing but keys, such as
+    /// <c>pop()</c>. So an observer may still change the state.</summary>
     public bool IsObserver => role == OperationRole.Read || (role == OperationRole.Update && Array.TrueForAll(words, word => word.IsKey));
 
-    /// <summary>The words as a plan states them: an earlier result is named by its age.</summary>
+    /// <summary>The parameters as they appear in a plan, the replayable list of a trial's steps. A parameter that takes an earlier result
+    /// is replaced by a reference such as "the newest result"; see <see cref="KnownResults"/>.</summary>
     public IStepWord[] PlanWords => field ??= Array.ConvertAll(words, word => word.Source is null ? word : KnownResults.Word);
 
-    /// <summary>Creates the history's entry for a client, an input and the time of the call.</summary>
+    /// <summary>Creates the linearizability checker's entry for a call that has not returned, from the client's number, the input and the
+    /// start time. It doesn't call the service.</summary>
     public required Func<long, object?[], long, Operation> Begin { get; init; }
 
-    /// <summary>Calls a clerk, on its node.</summary>
+    /// <summary>Calls the operation on a clerk, the student's client object, with an input. It must run on the clerk's node.</summary>
     public required Func<object, object?[], Task<ServiceAnswer>> CallAsync { get; init; }
 
-    /// <summary>Lists what the model allows for a state and an input.</summary>
+    /// <summary>Given a state of the model and an input, lists each allowed result with the state that follows. An empty list means that
+    /// the call blocks in this state.</summary>
     public required Func<object?, object?[], (ServiceAnswer Answer, object? Next)[]> Outcomes { get; init; }
 
-    /// <summary>Returns an input in which each word for the caller has a client's number.</summary>
+    /// <summary>Copies an input, and fills in the client's number for each parameter that stands for the caller.</summary>
     public object?[] CalledBy(int client, object?[] input) => [.. input.Select((value, i) => words[i].IsCaller ? client : value)];
 
     /// <summary>Returns the first key of an input; null if the operation has none.</summary>
     public string? KeyOf(object?[] input) => new Arguments(input).KeysFor(words).FirstOrDefault();
 }
 
+/// <summary>Whether an operation returns a result, changes the state, or both.</summary>
+/// <remarks>The order matters: <see cref="FinalReads"/> sorts by it, to read before it updates.</remarks>
 internal enum OperationRole
 {
     /// <summary>It has a result, and changes nothing.</summary>
@@ -49,17 +61,17 @@ internal enum OperationRole
     Update,
 }
 
-/// <summary>The result of an operation, with the text of its content.</summary>
+/// <summary>The result of a call, together with its text form, by which results are compared.</summary>
 internal sealed record ServiceAnswer(object? Value, string Text);
 
-/// <summary>The inputs of a call, as the one input of a model's operation.</summary>
+/// <summary>Wraps the arguments of a call as a tuple, because an operation of the checker's model takes a single input.</summary>
 internal sealed record Arguments(object?[] Values) : ITuple
 {
     public int Length => Values.Length;
 
     public object? this[int index] => Values[index];
 
-    /// <summary>Lists the keys among the inputs. A list is a key for each of its items.</summary>
+    /// <summary>Lists, as text, the arguments that are keys. If such an argument is a list, each of its items is a key.</summary>
     public IEnumerable<string> KeysFor(IStepWord[] words) => Values.Where((_, i) => words[i].IsKey)
         .SelectMany(key => key is System.Collections.IEnumerable list and not string ? list.Cast<object?>() : [key])
         .Select(key => key as string ?? ContentText.Of(key));

@@ -1,8 +1,16 @@
 namespace Labs.Testing;
 
-/// <summary>The rules of a declared service, with the hints that fit any protocol.</summary>
+/// <summary>Builds the rules that a submission of a declared service must obey, from the settings in the declaration.</summary>
+/// <remarks>
+/// <para>A <see cref="Rule"/> is a sentence for the lab's README, with hints for a student who breaks it. There is one safety rule,
+/// linearizability. The others are time limits for an operation under different conditions. The hints are shared by all services, so they
+/// must not assume a particular protocol.</para>
+/// <para>This class only states the rules, and the generated scenarios (<see cref="ServiceSearch"/>) enforce them. Each sentence is a
+/// promise to students, so it must match what is really tested. A server is <i>away</i> while it is crashed, paused or cut off.</para>
+/// </remarks>
 internal sealed class ServiceRules
 {
+    // The name of the table in the README that lists these rules.
     private const string Table = "service";
 
     private const string WrongAnswerHints = """
@@ -38,7 +46,7 @@ internal sealed class ServiceRules
     public ServiceRules(ServiceDeclaration service)
     {
         var limit = service.ProgressLimit;
-        Linearizable = General(Rule.Safety(
+        Linearizable = WithWrongAnswerHints(Rule.Safety(
             "linearizable",
             Table,
             "Under any faults, each operation takes effect once, at an instant between its call and its return, and has the result that "
@@ -51,11 +59,12 @@ internal sealed class ServiceRules
             limit);
         AfterFaults = Within(
             "after-faults", $"{FaultText.Of(service)}Once all faults have ended, an operation returns within {{}}.", limit);
-        var away = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
+        // Phrases such as "1 of 3", one for each group size that tolerates absent servers.
+        var awayPhrases = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
             .Select(size => $"{MostAway(service, size)} of {size}").ToList();
         ServersAway = Within(
             "servers-away",
-            $"An operation also returns within {{}} if up to {TraceText.List(away, "or")} servers stay away, whichever they are.{ConditionsOfAbsence(service)}",
+            $"An operation also returns within {{}} if up to {TraceText.List(awayPhrases, "or")} servers stay away, whichever they are.{ConditionsOfAbsence(service)}",
             limit);
         SlowMessage = service.Timeout / 10;
         BadLinks = Within(
@@ -66,34 +75,43 @@ internal sealed class ServiceRules
             IsAdvice = true,
         };
         HasBadLinks = service.Servers.Faults.HasFlag(Harm.Lose | Harm.Hold) && service.Clients.Faults.HasFlag(Harm.Lose | Harm.Hold);
-        List<Rule?> all = [Linearizable, Answer, service.Faults == Harm.None ? null : AfterFaults, away.Count == 0 ? null : ServersAway];
+        List<Rule?> all =
+            [Linearizable, Answer, service.Faults == Harm.None ? null : AfterFaults, awayPhrases.Count == 0 ? null : ServersAway];
         All = [.. all.Append(HasBadLinks ? BadLinks : null).OfType<Rule>()];
 
+        // Rule.Within replaces "{}" in the sentence with the time. All time limits share one section of hints, with the anchor "no-answer".
         TimeRule Within(string id, string sentence, TimeSpan time) =>
             Rule.Within(id, Table, sentence, time, "no-answer", service.Path) with { GeneralHints = NoAnswerHints };
 
-        static Rule General(Rule rule) => rule with { GeneralHints = WrongAnswerHints };
+        static Rule WithWrongAnswerHints(Rule rule) => rule with { GeneralHints = WrongAnswerHints };
     }
 
     public Rule Linearizable { get; }
 
+    /// <summary>The time limit while there are no faults.</summary>
     public TimeRule Answer { get; }
 
+    /// <summary>The time limit once all faults have ended.</summary>
     public TimeRule AfterFaults { get; }
 
+    /// <summary>The time limit while a tolerated number of servers stay away.</summary>
     public TimeRule ServersAway { get; }
 
+    /// <summary>The time limit while one server's links stay slow or lossy. By default, breaking it only gives advice and costs no
+    /// points.</summary>
     public TimeRule BadLinks { get; }
 
-    /// <summary>Whether the fault model allows links that stay slow or lossy.</summary>
+    /// <summary>Whether <see cref="BadLinks"/> applies: the messages of both servers and clients may be lost and delayed.</summary>
     public bool HasBadLinks { get; }
 
-    /// <summary>The longest time of a message over a bad link.</summary>
+    /// <summary>The longest time that a message takes over a slow link.</summary>
     public TimeSpan SlowMessage { get; }
 
+    /// <summary>The rules that apply to this service. A rule about faults that the declaration doesn't allow is left out.</summary>
     public IReadOnlyList<Rule> All { get; }
 
-    // With Recovery, no server crashes while another one is down.
+    // The number of absent servers that the scenarios can really reach. If the declaration sets Recovery, no server crashes while another
+    // is down. So if crashing is the only way to be away, at most one server is away, whatever MayBeAway says.
     private static int MostAway(ServiceDeclaration service, int size)
     {
         bool canOnlyCrash = (service.Servers.Faults & DeclaredSystem.Absences) == Harm.Crash;
@@ -101,12 +119,13 @@ internal sealed class ServiceRules
         return service.Recovery is not null && canOnlyCrash ? Math.Min(1, away) : away;
     }
 
+    // The sentences that Recovery or CatchUp add to the rule about absent servers, or an empty string if neither is set.
     private static string ConditionsOfAbsence(ServiceDeclaration service)
     {
-        if ((service.Recovery ?? service.CatchUp) is not { } calm)
+        if ((service.Recovery ?? service.CatchUp) is not { } faultFreeTime)
             return "";
-        string rest = $" This holds only if they leave after {TraceText.Seconds(calm)} without any fault.";
+        string condition = $" This holds only if they leave after {TraceText.Seconds(faultFreeTime)} without any fault.";
         bool limitsCrashes = service.Recovery is not null && service.GroupSizes.Any(size => MostAway(service, size) > 1);
-        return limitsCrashes ? $"{rest} At most one of them has crashed." : rest;
+        return limitsCrashes ? $"{condition} At most one of them has crashed." : condition;
     }
 }

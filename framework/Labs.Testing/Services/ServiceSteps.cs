@@ -2,26 +2,42 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The steps in which the clients of a declared service call its operations, and the way to draw them.</summary>
+/// <summary>Generates the workload of a service's random scenarios: which client calls which operation, and with which arguments.</summary>
+/// <remarks>
+/// <para>A trial records what it does as a <i>plan</i>, a list of steps that can be replayed and shrunk. The constructor defines one kind
+/// of step for each operation, such as <c>client 0 calls put(k, x)</c>. The <c>Draw</c> methods make the random choices, and then run such
+/// a step. A replay runs only the steps, so everything that affects the service must happen inside a step.</para>
+/// <para>The choices are biased towards calls that expose bugs, such as repeating an earlier call, or reading the key that was just
+/// written. Adding, removing or reordering a random choice changes the plan that a seed produces; see
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
 internal sealed class ServiceSteps : ICallDraw
 {
+    // How often Draw tries to find a call that doesn't block the last ready client.
     private const int AttemptsMax = 5;
 
     private readonly Dice _dice;
     private readonly ServiceDeclaration _service;
     private readonly ServiceHistory _history;
     private readonly Func<NodeHandle, bool> _isReady;
+
+    // Runs an operation's step and records it in the plan. The array holds the client, followed by the arguments.
     private readonly Dictionary<ServiceOperation, Action<object?[]>> _steps = [];
 
-    // The operations that are drawn to see the state, and to change it. An observer, such as pop(), may change the state, too.
+    // The operations to choose from in order to inspect the state, and to change it. An observer such as pop() may change the state too.
     private readonly List<ServiceOperation> _observers;
     private readonly List<ServiceOperation> _changers;
 
     private readonly List<(ServiceOperation Operation, object?[] Values)> _drawn = [];
+
+    // For each client, the server that has most recently replied to it.
     private readonly Dictionary<SimulatedNode, SimulatedNode> _lastRepliers = [];
+
+    // The current mix of calls, which DrawStyle chooses: a subset of _changers, the share of observers, and the chance to repeat a call.
     private IReadOnlyList<ServiceOperation> _changersOfRound;
     private int _observerPercent;
-    private int _againPercent;
+    private int _repeatPercent;
+
     private bool _followsKey;
 
     public ServiceSteps(
@@ -35,25 +51,27 @@ internal sealed class ServiceSteps : ICallDraw
     {
         (_dice, _service, _history, Clients, _isReady) = (dice, service, service.History, clients, isReady);
         Inputs = new InputDraw(dice, service.Timeout);
-        var word = StepWord.OneOf(clients);
+        var clientWord = StepWord.OneOf(clients);
         foreach (var operation in service.Operations)
         {
             string sentence = $"{{}} calls {operation.Name}({string.Join(", ", operation.Words.Select(_ => "{}"))})";
-            _steps[operation] = search.Steps.Define(sentence, [word, .. operation.PlanWords], values =>
+            _steps[operation] = search.Steps.Define(sentence, [clientWord, .. operation.PlanWords], values =>
             {
                 var client = (NodeHandle)values[0]!;
+                // If the client is down, paused or busy, 'operate' does nothing, so the timeline must not show a call either.
                 if (isReady(client))
                     search.Faults.Timeline?.Add(TimelineEntry.OfCall(client.Node, search.World.Now, values));
                 operate(client, () => _history.Begin(client, operation, _history.Known.Resolve(client.Id, operation, values[1..])).Ended);
             });
         }
 
-        Await = search.Time.DefineAwait(word, isReady);
+        Await = search.Time.DefineAwait(clientWord, isReady);
         _observers = Preferring(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
         _changersOfRound = _changers = Preferring(
             operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
             operation => operation.Role != OperationRole.Read);
 
+        // The operations that satisfy 'best' or, if there are none, those that satisfy 'otherwise'.
         List<ServiceOperation> Preferring(Func<ServiceOperation, bool> best, Func<ServiceOperation, bool> otherwise) =>
             [.. service.Operations.Where(service.Operations.Any(best) ? best : otherwise)];
     }
@@ -62,7 +80,8 @@ internal sealed class ServiceSteps : ICallDraw
 
     public InputDraw Inputs { get; }
 
-    /// <summary>Whether the last ready client should avoid a call that the model lets wait, because that would end the work.</summary>
+    /// <summary>Whether to avoid giving the last ready client a call that may block, such as <c>take()</c> on an empty queue. No client
+    /// would be left to unblock it, so the workload would end.</summary>
     public bool MayBlock { get; init; }
 
     public Action<NodeHandle, TimeSpan> Await { get; }
@@ -79,35 +98,42 @@ internal sealed class ServiceSteps : ICallDraw
 
     public bool IsWaiting(NodeHandle client) => _history.Waiting.Any(call => call.Client == client);
 
-    /// <summary>Notes which server answers a client.</summary>
+    /// <summary>Watches the messages, to remember which server has last replied to each client.</summary>
     public void Notice(SearchPoint point)
     {
         if (point.Message is { IsReply: true } reply && _service.Servers.Nodes.Contains(reply.From) && reply.To.IsClient)
             _lastRepliers[reply.To] = reply.From;
     }
 
-    /// <summary>Returns the server that has answered last.</summary>
+    /// <summary>Guesses the leader: the server that last replied to the client whose call returned most recently. Null if there is none
+    /// yet.</summary>
     public SimulatedNode? Busiest()
     {
         var last = _history.Calls.Where(call => call.Answer is not null).MaxBy(call => call.Entry.Return);
         return last is null ? null : _lastRepliers.GetValueOrDefault(last.Client.Node);
     }
 
+    /// <summary>Until the scope is disposed, makes new calls use a key of the latest write or update, so that they show its
+    /// effect.</summary>
     public Scope FollowKey()
     {
-        bool before = _followsKey;
+        bool followedKey = _followsKey;
         _followsKey = true;
-        return new Scope(() => _followsKey = before);
+        return new Scope(() => _followsKey = followedKey);
     }
 
-    public void DrawStyle() => (_observerPercent, _againPercent, _changersOfRound) =
+    /// <summary>Chooses a new mix of calls for the next steps (swarm testing).</summary>
+    public void DrawStyle() => (_observerPercent, _repeatPercent, _changersOfRound) =
         (_dice.Pick(DeclaredOdds.Observers), _dice.Pick(DeclaredOdds.SameCallAgain), _dice.SomeOf(_changers));
 
     public NodeHandle? AnyReady() => Clients.Except(Reserved).Where(_isReady).ToList() is [_, ..] ready ? _dice.Pick(ready) : null;
 
-    /// <summary>Draws a call of a client: a write, an observer, or any if <paramref name="isWrite"/> is null.</summary>
-    /// <remarks>With <see cref="MayBlock"/>, a call that could block the last ready client is drawn again, from all kinds of
-    /// operation.</remarks>
+    /// <summary>Chooses a call and lets the client begin it. Does nothing if the client is null or not ready, or if the history is
+    /// full.</summary>
+    /// <remarks>With <see cref="MayBlock"/>, a call that could block the last ready client is discarded. The next attempt ignores
+    /// <paramref name="isWrite"/> and the current subset of changing operations.</remarks>
+    /// <param name="isWrite">True for an operation that changes the state, false for an observer, and null for either.</param>
+    /// <param name="within">How long to wait for the call to return. By default, the plan goes on without waiting.</param>
     public void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
     {
         for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
@@ -125,7 +151,7 @@ internal sealed class ServiceSteps : ICallDraw
         }
     }
 
-    /// <summary>Calls the steps of a small situation, without random choices.</summary>
+    /// <summary>Runs a small fixed workload, without random choices: one change, and then each observer.</summary>
     public void Example()
     {
         foreach (var (i, operation) in _observers.Prepend(_changers[0]).Index())
@@ -140,6 +166,7 @@ internal sealed class ServiceSteps : ICallDraw
 
     private ServiceOperation DrawOperation(bool? isWrite, IReadOnlyList<ServiceOperation> changers)
     {
+        // Sometimes pick from all operations, because some are in neither list, such as an update that hardly ever changes the state.
         if (isWrite is null && _dice.Chance(DeclaredOdds.AnyOperation))
             return _dice.Pick(_service.Operations);
         bool changes = isWrite ?? !_dice.Chance(_observerPercent);
@@ -149,27 +176,29 @@ internal sealed class ServiceSteps : ICallDraw
     private PastCall? LastChange() =>
         _history.Calls.LastOrDefault(call => !call.Entry.IsRead) is { } last ? new PastCall(last.Operation, last.Input) : null;
 
-    // Sometimes a call has the same values as one of the operation's last two. Returns null if this one doesn't.
+    // Sometimes returns the arguments of one of the operation's last two calls, and otherwise null. Repeating a call exposes servers that
+    // mistake equal requests for duplicates.
     private object?[]? DrawEarlierValues(ServiceOperation operation)
     {
         var earlier = _drawn.FindAll(call => call.Operation == operation);
-        return earlier.Count > 0 && _dice.Chance(_againPercent) ? _dice.Pick(earlier.TakeLast(2).ToList()).Values : null;
+        return earlier.Count > 0 && _dice.Chance(_repeatPercent) ? _dice.Pick(earlier.TakeLast(2).ToList()).Values : null;
     }
 
     private bool CouldBlockLastClient(NodeHandle client, ServiceOperation operation, object?[] values)
     {
         if (!MayBlock || Clients.Count(_isReady) != 1)
             return false;
+        // This entry is only a question for the checker and is never recorded, so its client and time are dummies.
         var call = operation.Begin(0, _history.Known.Resolve(client.Id, operation, values), 0);
         return _history.JudgeBlocking(call) != BlockVerdict.OneMustReturn;
     }
 
-    // The last call that may concern a key. An operation without keys concerns them all.
+    // The latest call whose first key is the given one. A call without keys matches any key, and a null key matches any call.
     private ServiceCall? LastCallAbout(string? key) =>
         _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
 
-    // A call that needs an earlier result, such as a version, succeeds only if that result is fresh. So the operation that returns it may
-    // be called first, unless nothing has happened to the key yet, or the key's last call has just returned that result.
+    // A call that takes an earlier result, such as a version, succeeds only if that result is fresh. So usually call the operation that
+    // returns it first. That is unnecessary if nothing has touched the key yet, or if the latest call on the key returned such a result.
     private void DrawPrerequisites(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
     {
         string? key = operation.KeyOf(values);

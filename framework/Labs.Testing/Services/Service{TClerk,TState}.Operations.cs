@@ -3,20 +3,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <content>The operations. Each kind has a form for no input, and for one, two and three.</content>
+// Read, Write and Update each have four overloads, for zero to three inputs, so that a lab's author can write typed lambdas. An overload
+// only converts between its typed inputs and an object array. All of them end in Add, at the bottom of this file, which has the logic.
+
+/// <content>The methods with which a lab's author declares the operations of a service. Each declaration pairs a call of the student's
+/// client library (the <i>clerk</i>) with a <i>model</i>, a pure function that says what a single copy of the service would do.</content>
 public abstract partial class Service<TClerk, TState>
 {
+    // The placeholder result of a write, so that writes can share the code for operations that have a result.
     private enum Written
     {
         Done,
     }
 
     /// <summary>Declares an operation that changes nothing.</summary>
-    /// <param name="name">Its name in plans, in messages and at the prompt of <c>labs run</c>: one word.</param>
+    /// <param name="name">A single word that names the operation in test steps, in messages and at the prompt of <c>labs run</c>.</param>
     /// <param name="call">Calls the clerk.</param>
-    /// <param name="model">Returns the right result in a state.</param>
-    /// <returns>A function with which a staged scenario lets a client call the operation.</returns>
-    /// <remarks>An operation can have up to three inputs. Each is declared by a <see cref="StepWord"/> after the name.</remarks>
+    /// <param name="model">Returns the correct result for a given state.</param>
+    /// <returns>A function that a hand-written scenario can use to make a client call the operation.</returns>
+    /// <remarks>An operation can have up to three inputs. For each input, pass a <see cref="StepWord"/> after the name, which says what
+    /// values the generated tests may choose.</remarks>
     protected Func<NodeHandle, Task<TResult>> Read<TResult>(
         string name, Func<TClerk, Task<TResult>> call, Func<TState, TResult> model)
     {
@@ -67,11 +73,12 @@ public abstract partial class Service<TClerk, TState>
     }
 
     /// <summary>Declares an operation that changes the state, and has no result.</summary>
-    /// <param name="name">Its name in plans, in messages and at the prompt of <c>labs run</c>: one word.</param>
+    /// <param name="name">A single word that names the operation in test steps, in messages and at the prompt of <c>labs run</c>.</param>
     /// <param name="call">Calls the clerk.</param>
-    /// <param name="model">Returns the next state.</param>
-    /// <returns>A function with which a staged scenario lets a client call the operation.</returns>
-    /// <remarks>An operation can have up to three inputs. Each is declared by a <see cref="StepWord"/> after the name.</remarks>
+    /// <param name="model">Returns the next state. It must not modify the state that it is given.</param>
+    /// <returns>A function that a hand-written scenario can use to make a client call the operation.</returns>
+    /// <remarks>An operation can have up to three inputs. For each input, pass a <see cref="StepWord"/> after the name, which says what
+    /// values the generated tests may choose.</remarks>
     protected Func<NodeHandle, Task> Write(
         string name, Func<TClerk, Task> call, Func<TState, TState> model)
     {
@@ -122,12 +129,13 @@ public abstract partial class Service<TClerk, TState>
     }
 
     /// <summary>Declares an operation that may change the state, and has a result.</summary>
-    /// <param name="name">Its name in plans, in messages and at the prompt of <c>labs run</c>: one word.</param>
+    /// <param name="name">A single word that names the operation in test steps, in messages and at the prompt of <c>labs run</c>.</param>
     /// <param name="call">Calls the clerk.</param>
-    /// <param name="model">Lists each possible result with the next state. A result such as <c>Maybe</c> is listed once for each state that
-    /// it can leave. If the list is empty, the call must wait for another state.</param>
-    /// <returns>A function with which a staged scenario lets a client call the operation.</returns>
-    /// <remarks>An operation can have up to three inputs. Each is declared by a <see cref="StepWord"/> after the name.</remarks>
+    /// <param name="model">Lists each allowed result with the state that follows it. An ambiguous result such as <c>Maybe</c> is listed
+    /// once for each state that can follow. An empty list means that the call blocks until the state changes.</param>
+    /// <returns>A function that a hand-written scenario can use to make a client call the operation.</returns>
+    /// <remarks>An operation can have up to three inputs. For each input, pass a <see cref="StepWord"/> after the name, which says what
+    /// values the generated tests may choose.</remarks>
     protected Func<NodeHandle, Task<TResult>> Update<TResult>(
         string name, Func<TClerk, Task<TResult>> call, Func<TState, IReadOnlyList<(TResult Result, TState Next)>> model)
     {
@@ -181,12 +189,13 @@ public abstract partial class Service<TClerk, TState>
         return (client, one, two, three) => perform(client, [one, two, three]);
     }
 
-    /// <summary>Creates a word for an input that a client must have got from the service, such as a version or a receipt.</summary>
-    /// <remarks>A plan doesn't state the value. It says whether the call uses the newest such result for its key, the client's own newest
-    /// one, an older one, or the first value.</remarks>
-    /// <param name="operation">The name of the operation that returns it, which must be declared already.</param>
-    /// <param name="take">Returns the value in a result; <see langword="null"/> if it has none.</param>
-    /// <param name="first">The value until a result has had one.</param>
+    /// <summary>Declares an input that can't be made up, because a client must have received it from the service, such as a version or a
+    /// receipt.</summary>
+    /// <remarks>A generated test doesn't record the value itself. It records whether the call uses the newest such result for its key, the
+    /// newest that the same client received, an older one, or <paramref name="first"/>.</remarks>
+    /// <param name="operation">The name of the operation that returns the value. It must be declared already.</param>
+    /// <param name="take">Extracts the value from a result, or returns <see langword="null"/> if the result has none.</param>
+    /// <param name="first">The value to use until some result has supplied one.</param>
     protected StepWord<T> ResultOf<TResult, T>(string operation, Func<TResult, T?> take, T first) =>
         _declared.ResultOf(operation, take, first);
 
@@ -216,6 +225,9 @@ public abstract partial class Service<TClerk, TState>
         Func<TClerk, object?[], Task<TResult>> call,
         Func<TState, object?[], IReadOnlyList<(TResult, TState)>> model) => Add(name, OperationRole.Update, words, call, model);
 
+    // Registers the operation twice: with the linearizability checker's model, and with the declaration, from which the tests are
+    // generated. Every model arrives here in the form of an update. Returns the function with which a hand-written scenario calls the
+    // operation.
     private Func<NodeHandle, object?[], Task<TResult>> Add<TResult>(
         string name,
         OperationRole role,
@@ -223,20 +235,22 @@ public abstract partial class Service<TClerk, TState>
         Func<TClerk, object?[], Task<TResult>> call,
         Func<TState, object?[], IReadOnlyList<(TResult Result, TState Next)>> model)
     {
-        var defined = _model.Define<Arguments, TResult>(
+        var modelOperation = _model.Define<Arguments, TResult>(
             name, (state, input) => Outcomes(state, input.Values), input => input.KeysFor(words), role == OperationRole.Read);
         var operation = new ServiceOperation(name, role, words, typeof(TResult))
         {
-            Begin = (client, input, time) => defined.Pending(client, new Arguments(input), time),
+            Begin = (client, input, time) => modelOperation.Pending(client, new Arguments(input), time),
             CallAsync = async (clerk, input) => Answer(await SimulatedNode.NotNull(CallClerk(clerk, input))),
-            Outcomes = (state, input) => [.. model((TState)state!, input).Select(one => (Answer(one.Result), (object?)one.Next))],
+            Outcomes = (state, input) =>
+                [.. model((TState)state!, input).Select(outcome => (Answer(outcome.Result), (object?)outcome.Next))],
         };
         _declared.Add(operation);
         return async (client, input) => (TResult)(await _declared.History.CallWithPatienceAsync(client, operation, input)).Value!;
 
         Task<TResult> CallClerk(object clerk, object?[] input) =>
-            CallSubmission("operation", name, clerk, (TClerk own) => call(own, input));
+            CallSubmission("operation", name, clerk, (TClerk typedClerk) => call(typedClerk, input));
 
+        // Runs the author's model for the checker, and adds context to any exception that it throws.
         IReadOnlyList<(TResult, TState)> Outcomes(TState state, object?[] input)
         {
             try
@@ -245,7 +259,7 @@ public abstract partial class Service<TClerk, TState>
             }
             catch (Exception error)
             {
-                // An input may be an earlier result of the submission.
+                // Show the inputs, because one of them may be an earlier result of the submission that the model didn't expect.
                 SuiteErrors.NotePlace(error, $"the model of '{name}', with the inputs {Shortening.InMiddle(ContentText.Of(input))}");
                 throw;
             }

@@ -5,18 +5,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
+// This class is the public face for lab authors. It forwards nearly everything to ServiceDeclaration, which the framework works with.
+//
 // A change must keep this rule: a correct solution never loses points because its history was too hard to check. If no result reveals the
-// order of concurrent operations, as in a long queue, the checker has a huge number of orders to try. So the generated scenarios stop
-// adding operations before that happens (HistoryRoom).
+// order of concurrent operations, as in a long queue, the linearizability checker has a huge number of orders to try. So the generated
+// scenarios stop adding operations before that happens (see HistoryRoom).
 
-/// <summary>The declaration of a lab's service: its nodes, their faults, and its operations with their model.</summary>
+/// <summary>The base class with which a lab's author describes a client/server service, so that Labs can generate the lab's
+/// tests.</summary>
 /// <remarks>
-/// <para>A suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. From that class, Labs generates the
-/// <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with random steps and all faults), the rules of the
-/// lab's README, and the processes of <c>labs run</c>. Clients call the operations, and their history must be linearizable for the
-/// <i>model</i>, which says what a single copy of the service would answer.</para>
-/// <para>The class is also the cluster of a trial. So its constructor can add invariants to <see cref="Cluster.World"/>, and a
-/// <i>staged</i> scenario, which has fixed steps, takes it as its parameter.</para>
+/// <para>A test suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. The constructor declares the
+/// nodes, the faults that they can suffer, and the operations. Each operation comes with its <i>model</i>, a function that says what a
+/// single copy of the service would answer. The history of the clients' calls must be linearizable with respect to that model.</para>
+/// <para>From the class, Labs generates the <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with
+/// random steps and all faults), the rules in the lab's README, and the processes of <c>labs run</c>.</para>
+/// <para>Each trial creates a new instance, which is also the trial's cluster. So the constructor can add invariants to
+/// <see cref="Cluster.World"/>, and a <i>staged</i> scenario, whose steps are written by hand, takes the instance as its parameter.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -33,7 +37,7 @@ namespace Labs.Testing;
 /// }
 /// </code>
 /// </example>
-/// <typeparam name="TClerk">The interface through which a client calls the operations.</typeparam>
+/// <typeparam name="TClerk">The interface of the <i>clerk</i>, the client library through which the operations are called.</typeparam>
 /// <typeparam name="TState">The model's state of the whole service. It is compared by its content, and must never be changed in
 /// place.</typeparam>
 public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDeclaredService
@@ -56,42 +60,48 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <summary>The four clients. Each does one operation at a time.</summary>
     public IReadOnlyList<NodeHandle> Clients => _declared.ClientHandles;
 
-    /// <summary>The rule that each operation returns in time after the faults, for the waits of a staged scenario.</summary>
+    /// <summary>The rule that limits how long an operation may take once all faults have ended. A staged scenario can pass it to its
+    /// waits.</summary>
     public TimeRule AfterFaults => _declared.Rules.AfterFaults;
 
     /// <summary>The addresses of the servers: <c>server/0</c>, <c>server/1</c> and so on.</summary>
     protected IReadOnlyList<string> ServerAddresses => [.. Enumerable.Range(0, _declared.Size).Select(id => $"server/{id}")];
 
-    /// <summary>The numbers of servers. The ladder and <c>labs run</c> use the first, and the search draws one. The default is 3.</summary>
+    /// <summary>The numbers of servers with which the service is tested. The ladder and <c>labs run</c> use the first number, and the
+    /// search picks one at random. The default is 3.</summary>
     protected IReadOnlyList<int> GroupSizes { get => _declared.GroupSizes; init => _declared.GroupSizes = value; }
 
-    /// <summary>Returns how many of a number of servers may stay down, paused or cut off while the others must answer. The default is
-    /// none.</summary>
-    /// <remarks>It limits only the demand for progress. Answers must be right however many servers are away.</remarks>
+    /// <summary>Given the number of servers, returns how many of them may be <i>away</i> (down, paused or cut off) while the service must
+    /// still answer. The default is none.</summary>
+    /// <remarks>This only limits when progress is required. Answers must be correct however many servers are away.</remarks>
     protected Func<int, int> MayBeAway { get => _declared.MayBeAway; init => _declared.MayBeAway = value; }
 
     /// <summary>The virtual time within which an operation must return once the faults have ended. The default is 15 s.</summary>
     protected TimeSpan ProgressLimit { get => _declared.ProgressLimit; init => _declared.ProgressLimit = value; }
 
-    /// <summary>The time after which a usual solution gives up on another node. The search draws faults and waits below, around and
-    /// above it. The default is 500 ms.</summary>
+    /// <summary>The time after which a typical solution gives up on another node. The search chooses faults and waits that last less than
+    /// this, about as long, and longer. The default is 500 ms.</summary>
     protected TimeSpan Timeout { get => _declared.Timeout; init => _declared.Timeout = value; }
 
-    /// <summary>The time without any fault that must pass before a server may crash. By default, servers may crash at any time, even all
-    /// at once.</summary>
-    /// <remarks>Set it for a primary and its backups without disks, which need time to copy the data. It doesn't test the recovery of a
-    /// quorum, because no server is behind at a crash. Limit the crashes of such a service in <see cref="DefineSteps"/>.</remarks>
+    /// <summary>The fault-free time that must pass before a server may crash. By default, servers may crash at any time, even all at
+    /// once.</summary>
+    /// <remarks>Set it for a primary and backups without disks, which need time to copy the data. Don't set it for a quorum protocol: no
+    /// server would be behind at a crash, so the protocol's recovery would go untested. Limit the crashes of such a service in
+    /// <see cref="DefineSteps"/> instead.</remarks>
     protected TimeSpan? Recovery { get => _declared.Recovery; init => _declared.Recovery = value; }
 
-    /// <summary>The time without any fault after which the others must answer if some servers stay away. By default, they must do so
-    /// at any time.</summary>
-    /// <remarks>Set it if only a server that has caught up can take over. Unlike <see cref="Recovery"/>, it limits no crash.</remarks>
+    /// <summary>The fault-free time that the servers get before a test takes some of them away and requires the rest to answer. By default,
+    /// they get none.</summary>
+    /// <remarks>Set it if only a server that has caught up can take over. Unlike <see cref="Recovery"/>, it doesn't restrict when servers
+    /// crash.</remarks>
     protected TimeSpan? CatchUp { get => _declared.CatchUp; init => _declared.CatchUp = value; }
 
-    /// <summary>The parts of the lab to which the scenarios of the ladder belong. The default is A, B and C.</summary>
+    /// <summary>The letters of the lab's parts to which the generated scenarios belong, depending on their faults. The default is A, B and
+    /// C.</summary>
     protected (string WithoutFaults, string OneFault, string AllFaults) Parts { get => _declared.Parts; init => _declared.Parts = value; }
 
-    /// <summary>Ends a staged scenario: ends all faults, demands the pending answers, and reads what the service has stored.</summary>
+    /// <summary>Finishes a staged scenario: ends all faults, requires the pending calls to return, and reads back what the service has
+    /// stored.</summary>
     public Task FinishAsync()
     {
         var story = World.Announce("all faults end; the pending operations must return, and what is stored is read", line: 0);
@@ -110,18 +120,18 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     OwnScenarios IDeclaresScenarios.Describe() => _declared.Describe();
 
     /// <summary>Declares the servers.</summary>
-    /// <param name="faults">The faults that a server can suffer. Faults of messages hit the calls that it makes.</param>
+    /// <param name="faults">The faults that a server can suffer. Message faults apply to the remote calls that it makes.</param>
     /// <param name="start">Creates the student's server on its node, at the start and after each crash.</param>
     protected void AddServers(Harm faults, Func<INode, object> start) => Servers = _declared.AddServers(faults, start);
 
     /// <summary>Declares the clients.</summary>
-    /// <param name="faults">The faults that a client can suffer. Faults of messages hit the calls that it makes.</param>
+    /// <param name="faults">The faults that a client can suffer. Message faults apply to the remote calls that it makes.</param>
     /// <param name="start">Creates the student's clerk on its node, at the start and after each crash.</param>
     protected void AddClients(Harm faults, Func<INode, TClerk> start) => _declared.AddClients(faults, start);
 
     /// <summary>Declares one more node, such as a master whose code the lab provides.</summary>
     /// <param name="name">The node's name, in lower-case letters.</param>
-    /// <param name="faults">The faults that it can suffer. Progress is never demanded while it is away.</param>
+    /// <param name="faults">The faults that it can suffer. The service need not answer while this node is away.</param>
     /// <param name="start">Creates its program: a class of the lab, or one of the student's.</param>
     /// <returns>The node's address, such as <c>master/0</c>.</returns>
     protected string AddGiven(string name, Harm faults, Func<INode, object> start) => _declared.AddGiven(name, faults, start);
@@ -129,24 +139,27 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <summary>Adds a check that holds only while nothing is wrong, such as a budget of messages.</summary>
     /// <remarks>It runs at the end of the scenarios without faults, and in some trials of the search after all faults have
     /// ended.</remarks>
-    /// <param name="check">The check. It gets a client that has just had an answer, and can call operations.</param>
+    /// <param name="check">The check. It is given a client that has just received an answer, and may call operations.</param>
     protected void WhenHealthy(Func<NodeHandle, Task> check) => _declared.HealthChecks.Add(check);
 
-    /// <summary>Defines further steps of the scenarios with all faults, and limits the faults of all generated scenarios.</summary>
-    /// <remarks>The search draws a step's values from the types of its words. A step must be fair in any state and with any values. Where
-    /// it makes no sense, let it do nothing.</remarks>
-    /// <param name="steps">Defines a step.</param>
-    /// <param name="faults">The faults, which a step can call. Their <c>Permits</c> holds in addition to <see cref="Recovery"/>.</param>
-    /// <param name="time">The waits, which a step can call.</param>
+    /// <summary>Override this to add the lab's own steps to the scenarios with all faults, or to limit the faults of all generated
+    /// scenarios.</summary>
+    /// <remarks>The search picks a step's arguments at random, from the <see cref="StepWord"/> of each parameter. So a correct solution
+    /// must pass whenever the step runs, and with any arguments. Where the step makes no sense, let it do nothing.</remarks>
+    /// <param name="steps">Defines new kinds of step.</param>
+    /// <param name="faults">The faults that a step can inject. Set <c>Permits</c> to limit them; that limit holds in addition to
+    /// <see cref="Recovery"/>.</param>
+    /// <param name="time">Lets a step wait.</param>
     protected virtual void DefineSteps(StepKinds steps, SearchFaults faults, SearchTime time)
     {
     }
 
-    /// <summary>Lets a client begin operations inside a step, unless it is down, paused or busy. They go on during later steps.</summary>
+    /// <summary>Starts operations of a client from inside a step of <see cref="DefineSteps"/>. They continue in the background during later
+    /// steps. Nothing happens if the client is down, paused or busy.</summary>
     protected void Begin(NodeHandle client, Func<Task> operations) =>
         (_declared.Operate ?? throw new InvalidOperationException("Begin works only inside a step of DefineSteps"))(client, operations);
 
-    /// <summary>Whether the servers need a majority. They don't, because the declaration says how many are needed.</summary>
+    /// <summary>Always false: <see cref="MayBeAway"/> says how many servers the service needs, which need not be a majority.</summary>
     protected override bool NeedsMajority => false;
 
     private protected override IEnumerable<SimulatedNode> OtherNodes => World.Nodes;
