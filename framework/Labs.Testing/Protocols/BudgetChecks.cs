@@ -1,21 +1,22 @@
 namespace Labs.Testing;
 
-/// <summary>Compares what the servers of a protocol have used with its budgets.</summary>
+/// <summary>Enforces a protocol's budgets, which limit a cost such as the number of messages, either per request or per second.</summary>
 internal static class BudgetChecks
 {
-    /// <summary>Checks the budgets for each request, after a whole trial without faults.</summary>
+    /// <summary>Checks the average cost per request, rounded up. Call it at the end of a trial without faults.</summary>
     public static void PerRequest(ProtocolDeclaration protocol)
     {
-        // The word "request" would be read as a message.
+        // The failure names the requests, as in "for each 'broadcast'", because a student would take the word "request" to mean a message.
         string requests = TraceText.List([.. protocol.Requests.Select(request => $"'{request.Name}'")], "or");
         foreach (var budget in protocol.Properties.Budgets.Where(budget => !budget.IsPerSecond && protocol.RequestCount > 0))
             Check(protocol, budget, (long)Math.Ceiling((decimal)budget.Total() / protocol.RequestCount), $"in all for each {requests}");
     }
 
-    /// <summary>Checks a budget per second against the amount that idle servers have used in a time.</summary>
+    /// <summary>Checks a per-second budget, given the amount that idle servers have used during <paramref name="time"/>.</summary>
     public static void WhileIdle(ProtocolDeclaration protocol, Budget budget, long used, TimeSpan time)
     {
-        // An average is rounded down, because a periodic message may fall into the time once more. But a budget of zero allows nothing.
+        // The rate is rounded down, because the measured interval may happen to contain one extra periodic message. A budget of zero must
+        // allow nothing at all, so it is compared with the total instead of the rate.
         if (budget.Rule.Limit == 0)
             Check(protocol, budget, used, "while the servers were idle");
         else

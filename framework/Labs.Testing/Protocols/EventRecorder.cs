@@ -5,28 +5,35 @@ using Labs.Wire;
 
 namespace Labs.Testing;
 
-/// <summary>Writes the events of a protocol into their logs and into the trace, and has them checked.</summary>
+/// <summary>Records what the servers of a protocol do, in the logs that the lab's properties read and in the trace, and runs the safety
+/// checks on each new event.</summary>
+/// <remarks>
+/// <para>Requests (calls to a server) and upcalls (calls from a server to its application) are recorded and checked as they happen. A view
+/// (a value that a server exposes, such as its leader) announces no changes, so <see cref="ReadViews"/> polls it after the server's code
+/// has run.</para>
+/// <para>Values of upcalls and views are copied, by encoding and decoding, so that the student's code can't change them later.</para>
+/// </remarks>
 internal sealed class EventRecorder(World world)
 {
     private const int ShownValuesMax = 8;
     private const int SmallGroupMax = 9;
 
     private readonly List<Action<SimulatedNode>> _viewReaders = [];
-    private readonly Queue<Action> _dueChecks = [];
+    private readonly Queue<Action> _pendingViewChecks = [];
 
-    // The nodes whose views can change only when their code runs again.
-    private readonly HashSet<SimulatedNode> _steady = [];
+    // The nodes whose views can't change until their own code runs again, and so need not be reread. It stays empty in a small group.
+    private readonly HashSet<SimulatedNode> _nodesWithStableViews = [];
 
     /// <summary>The number of events in all logs.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The last change of any view of each server.</summary>
+    /// <summary>The most recent change of any view, by the server's number.</summary>
     public Dictionary<int, ProtocolEvent> LastChanges { get; } = [];
 
-    /// <summary>For each view, a function that describes it for the student's object.</summary>
+    /// <summary>For each view, a function that describes its value in the student's server, for the status of a real process.</summary>
     public List<Func<object, string>> ViewTexts { get; } = [];
 
-    /// <summary>Takes the upcalls of a real process, which has no logs; null in a simulation.</summary>
+    /// <summary>Prints the upcalls when the server runs as a real process, which keeps no logs; null in a simulation.</summary>
     public Action<string>? Print { get; set; }
 
     public static string Show<T>(T value) => Shortening.InMiddle(ContentText.Of(value));
@@ -50,23 +57,27 @@ internal sealed class EventRecorder(World world)
     {
         CheckType<T>(name);
         var log = new EventLog<T>(shown => $"shows {name} = {shown}");
-        Dictionary<Incarnation, byte[]> known = [];
+        // The key is the incarnation, so a restarted server gets an event even if its view is the same as before the crash.
+        Dictionary<Incarnation, byte[]> lastEncoded = [];
         _viewReaders.Add(node =>
         {
+            // Inspect returns null if the node is down, or if its constructor has not returned yet.
             byte[]? bytes = node.Inspect((object server) => MessageCodec.Encode(new Reported<T>(read(server))));
-            if (bytes is null || bytes.AsSpan().SequenceEqual(known.GetValueOrDefault(node.Live!)))
+            if (bytes is null || bytes.AsSpan().SequenceEqual(lastEncoded.GetValueOrDefault(node.Live!)))
                 return;
-            known[node.Live!] = bytes;
+            lastEncoded[node.Live!] = bytes;
             var change = Add(log, node, MessageCodec.Decode<Reported<T>>(bytes).Value);
             LastChanges[node.Id] = change;
-            _dueChecks.Enqueue(() => log.Check?.Invoke(change));
+            _pendingViewChecks.Enqueue(() => log.Check?.Invoke(change));
         });
         ViewTexts.Add(server => log.Describe(Show(read(server))));
         world.ShowState(node => [new(name, Show(node.Inspect(read)))]);
         return log;
     }
 
-    /// <summary>Records an event and checks it. The node's code may be running.</summary>
+    /// <summary>Records an event and checks it at once.</summary>
+    /// <remarks>The student's code may be on the stack. <c>SuiteCode.Run</c> keeps it from catching a failed check's exception.</remarks>
+    /// <param name="origin">The student's source line that caused the event, if known.</param>
     public ProtocolEvent Record<T>(EventLog<T> log, SimulatedNode node, T value, Origin? origin = null)
     {
         var happened = Add(log, node, value, origin);
@@ -74,30 +85,33 @@ internal sealed class EventRecorder(World world)
         return happened;
     }
 
-    /// <summary>Records and checks the changes of a node's views, between two events.</summary>
+    /// <summary>Records and checks any changes in a node's views. Call it only while no node's code is running.</summary>
     public void ReadViews(SimulatedNode node)
     {
-        _steady.Remove(node);
-        // A check may compare the views of all servers that are up, so it waits for their constructors, unless a pause delays one.
+        _nodesWithStableViews.Remove(node);
+        // A check may compare the views of all servers that are up, so wait until their constructors have run (Service is null until then).
+        // Don't wait for a server that was paused before its constructor ran.
         if (_viewReaders.Count == 0 || world.Nodes.Any(other => other.Live is { Service: null } && !other.IsPausedAtStart))
             return;
         ReadViewsOf(node);
-        if (_dueChecks.Count == 0)
+        if (_pendingViewChecks.Count == 0)
             return;
-        // A view that depends on the clock, such as a lease, changes while no code of its server runs.
-        foreach (var other in world.Nodes.Where(other => other != node && !_steady.Contains(other)))
+        // Bring the other servers' views up to date before any check sees them. A view that depends on the clock, such as a lease, can
+        // change even though no code of its server has run.
+        foreach (var other in world.Nodes.Where(other => other != node && !_nodesWithStableViews.Contains(other)))
             ReadViewsOf(other);
-        while (_dueChecks.Count > 0)
-            _dueChecks.Dequeue()();
+        while (_pendingViewChecks.Count > 0)
+            _pendingViewChecks.Dequeue()();
     }
 
-    // Reading all views at each change is too slow in a large group. There, a view may depend only on its server and that server's clock.
+    // In a large group, rereading every server's views at each change is too slow. There, a view may depend only on its server's state and
+    // clock. So if reading the views didn't read the clock, they stay the same until the server's code runs again.
     private void ReadViewsOf(SimulatedNode node)
     {
-        long readings = node.Clock.Readings;
+        long clockReadsBefore = node.Clock.Readings;
         _viewReaders.ForEach(read => read(node));
-        if (world.Nodes.Count > SmallGroupMax && node.Clock.Readings == readings)
-            _steady.Add(node);
+        if (world.Nodes.Count > SmallGroupMax && node.Clock.Readings == clockReadsBefore)
+            _nodesWithStableViews.Add(node);
     }
 
     private static string LastValues<T>(IReadOnlyList<ProtocolEvent<T>> events)
@@ -123,6 +137,7 @@ internal sealed class EventRecorder(World world)
         if (world.Kernel.Current is not { IsTester: false } server)
             throw new InvalidOperationException("only a server can make an upcall; call Record in its code, or in the call of a Request");
         byte[] bytes = MessageCodec.Encode(new Reported<T>(value));
+        // An upcall is an effect, like a send: the scenario may crash the server just before or after it, and a crashed server makes none.
         if (!server.BeginEffect(EffectKind.Callback))
             return;
         world.Kernel.Trace.AddToHash(HashedAction.Callback, server.Node.Index, MessageCodec.Hash(bytes));
@@ -146,9 +161,10 @@ internal sealed class EventRecorder(World world)
         return happened;
     }
 
+    // Returns the number of the new trace event. Its Type holds the text of the value, which the diagnosis of a failure reads.
     private static int Note(SimulatedNode node, string text, string value, Origin? origin) =>
         node.Live!.Record(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
 
-    // Only a record can be decoded.
+    // MessageCodec can decode only records, so a value of any other type needs this wrapper.
     private sealed record Reported<T>(T Value);
 }

@@ -5,26 +5,33 @@ using Labs.Wire;
 
 namespace Labs.Testing;
 
-/// <summary>Makes reliable FIFO links from calls: a message is sent again until it is acknowledged, and only then the next one.</summary>
-/// <remarks>The links are built on ordinary calls, and not on a separate network. So all faults and all steps of a search apply to them,
-/// and they also run in a real process. The price is one round trip for each message on a link.</remarks>
-/// <param name="timeout">The time for which a call waits for its acknowledgement.</param>
+/// <summary>Gives one server reliable FIFO links to the servers of its group, for labs whose algorithm assumes such links.</summary>
+/// <remarks>
+/// <para>Each link is a stop-and-wait protocol. The sender numbers its messages from 1, and resends the oldest one until it is
+/// acknowledged. The receiver uses the numbers to drop duplicates. All state is in memory, so the links don't survive a restart.</para>
+/// <para>The links are built on ordinary calls instead of a separate network. So every fault and every step of a search applies to them,
+/// and they also work in a real process. The price is one round trip per message.</para>
+/// </remarks>
+/// <param name="timeout">How long each attempt waits for its acknowledgement.</param>
 internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
 {
-    private readonly Queue<Waiting>?[] _queues = new Queue<Waiting>?[node.GroupSize];
-    private readonly int[] _sent = new int[node.GroupSize];
-    private readonly int[] _received = new int[node.GroupSize];
+    // All three arrays are indexed by the other server's number. A packet stays in its queue until it has been acknowledged.
+    private readonly Queue<QueuedPacket>?[] _queues = new Queue<QueuedPacket>?[node.GroupSize];
+    private readonly int[] _lastSentNumbers = new int[node.GroupSize];
+    private readonly int[] _lastReceivedNumbers = new int[node.GroupSize];
 
     public void Send<TMessage>(int receiver, TMessage message)
         where TMessage : class
     {
         ArgumentOutOfRangeException.ThrowIfNegative(receiver);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(receiver, node.GroupSize);
+        // Copy the message now, because the sender may change it while it waits in the queue.
         var copy = MessageCodec.Decode<TMessage>(MessageCodec.Encode(message));
-        _sent[receiver]++;
+        _lastSentNumbers[receiver]++;
         var queue = _queues[receiver] ??= [];
         var origin = SourceMarks.Kernel?.Lines?.Sources.TakeActing();
-        queue.Enqueue(new Waiting(Pack(_sent[receiver], copy), origin));
+        queue.Enqueue(new QueuedPacket(Pack(_lastSentNumbers[receiver], copy), origin));
+        // TransmitAsync runs for as long as the queue has packets, so it needs starting only if the queue was empty.
         if (queue.Count == 1)
             node.Start(() => TransmitAsync(node.Connect($"server/{receiver}"), queue));
     }
@@ -38,12 +45,13 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
             return;
         }
 
+        // The handler of an abstract record must get all derived records (its "kinds"), and each of them arrives as a different Packet<T>.
         var handle = typeof(FifoLinks).GetMethod(nameof(HandleExactly), BindingFlags.Instance | BindingFlags.NonPublic)!;
         foreach (var kind in shape.Kinds)
             handle.MakeGenericMethod(kind).Invoke(this, BindingFlags.DoNotWrapExceptions, null, [handler], null);
     }
 
-    // As in a call, the message's own type chooses the handler, even if the sender knows only its abstract record.
+    // The receiver picks the handler by the packet's type. So if TMessage is abstract, the packet must be of the message's runtime type.
     private IRequest<Ack> Pack<TMessage>(int number, TMessage message)
         where TMessage : class => typeof(TMessage).IsAbstract
         ? (IRequest<Ack>)Activator.CreateInstance(typeof(Packet<>).MakeGenericType(message.GetType()), node.Id, number, message)!
@@ -52,16 +60,17 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
     private void HandleExactly<TMessage>(Action<int, TMessage> handler)
         where TMessage : class => node.Handle((Packet<TMessage> packet) =>
     {
-        if (packet.Number > _received[packet.From])
+        // A duplicate skips the handler, but is acknowledged again, because the first acknowledgement may have been lost.
+        if (packet.Number > _lastReceivedNumbers[packet.From])
         {
-            _received[packet.From] = packet.Number;
+            _lastReceivedNumbers[packet.From] = packet.Number;
             handler(packet.From, packet.Message);
         }
 
         return new Ack();
     });
 
-    private async Task TransmitAsync(IPeer peer, Queue<Waiting> queue)
+    private async Task TransmitAsync(IPeer peer, Queue<QueuedPacket> queue)
     {
         while (queue.Count > 0)
         {
@@ -75,6 +84,6 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         }
     }
 
-    // The origin is the student's line that has sent the message, if the run is traced.
-    private sealed record Waiting(IRequest<Ack> Packet, Origin? Origin);
+    // Origin is the student's line that called Send; null unless the run is traced. The trace attributes every attempt to that line.
+    private sealed record QueuedPacket(IRequest<Ack> Packet, Origin? Origin);
 }

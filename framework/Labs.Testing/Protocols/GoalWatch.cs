@@ -2,11 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Checks the goals of a protocol while time passes, and fails the trial if one is broken after its limit.</summary>
-/// <remarks>A <i>goal</i> is a property that must hold within a time limit, at each server that has not stopped for good. It can hold by
-/// chance before the servers have settled. So it may break again until its limit, and must then last.</remarks>
-/// <param name="cut">A cut that stays, whose goals replace the usual ones; null if the network works.</param>
-/// <param name="followsLateRequests">Whether the limits count from requests that came late in the cut, and not from its beginning.</param>
+/// <summary>Checks a protocol's liveness properties (its <i>goals</i>) while virtual time passes, and fails the trial if a goal is false
+/// after its time limit.</summary>
+/// <remarks>
+/// <para>A goal, such as "all servers name the same leader", must come to hold at every server that has not stopped for good. It can hold
+/// by chance before the servers have settled, so it may become false again until its limit. From then on it must stay true.</para>
+/// <para>Goals that are false are polled. Goals that are true are rechecked whenever a log grows, to catch even a brief lapse.</para>
+/// </remarks>
+/// <param name="cut">The partition that is in force, whose <c>WhileCut</c> goals replace the usual ones; null if the network is
+/// whole.</param>
+/// <param name="followsLateRequests">Whether this watch starts after requests made late in the partition, instead of at the partition's
+/// start. It affects only the wording of a failure.</param>
 internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut, bool followsLateRequests)
 {
     private const int PollsPerTimeout = 5;
@@ -14,9 +20,10 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
 
     private readonly World _world = protocol.Cluster.World;
 
-    // The goals that were broken at their last check or have had none, and the last time at which any goal was found broken.
+    // The goals that failed their last check or have not been checked yet, and the last time at which any goal failed a check.
     private readonly HashSet<Goal> _unmet = [];
     private TimeSpan _lastBreachTime = protocol.Cluster.World.Now;
+
     private int _eventsAtLastCheck;
     private bool _isWatching;
 
@@ -26,32 +33,35 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
     /// <summary>The time from which the limits count.</summary>
     public TimeSpan Start { get; } = protocol.Cluster.World.Now;
 
-    /// <summary>The time for which all goals must have held before a watch ends.</summary>
+    /// <summary>How long all goals must hold without interruption before a watch can end.</summary>
     public TimeSpan StableTime => StableTimeouts * protocol.Timeout;
 
     private TimeSpan Elapsed => _world.Now - Start;
 
-    /// <summary>Prepares the first <see cref="WatchUntilAsync"/>.</summary>
+    /// <summary>Must be called once, before the first <see cref="WatchUntilAsync"/>.</summary>
     public void Begin()
     {
         _unmet.UnionWith(Goals);
         _world.AddInvariant(_ => RecheckMetGoalsAfterChange());
     }
 
-    /// <summary>Polls the goals until the earliest end has come, and none has been broken for <see cref="StableTime"/>.</summary>
+    /// <summary>Lets time pass and checks the goals, until they have all held for <see cref="StableTime"/> and the virtual time is at least
+    /// <paramref name="earliestEnd"/>.</summary>
     public async Task WatchUntilAsync(TimeSpan earliestEnd)
     {
         _isWatching = true;
         while (!IsOver())
         {
             await protocol.Cluster.PassAsync(protocol.Timeout / PollsPerTimeout);
+            // A view (a value that a server exposes) can depend on the clock, and so change even though no server's code has run.
             foreach (var server in protocol.Servers.Nodes)
                 protocol.Recorder.ReadViews(server);
             RecheckMetGoalsAfterChange();
-            // A check may read more than the logs, so all of them run once more at the end.
+            // The last poll checks the met goals too, because a check may depend on more than the logs.
             foreach (var goal in Goals.Where(goal => _unmet.Contains(goal) || IsOver()))
                 CheckGoal(goal);
-            // AnswerWatch fails a large trial that does much work without a completion. So a poll with all goals met counts as one.
+            // AnswerWatch fails a large trial (a stress test) that works for long without completing anything. Servers that keep all goals
+            // met are not stuck, so such a poll counts as a completion.
             if (_unmet.Count == 0)
                 _world.Kernel.Progress.Completions++;
         }
@@ -61,7 +71,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
         bool IsOver() => _world.Now >= earliestEnd && _world.Now - _lastBreachTime >= StableTime;
     }
 
-    // A goal that holds may break for only an instant. One that doesn't hold yet can wait for the next poll.
+    // A met goal may be false for only an instant, which polling would miss. An unmet goal can wait for the next poll.
     private void RecheckMetGoalsAfterChange()
     {
         if (!_isWatching || _eventsAtLastCheck == protocol.Recorder.Count)
@@ -71,7 +81,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
             CheckGoal(goal);
     }
 
-    // Updates whether a goal is unmet. It throws if the goal is broken after its limit.
+    // Checks a goal at each server and updates _unmet. Throws if the goal is false after its limit, which a large trial extends by Grace.
     private void CheckGoal(Goal goal)
     {
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
@@ -86,7 +96,8 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
             return;
         }
 
-        // The goal holds at all servers. If it has only just begun to, the run notes how much of its limit that took.
+        // The goal holds at all servers. If it has just become true, record how much of the limit that took, so the lab's author can see
+        // how tight the limit is. A large trial has extra time, so its figure would mislead.
         if (_unmet.Contains(goal) && !protocol.HasGrown)
             _world.NoteMargin(goal.Rule.Id, Elapsed, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);
@@ -94,17 +105,19 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
 
     private Exception Failure(Goal goal, SimulatedNode server, BreachException breach)
     {
+        // Shrinking leaves out some of the scenario's faults, and the goal may rely on one of them.
         if (_world.IsFaultSuppressed)
             return new InconclusiveException("the failure may depend on a fault that was left out");
+        // Point the failure report at the server that lags, and at the event behind the demand. 0 stands for no event.
         var cause = breach.Because ?? protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
         _world.Kernel.Waits?.Lagging.NoteDemand(server, cause?.Traced ?? 0);
         _world.Kernel.Trace.Causes.BeginSegment(cause?.Traced ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds(Elapsed.Ticks / TimeSpan.TicksPerMillisecond));
-        string wrong = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
+        string problem = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
         string lasted = followsLateRequests ? $"{time} since the last request" : time;
         string situation = cut is null
             ? $"server {server.Id} has had {time} without new faults or requests"
             : $"the cut has lasted for {lasted}, and server {server.Id} reaches {cut.Describe(server.Id)}";
-        return goal.Rule.Broken($"{situation}, but {wrong}{ProtocolProperties.Cite(cause)}");
+        return goal.Rule.Broken($"{situation}, but {problem}{ProtocolProperties.Cite(cause)}");
     }
 }

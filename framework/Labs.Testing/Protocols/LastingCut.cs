@@ -3,25 +3,32 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The ending of a protocol's trial in which a cut stays: its steps, the way to draw them, and its checks.</summary>
-/// <remarks>The steps only say what will happen after the usual end. So the cut always hits servers that have recovered from all other
-/// faults, however a plan is shrunk or edited.</remarks>
+/// <summary>Ends a protocol's trial with a network partition (a <i>cut</i>) that stays in place, to test the properties declared with
+/// <c>WhileCut</c>.</summary>
+/// <remarks>
+/// <para>The work is split in two. <see cref="Draw"/> chooses the cut and the requests at random, as steps of the trial's plan, but these
+/// steps only store what to do. <see cref="RunAsync"/> does it later, once the plan is over and the servers have settled. So the cut always
+/// hits servers that have recovered from all other faults, however the plan is shrunk or edited.</para>
+/// <para>The servers can get requests at three moments: just before the cut, so that it interrupts their work; at its start; and late,
+/// after the properties have been seen to hold.</para>
+/// </remarks>
 internal sealed class LastingCut : Moves
 {
     private const int SecondCutPercent = 25;
     private const int EarlyRequestPercent = 50;
     private const int LateRequestsPercent = 70;
 
-    // Most work takes a few messages, each of less than a millisecond. Other work waits for a timer.
+    // The head start is the time between the request before the cut and the cut itself. It is usually tiny, because most work takes only a
+    // few messages of less than a millisecond each. A longer head start interrupts work that waits for a timer.
     private const int ShortHeadStartPercent = 80;
     private const int ShortHeadStartMicrosecondsMax = 1000;
 
     private readonly ProtocolDeclaration _protocol;
-    private readonly Action<IReadOnlyList<SimulatedNode>, IReadOnlyList<SimulatedNode>> _separate;
+    private readonly Action<IReadOnlyList<SimulatedNode>, IReadOnlyList<SimulatedNode>> _planCut;
     private readonly Action<TimeSpan> _setHeadStart;
-    private readonly PlannedRequests _early;
-    private readonly PlannedRequests _atCut;
-    private readonly PlannedRequests _late;
+    private readonly PlannedRequests _requestsBefore;
+    private readonly PlannedRequests _requestsAtStart;
+    private readonly PlannedRequests _lateRequests;
     private readonly List<Action> _plannedCuts = [];
     private TimeSpan _headStart;
 
@@ -32,23 +39,24 @@ internal sealed class LastingCut : Moves
         var run = context.Search.Run;
         int earlierForms = run.Forms.Count;
         var servers = StepWord.ListOf(StepWord.OneOf(Servers));
-        _separate = context.Search.Steps.Passive.Define(
+        _planCut = context.Search.Steps.Passive.Define(
             "at the end, a lasting cut separates {} from {}",
             servers,
             servers,
             (some, others) => _plannedCuts.Add(() => Faults.Separate(some, others, Forever)));
         _setHeadStart = context.Search.Steps.Passive.Define(
             "the request before the lasting cut has a head start of {}", StepWord.Time, time => _headStart = time);
-        _early = new PlannedRequests(requests, run, "just before the lasting cut, ");
-        _atCut = new PlannedRequests(requests, run, "during the lasting cut, ");
-        _late = new PlannedRequests(requests, run, "late in the lasting cut, ");
+        _requestsBefore = new PlannedRequests(requests, run, "just before the lasting cut, ");
+        _requestsAtStart = new PlannedRequests(requests, run, "during the lasting cut, ");
+        _lateRequests = new PlannedRequests(requests, run, "late in the lasting cut, ");
+        // A large trial repeats steps many times. Exempt all the kinds of step that were defined above.
         run.ExcludeFromRepeats(earlierForms);
     }
 
     /// <summary>Whether the plan has asked for this ending.</summary>
     public bool IsPlanned => _plannedCuts.Count > 0;
 
-    /// <summary>Draws the cut, and the requests that the servers get just before it and while it lasts.</summary>
+    /// <summary>Chooses the cut and the requests at random, and adds them to the plan.</summary>
     public void Draw()
     {
         var correct = Calls.Clients.Where(server => !server.Node.HasStopped).ToList();
@@ -58,39 +66,40 @@ internal sealed class LastingCut : Moves
         if (Dice.Chance(SecondCutPercent))
             DrawCut();
         if (Dice.Chance(EarlyRequestPercent))
-            _early.Draw(Calls.Clients[Dice.Pick(separated).Id]);
-        if (_early.Any)
+            _requestsBefore.Draw(Calls.Clients[Dice.Pick(separated).Id]);
+        if (_requestsBefore.Any)
             _setHeadStart(DrawHeadStart());
-        Times(Dice.Between(0, 3), () => _atCut.Draw(Dice.Pick(correct)));
+        Times(Dice.Between(0, 3), () => _requestsAtStart.Draw(Dice.Pick(correct)));
         if (Dice.Chance(LateRequestsPercent))
-            Times(Dice.Between(2, 5), () => _late.Draw(Dice.Pick(correct)));
+            Times(Dice.Between(2, 5), () => _lateRequests.Draw(Dice.Pick(correct)));
     }
 
-    /// <summary>Makes the cut, and demands what must hold while it lasts.</summary>
+    /// <summary>Applies the planned cut, makes the planned requests, and checks the properties. The caller must repair the cut.</summary>
     public Task RunAsync()
     {
-        // Another await would add an event, and so change the runs of saved plans.
-        return _early.Any || _late.Any ? RunWithWorkAsync() : KeepAsync(Cut());
+        // Don't merge the two paths: an extra await would add a simulator event, and so change how saved plans replay.
+        return _requestsBefore.Any || _lateRequests.Any ? RunWithRequestsAsync() : CheckDuringCutAsync(Cut());
     }
 
-    private async Task RunWithWorkAsync()
+    private async Task RunWithRequestsAsync()
     {
-        var cut = _early.Any ? await CutDuringWorkAsync() : Cut();
-        await KeepAsync(cut);
-        if (!_late.Any)
+        var cut = _requestsBefore.Any ? await CutDuringWorkAsync() : Cut();
+        await CheckDuringCutAsync(cut);
+        if (!_lateRequests.Any)
             return;
 
-        // The limits begin again, because new work takes time.
-        _late.Make();
+        // New work takes time, so a new ProtocolEnd restarts the time limits after these requests.
+        _lateRequests.Make();
         await new ProtocolEnd(_protocol, cut, followsLateRequests: true).SettleAsync();
     }
 
-    // Making a request lets time pass, so the timer of the cut starts first.
+    // Making a request can itself let virtual time pass, so the timer for the cut must be started before the request is made.
     private Task<Reachability> CutDuringWorkAsync()
     {
+        // The head start must not count against the scenario's time limit.
         Context.Search.World.Kernel.ExtraTime += _headStart.Ticks;
         var cutting = CutLaterAsync();
-        _early.Make();
+        _requestsBefore.Make();
         return cutting;
 
         async Task<Reachability> CutLaterAsync()
@@ -103,14 +112,14 @@ internal sealed class LastingCut : Moves
     private Reachability Cut()
     {
         var search = Context.Search;
-        search.World.Tell(_early.Any ? "the lasting cut begins" : "the servers have settled, and the lasting cut begins");
+        search.World.Tell(_requestsBefore.Any ? "the lasting cut begins" : "the servers have settled, and the lasting cut begins");
         search.Run.Unrecorded(() => _plannedCuts.ForEach(cut => cut()));
-        return new Reachability(search.World, Servers) { InterruptsWork = _early.Any };
+        return new Reachability(search.World, Servers) { InterruptsWork = _requestsBefore.Any };
     }
 
-    private Task KeepAsync(Reachability cut)
+    private Task CheckDuringCutAsync(Reachability cut)
     {
-        _atCut.Make();
+        _requestsAtStart.Make();
         return new ProtocolEnd(_protocol, cut).OutlastLimitsAsync();
     }
 
@@ -118,7 +127,8 @@ internal sealed class LastingCut : Moves
         ? Dice.Between(1, ShortHeadStartMicrosecondsMax).Microseconds()
         : AnyTime(1.Milliseconds(), Timeout);
 
-    // Returns the servers on one side. The first of them is often a leader.
+    // Plans a cut in one of four shapes, and returns the servers on one side. That side begins with Target(), which is often the leader,
+    // unless that server has stopped.
     private SimulatedNode[] DrawCut()
     {
         var target = Target();
@@ -127,13 +137,14 @@ internal sealed class LastingCut : Moves
         var isolated = (servers[..1], servers[1..]);
         var oneLink = (servers[..1], servers[1..2]);
         var twoSides = (servers[..split], servers[split..]);
+        // The last server belongs to neither side, so it stays linked to both. That needs a server to spare.
         var bridged = split < servers.Length - 1 ? (servers[..split], servers[split..^1]) : oneLink;
         var (some, others) = Dice.OneOf(isolated, oneLink, twoSides, bridged);
-        _separate(some, others);
+        _planCut(some, others);
         return some;
     }
 
-    /// <summary>The requests that the plan asks for at one moment of the ending.</summary>
+    /// <summary>The requests for one of the three moments. Their steps only queue them, for <see cref="Make"/> to run.</summary>
     private sealed class PlannedRequests
     {
         private readonly ProtocolSteps _requests;
@@ -152,6 +163,7 @@ internal sealed class LastingCut : Moves
 
         public void Draw(NodeHandle server) => _requests.DrawRequest(server, _steps);
 
+        // The plan is over by now, so anything that the requests do must not be recorded as further steps.
         public void Make() => _run.Unrecorded(() => _planned.ForEach(request => request()));
     }
 }

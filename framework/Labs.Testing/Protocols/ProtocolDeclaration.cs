@@ -2,12 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The content of a <see cref="Protocol{TServer}"/>, with the servers and the events of one trial.</summary>
+/// <summary>Holds everything that a lab's author has declared in a <see cref="Protocol{TServer}"/>, in a form that doesn't depend on the
+/// server's type, and generates the lab's scenarios and rules from it.</summary>
+/// <remarks>The author's constructor runs again for every trial. So an instance also holds the state of one trial: its servers, the
+/// recorded events, and the requests (calls from the tests to a server) that have not returned.</remarks>
 internal sealed class ProtocolDeclaration : DeclaredSystem
 {
     private const string FaultHints = "The other rules must hold under these faults. A call returns `null` if no reply came, and a call without a timeout can\nwait for 10 s.";
 
-    private readonly List<ProtocolEvent> _pending = [];
+    private readonly List<ProtocolEvent> _unreturnedRequests = [];
 
     public ProtocolDeclaration(Cluster cluster, Trial trial, string path)
         : base(cluster, trial.Servers, path)
@@ -26,42 +29,49 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 
     public List<ProtocolRequest> Requests { get; } = [];
 
-    // A plan doesn't state the number, so that no edit or repetition of a step can give it twice.
+    // A StepWord generates an input of a request. ProtocolSteps recognizes these two by reference and supplies their values. NewNumber is
+    // only a placeholder in a plan, so editing or repeating a step can never produce the same number twice.
     public StepWord<int> NewNumber { get; } = StepWord.Choice("NUMBER", [0], _ => "a new number");
 
     public StepWord<int> OtherServer { get; }
 
+    /// <summary>Maps a group size to the number of servers that may stop for good; null for the default, a minority.</summary>
     public Func<int, int>? MayStop { get; set; }
 
     public int RequestsAtOnce { get; set; } = 1;
 
+    /// <summary>Whether any kind of request returns a task. Such a task must complete in time once the faults have ended.</summary>
     public bool AwaitsRequests { get; set; }
 
     public bool HasFifoLinks { get; set; }
 
-    /// <summary>The number of requests that the servers have got.</summary>
+    /// <summary>The number of requests that the servers have received in this trial.</summary>
     public int RequestCount { get; private set; }
 
-    /// <summary>What must hold eventually: the end of each request, and the lab's own properties.</summary>
+    /// <summary>The liveness properties: the lab's own, and "every request returns" if <see cref="AwaitsRequests"/> is set.</summary>
     public IReadOnlyList<Goal> Goals =>
-        FaultRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
+        FaultModelRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
 
-    /// <summary>Whether the steps of a large trial have added grace to the time limits.</summary>
+    /// <summary>Whether this has become a large trial (a stress test), whose time limits are extended by a grace period.</summary>
     public bool HasGrown => Cluster.Grace > TimeSpan.Zero;
 
     protected override int ServersMax => 50;
 
     public int StopsOf(int servers) => MayStop?.Invoke(servers) ?? (servers - 1) / 2;
 
-    /// <summary>Creates another handle for each server. A search gives each handle one request at a time.</summary>
+    /// <summary>Creates another handle for each server. A search allows one request at a time per handle, so concurrent requests at a
+    /// server need several handles.</summary>
     public NodeHandle[] NewHandles() => HandlesOf(Servers);
 
+    /// <summary>Declares a kind of request, and returns its log. <see cref="ProtocolRequest"/> explains the parameters.</summary>
+    /// <param name="when">Becomes <see cref="ProtocolRequest.IsAllowed"/>; null means always.</param>
     public EventLog<T> AddRequest<T>(
         string name, IStepWord[] words, Func<object?[], T> join, Func<object, T, Task> call, Func<int, bool>? when)
     {
         CheckCommand("a request", name);
         Demand(!Requests.Exists(other => other.Name == name), $"two requests are named '{name}'; rename one");
         Demand(!words.Any(word => word.IsCaller), "StepWord.Caller is only for a service; each event of a protocol has its Server");
+        // Several inputs form a tuple, whose text already has parentheses.
         var log = new EventLog<T>(shown => words.Length switch
         {
             0 => $"gets the request {name}()",
@@ -79,7 +89,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         return log;
     }
 
-    /// <summary>Gives a server a request, unless the request's condition is false when the server's turn comes.</summary>
+    /// <summary>Records a request and makes it on the server's node. The task completes when the request has returned.</summary>
+    /// <remarks>The request is skipped if its condition is false by the time that the node gets to run it.</remarks>
     public Task BeginAsync(NodeHandle server, ProtocolRequest request, object? value) => server.Node.InvokeAsync(async (object program) =>
     {
         bool isAllowed = false;
@@ -88,10 +99,11 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
             return;
         RequestCount++;
         var asked = request.Record(server.Node, value);
+        // Make the trace show the request as the cause of what the server does next.
         Cluster.World.Kernel.Trace.Causes.BeginSegment(asked.Traced);
-        _pending.Add(asked);
+        _unreturnedRequests.Add(asked);
         await SimulatedNode.NotNull(request.CallAsync(program, value));
-        _pending.Remove(asked);
+        _unreturnedRequests.Remove(asked);
     });
 
     /// <summary>Checks the declaration, and returns its scenarios and rules.</summary>
@@ -109,15 +121,17 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         Demand(
             !Properties.HasCutRules || (Faults.HasFlag(Harm.Cut) && GroupSizes.Max() > 1),
             "WhileCut needs a link that can be cut; allow Harm.Cut in AddServers, and have at least two servers");
+        // The ladder is the list of generated scenarios, from no faults to all. Each trial must use its own declaration, not this one.
         var ladder = new Ladder(this, (declared, rung) => new ProtocolSearch(((IDeclaredProtocol)declared).Declaration, rung).RunAsync());
         ladder.AddWithoutFaults("The_protocol_works_without_faults", clients: 1);
         if (Requests.Count > 0)
             ladder.AddWithoutFaults("The_protocol_works_with_concurrent_requests");
-        return ladder.Complete([FaultRule(), .. Properties.Rules]);
+        return ladder.Complete([FaultModelRule(), .. Properties.Rules]);
     }
 
-    // The handout must state the fault model, so it is a rule.
-    private Rule FaultRule()
+    // The lab's README must state the fault model, and is generated from rules, so the fault model is written as a rule. If requests return
+    // tasks, the rule is a TimeRule that also limits how long they may take.
+    private Rule FaultModelRule()
     {
         int[] sizes = [.. GroupSizes.Distinct().Order()];
         string text = $"A group has {TraceText.List([.. sizes.Select(size => $"{size}")], "or")} servers. {FaultText.Of(this)}";
@@ -139,12 +153,19 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 
     private void RequireReturns(int server)
     {
-        var open = _pending.Find(asked => asked.Server == server && asked.Incarnation == Servers.Nodes[server].Incarnation);
-        Properties.Require(open is null, "a request has not returned", open);
+        // A request that a crash interrupted stays in the list forever, so only requests to the current incarnation count.
+        var request = _unreturnedRequests.Find(asked => asked.Server == server && asked.Incarnation == Servers.Nodes[server].Incarnation);
+        Properties.Require(request is null, "a request has not returned", request);
     }
 }
 
-/// <summary>A kind of request, whatever the type of its value. <c>Join</c> makes that value from the inputs.</summary>
+/// <summary>A kind of request, with the types of the server and the value erased.</summary>
+/// <param name="Words">The generators of the request's inputs.</param>
+/// <param name="Log">The request's <see cref="EventLog{T}"/>.</param>
+/// <param name="IsAllowed">Whether the server with the given number may get the request now.</param>
+/// <param name="Join">Combines the inputs into the single value that is logged and passed to <paramref name="CallAsync"/>.</param>
+/// <param name="Record">Logs the request, and runs its safety checks.</param>
+/// <param name="CallAsync">Calls the student's server, which is the first argument.</param>
 internal sealed record ProtocolRequest(
     string Name,
     IStepWord[] Words,
@@ -154,7 +175,7 @@ internal sealed record ProtocolRequest(
     Func<SimulatedNode, object?, ProtocolEvent> Record,
     Func<object, object?, Task> CallAsync);
 
-/// <summary>A <see cref="Protocol{TServer}"/> of any type.</summary>
+/// <summary>Gives access to a <see cref="Protocol{TServer}"/> without knowing its type argument.</summary>
 internal interface IDeclaredProtocol : IDeclaresScenarios
 {
     ProtocolDeclaration Declaration { get; }

@@ -2,12 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Demands what must hold eventually, and the budgets. It is created when the last fault has ended.</summary>
-/// <remarks>This class decides for how long a <see cref="GoalWatch"/> checks the goals. Begin with <see cref="SettleAsync"/> or
-/// <see cref="OutlastLimitsAsync"/>. <see cref="StayHealthyAsync"/> can only follow them.</remarks>
+/// <summary>Runs the final phase of a protocol's trial, which checks the liveness properties (the <i>goals</i>) and the limits on what idle
+/// servers may use (the per-second <i>budgets</i>).</summary>
+/// <remarks>A <see cref="GoalWatch"/> checks the goals, and this class decides for how long. The time limits count from construction, so
+/// create it right after the last fault or request. Then call either <see cref="SettleAsync"/> or <see cref="OutlastLimitsAsync"/>, and
+/// optionally <see cref="StayHealthyAsync"/> after that.</remarks>
+/// <param name="cut">A partition that stays, during which the <c>WhileCut</c> goals are checked; null if the network is whole.</param>
+/// <param name="followsLateRequests">Whether this phase follows requests made late in the partition. A failure then says so.</param>
 internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cut = null, bool followsLateRequests = false)
 {
-    // In timeouts of the protocol: how long budgets are measured, and how much longer a trial without faults measures a budget of zero.
+    // In multiples of the protocol's timeout: how long budgets are measured, and how much longer a trial without faults measures if a
+    // budget is zero.
     private const int HealthyTimeouts = 20;
     private const int SilentTimeouts = 240;
 
@@ -15,35 +20,37 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     private readonly ProtocolProperties _properties = protocol.Properties;
     private readonly GoalWatch _watch = new(protocol, cut, followsLateRequests);
 
-    /// <summary>The announcement that ends when the goals have held; null if there is none.</summary>
+    /// <summary>The phase that the caller has announced for the failure report, if any. It ends with the wait for the goals.</summary>
     public IDisposable? Story { get; init; }
 
-    /// <summary>Waits until all goals have held for a while, even if that is before their limits.</summary>
+    /// <summary>Waits until all goals have held for a while, which may be well before their time limits.</summary>
     public Task SettleAsync() => DemandGoalsAsync(_watch.Start);
 
-    /// <summary>Waits until all goals have held for a while after their limits.</summary>
+    /// <summary>Waits until the longest time limit has passed, and all goals have held for a while after it.</summary>
     public Task OutlastLimitsAsync()
     {
-        var longest = _watch.Goals.Select(goal => goal.Rule.Limit).DefaultIfEmpty(protocol.ProgressLimit).Max();
-        return DemandGoalsAsync(_watch.Start + longest + _watch.StableTime);
+        var longestLimit = _watch.Goals.Select(goal => goal.Rule.Limit).DefaultIfEmpty(protocol.ProgressLimit).Max();
+        return DemandGoalsAsync(_watch.Start + longestLimit + _watch.StableTime);
     }
 
-    /// <summary>Goes on past all limits, to find a goal that breaks only now and then, and checks the budgets of idle servers.</summary>
+    /// <summary>Keeps watching past all time limits, to catch a goal that fails intermittently, and checks the per-second
+    /// budgets.</summary>
     public async Task StayHealthyAsync()
     {
-        // A large trial has no budgets, and its limits are far away.
+        // In a large trial (a stress test), budgets don't apply, and the time limits are too long to wait out.
         if (protocol.HasGrown)
             return;
 
-        // The recovery time is the longest limit of any property. Only after it do the servers count as idle.
+        // The servers count as idle only after the recovery time, which is the longest time limit of any property.
         await _watch.WatchUntilAsync(_watch.Start + _properties.RecoveryTime);
 
+        // Budgets apply only while nothing is wrong. For example, they don't apply once a server has stopped for good.
         var budgets = _properties.Budgets.FindAll(budget => budget.IsPerSecond && _properties.IsHealthy(Harm.None));
-        var totals = budgets.ConvertAll(budget => budget.Total());
+        var totalsBefore = budgets.ConvertAll(budget => budget.Total());
         var begin = _world.Now;
         await _watch.WatchUntilAsync(begin + (HealthyTimeouts * protocol.Timeout));
 
-        // A trial without faults goes on, to find even a slow heartbeat.
+        // A budget of zero demands silence. A trial without faults listens much longer, to catch even a slow heartbeat.
         if (_properties.Faults?.Allowed == Harm.None && budgets.Exists(budget => budget.Rule.Limit == 0))
         {
             var silence = SilentTimeouts * protocol.Timeout;
@@ -51,18 +58,19 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
             await protocol.Cluster.PassAsync(silence);
         }
 
-        foreach (var (budget, before) in budgets.Zip(totals))
+        foreach (var (budget, before) in budgets.Zip(totalsBefore))
             BudgetChecks.WhileIdle(protocol, budget, budget.Total() - before, _world.Now - begin);
     }
 
     private async Task DemandGoalsAsync(TimeSpan earliestEnd)
     {
         using var story = Story;
-        // The scenario's own time limit must not end this wait, or a later StayHealthyAsync. So it grows by twice their estimated time.
+        // The scenario's overall time limit must not cut short this wait or a later StayHealthyAsync. Add twice their estimated duration.
         var estimate = _properties.RecoveryTime + protocol.ProgressLimit + (HealthyTimeouts * protocol.Timeout);
         _world.Kernel.ExtraTime += 2 * estimate.Ticks;
 
         string awaited = cut is null ? "what must hold eventually" : "what must hold while the cut lasts";
+        // BeginWait takes the limit without a large trial's grace period. It needs no timeout error: the watch fails the trial itself.
         var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;
         using var wait = protocol.Cluster.BeginWait(awaited, usualLimit, timedOut: null);
         _watch.Begin();

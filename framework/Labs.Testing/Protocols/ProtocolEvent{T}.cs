@@ -2,7 +2,7 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>An event of a protocol, with its value.</summary>
+/// <summary>An entry of an <see cref="EventLog{T}"/>: a request, an upcall or a change of a view, together with its value.</summary>
 /// <typeparam name="T">The type of the value.</typeparam>
 public sealed class ProtocolEvent<T> : ProtocolEvent
 {
@@ -10,7 +10,7 @@ public sealed class ProtocolEvent<T> : ProtocolEvent
 
     internal ProtocolEvent(EventLog<T> log, T value) => (_log, Value) = (log, value);
 
-    /// <summary>The input of the request, or a copy of what the server has reported or shown.</summary>
+    /// <summary>The request's input, or a copy of the value of the upcall or view.</summary>
     public T Value { get; }
 
     internal override string Content => ContentText.Of(Value);

@@ -2,10 +2,20 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The properties of a protocol, with their rules. It runs their checks.</summary>
-/// <param name="part">The part of the running scenario; null if all properties count.</param>
+/// <summary>Collects the properties that a lab's author declares for a protocol, turns each into a rule of the lab's README, and runs their
+/// checks.</summary>
+/// <remarks>
+/// <para>A safety property is attached to an event log, and checked at each new event. Liveness properties (<i>goals</i>) and limits on
+/// costs (<i>budgets</i>) are only stored here, and are checked at the end of the trial.</para>
+/// <para>A check is the author's code, and calls <see cref="Require"/> for each condition. A false condition throws a
+/// <see cref="BreachException"/>, which <see cref="Run"/> catches and returns. The caller decides whether that fails the trial, since a
+/// goal may be false until its time limit.</para>
+/// </remarks>
+/// <param name="part">The part of the lab, such as "B", to which the running scenario belongs. Properties of later parts are not checked.
+/// With null, all properties are checked.</param>
 internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? part)
 {
+    /// <summary>The name of the README's table for the rules that apply to all parts.</summary>
     public const string CommonTable = "protocol";
 
     private const string SafetyHints = "The failure names the event that broke this rule. Shrink the run, and follow the causes of that event in the picture.";
@@ -13,45 +23,51 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     private const string CutHints = "This must hold although some links stay cut. Shrink the run, and look at the cut in the plan's last steps. Which\nservers could still reach each other, directly or through others?";
     private const string BudgetHints = "The servers have used too much although nothing was wrong. Look for messages that are sent more often than needed.";
 
+    /// <summary>The rules of all properties, even of those that this scenario doesn't check.</summary>
     public List<Rule> Rules { get; } = [];
 
     public List<Goal> Goals { get; } = [];
 
     public List<CutGoal> CutGoals { get; } = [];
 
-    /// <summary>Whether any part demands something while a cut lasts.</summary>
+    /// <summary>Whether any part of the lab has a property for a lasting partition. <see cref="CutGoals"/> lists only those that this
+    /// scenario checks.</summary>
     public bool HasCutRules { get; private set; }
 
     public List<Budget> Budgets { get; } = [];
 
-    /// <summary>The ids of the rules that have demanded something in this trial.</summary>
+    /// <summary>The ids of the rules that have tested a condition in this trial. They reveal which properties are vacuous.</summary>
     public HashSet<string> Applied { get; } = [];
 
-    /// <summary>The rule whose check is running.</summary>
+    /// <summary>The rule whose check is running; null between checks.</summary>
     public Rule? Current { get; private set; }
 
-    /// <summary>The first part in which the next properties count; null for all parts.</summary>
+    /// <summary>The first part to which the properties that are declared from now on apply; null for all parts.</summary>
     public string? FirstPart { get; set; }
 
-    /// <summary>The faults of the search; null in a staged scenario, whose faults are unknown.</summary>
+    /// <summary>The faults that the running search injects; null in a scenario with fixed steps, whose faults are unknown.</summary>
     public SearchFaults? Faults { get; set; }
 
-    /// <summary>The time that the servers get to recover from faults.</summary>
+    /// <summary>The time allowed for recovery from faults: the longest limit of any property, plus a large trial's extra time.</summary>
     public TimeSpan RecoveryTime =>
         Rules.OfType<TimeRule>().Select(rule => rule.Limit).DefaultIfEmpty(protocol.ProgressLimit).Max() + protocol.Cluster.Grace;
 
     private string Table => FirstPart ?? CommonTable;
 
-    private bool IsChecked => part is null || string.CompareOrdinal(part, FirstPart) >= 0;
+    // Whether the property that is being declared is checked in this scenario. A null FirstPart sorts before every part.
+    private bool AppliesToThisPart => part is null || string.CompareOrdinal(part, FirstPart) >= 0;
 
+    /// <summary>Whether there has been no fault within the last <see cref="RecoveryTime"/>, apart from the kinds in
+    /// <paramref name="despite"/>. It is always false in a scenario with fixed steps.</summary>
     public bool IsHealthy(Harm despite) => Faults is not null && Faults.IsCalmFor(RecoveryTime, despite);
 
-    /// <summary>Adds a check of each event. If <paramref name="despite"/> is not null, all other faults are an excuse.</summary>
+    /// <summary>Adds a property that is checked at each new event of a log.</summary>
+    /// <param name="despite">Null to check under any faults. Otherwise, check only while <see cref="IsHealthy"/> holds for it.</param>
     public void AddSafety<T>(string id, string sentence, EventLog<T> events, Action<ProtocolEvent<T>> check, Harm? despite)
     {
         DeclaredSystem.Demand(events is not null, $"the log of '{id}' is null; declare its request, upcall or view first");
         var rule = Add(Rule.Safety(id, Table, sentence, path: protocol.Path), SafetyHints);
-        if (!IsChecked)
+        if (!AppliesToThisPart)
             return;
         events!.Check += happened =>
         {
@@ -60,6 +76,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             var breach = Run(rule, happened, () => check(happened));
             if (breach is null)
                 return;
+            // Point the failure report at the offending event, and at the event that the check has given as the reason.
             var world = protocol.Cluster.World;
             world.Kernel.Trace.Causes.BeginSegment(happened.Traced);
             foreach (var cited in new[] { happened, breach.Because }.OfType<ProtocolEvent>())
@@ -71,7 +88,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     public void AddGoal(string id, string sentence, TimeSpan limit, Action<int> check)
     {
         var rule = AddTimeRule(id, sentence, limit, GoalHints);
-        if (IsChecked)
+        if (AppliesToThisPart)
             Goals.Add(new Goal(rule, check));
     }
 
@@ -79,19 +96,20 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     {
         var rule = AddTimeRule(id, sentence, limit, CutHints);
         HasCutRules = true;
-        if (IsChecked)
+        if (AppliesToThisPart)
             CutGoals.Add(new CutGoal(rule, check));
     }
 
     public void AddBudget(string id, string sentence, long limit, string unit, Func<long> total, bool isPerSecond)
     {
         var rule = Add(Rule.AtMost(id, Table, sentence, limit, path: protocol.Path), BudgetHints);
-        if (IsChecked)
+        if (AppliesToThisPart)
             Budgets.Add(new Budget(rule, unit, total, isPerSecond));
     }
 
-    /// <summary>Runs a check; returns the first demand that doesn't hold, or null.</summary>
-    /// <param name="last">The event that is checked, or the last one of the server that is checked; null if there is none.</param>
+    /// <summary>Runs a check, and returns its first failed <see cref="Require"/>, or null if the check passes.</summary>
+    /// <param name="last">The event being checked, or the last view change of the server being checked, or null. It serves only to locate
+    /// the error if the check itself throws.</param>
     public BreachException? Run(Rule rule, ProtocolEvent? last, Action check)
     {
         Current = rule;
@@ -124,7 +142,9 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             throw new BreachException(otherwise, because);
     }
 
-    /// <summary>Returns the end of a failure's sentence, which names an earlier event.</summary>
+    /// <summary>Returns a suffix for a failure message, such as <c>(at 1.250 s, server 0 reports deliver(7))</c>; empty if there is no
+    /// earlier event.</summary>
+    /// <param name="beside">Another event in the message. Shortening a long value keeps the part in which the two differ.</param>
     public static string Cite(ProtocolEvent? earlier, ProtocolEvent? beside = null) =>
         earlier is null ? "" : FormattableString.Invariant($" (at {earlier.Time.TotalSeconds:0.000} s, {earlier.DescribeBeside(beside)})");
 
@@ -141,6 +161,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         DeclaredSystem.Demand(
             id is [>= 'a' and <= 'z', ..] && id.All(letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-'),
             $"a property can't be named '{id}'; write lower-case words with hyphens, such as no-duplication");
+        // The id "faults" is taken by the generated rule that states the fault model.
         DeclaredSystem.Demand(id != "faults" && !Rules.Exists(other => other.Id == id), $"two rules are named '{id}'; rename one");
         var property = rule with { GeneralHints = hints, IsProperty = true };
         Rules.Add(property);
@@ -148,20 +169,21 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     }
 }
 
-/// <summary>A property that must hold eventually, and its check of one server.</summary>
+/// <summary>A liveness property. Its check takes the number of a server.</summary>
 internal sealed record Goal(TimeRule Rule, Action<int> Check);
 
-/// <summary>A property that must hold eventually while a cut lasts, and its check of one server.</summary>
+/// <summary>A liveness property for a lasting partition. Its check takes the number of a server, and who can reach whom.</summary>
 internal sealed record CutGoal(TimeRule Rule, Action<int, Reachability> Check)
 {
     public Goal During(Reachability cut) => new(Rule, server => cut.RunCheck(Check, server));
 }
 
-/// <summary>A limit on the growth of a total, for each second or for each request.</summary>
+/// <summary>A limit on a cost, per second or else per request. <paramref name="Total"/> returns the cost so far.</summary>
 internal sealed record Budget(AmountRule Rule, string Unit, Func<long> Total, bool IsPerSecond);
 
-/// <summary>Ends the check of a property at a demand that doesn't hold.</summary>
+/// <summary>Aborts a property's check at a condition that is false.</summary>
 internal sealed class BreachException(string message, ProtocolEvent? because) : Exception(message)
 {
+    /// <summary>The event that gave rise to the condition, such as a broadcast that was not delivered; null if none was named.</summary>
     public ProtocolEvent? Because => because;
 }

@@ -1,20 +1,24 @@
 namespace Labs.Testing;
 
-/// <summary>A scenario of a declared protocol: its fault model, its steps and its end.</summary>
-/// <remarks><see cref="DeclaredMoves"/> draws the plan.</remarks>
+/// <summary>Runs one trial of a scenario that Labs has generated from a <see cref="Protocol{TServer}"/>: random requests and faults, then a
+/// repair, and then the checks of what must hold eventually.</summary>
+/// <remarks>All generated scenarios use this class, and differ in their <see cref="Rung"/>, which says which faults are allowed.
+/// <see cref="DeclaredMoves"/> draws (chooses at random) most of the trial's steps, and this class adds what is specific to protocols. A
+/// replayed or shrunk trial skips <see cref="Draw"/>, so <see cref="FinishAsync"/> may rely only on what the steps did.</remarks>
 internal sealed class ProtocolSearch : PlanSearch
 {
-    // The check of an event often reads all earlier ones.
+    // A large trial repeats steps at most this often. The limit is low because the check of each event often reads all earlier events.
     private const int RepetitionsMax = 150;
 
-    // A server that stops before anyone has heard of it, and one after whose stop nothing more is asked.
+    // How often a server stops for good at the very start, before any other has heard from it, and how often after the main work.
     private const int StopAtStartPercent = 8;
     private const int StopAtEndPercent = 50;
 
-    // A new request shows that the servers still work. But it can also repair the damage of a bug.
+    // Only some trials add a final request. It shows that the servers still work, but it can also repair the damage of a bug.
     private const int LastRequestPercent = 40;
 
-    // The scenario that has only cuts has few trials, but its part must find the bugs of a lasting cut.
+    // How often a trial ends with a partition (a cut) that stays. The scenario whose only faults are cuts nearly always does, because it
+    // has few trials, and its part of the lab must still find the bugs that need such a partition.
     private const int LastingCutPercent = 40;
     private const int LastingCutPercentWithOnlyCuts = 95;
 
@@ -32,7 +36,8 @@ internal sealed class ProtocolSearch : PlanSearch
         protocol.Prepare(Parts, rung);
         protocol.Properties.Faults = Faults;
         Faults.StopsMax = protocol.StopsOf(protocol.Size);
-        // Without requests, heartbeats are all the work, so faults must hit them.
+        // A search rarely aims faults at repeated messages, such as heartbeats. Without requests, those are all the traffic, so they must
+        // count as new.
         Parts.Interceptor.IsEveryMessageNew = protocol.Requests.Count == 0;
         _requests = new ProtocolSteps(Parts, Dice, protocol, IsReady, Operate);
         var context = new MoveContext(Parts, Dice, protocol, rung, _requests, Scale);
@@ -40,7 +45,9 @@ internal sealed class ProtocolSearch : PlanSearch
         _peers = new PeerMoves(context);
         if (Faults.Allowed.HasFlag(Harm.Cut) && protocol.Properties.HasCutRules)
             _lastingCut = new LastingCut(context, protocol, _requests);
+        // An exhaustive search starts from this small run, and tries faults at each of its points.
         DefineStart("a short run, with each kind of request", _requests.Example);
+        // Every trial without faults, and some of the others, also check the idle servers. This runs after FinishAsync, which sets _end.
         Endings.HealthyAgain(Faults.Allowed == Harm.None ? 100 : DeclaredOdds.HealthyAgain, () => _end!.StayHealthyAsync());
         Scale.RepetitionsMax = RepetitionsMax;
         _moves.AllowLargeSteps();
@@ -67,10 +74,11 @@ internal sealed class ProtocolSearch : PlanSearch
     {
         _moves.NotePairs();
         Repair();
+        // The notes keep a reference to the set, so they also include the rules that are first applied below.
         World.UpdateSearch(notes => notes with { AppliedRules = _protocol.Properties.Applied });
         if (_lastingCut is { IsPlanned: true })
         {
-            // What happens during the cut must not be a late effect of the earlier faults.
+            // First wait out all time limits, so that nothing during the cut can be a late effect of the earlier faults.
             await new ProtocolEnd(_protocol).OutlastLimitsAsync();
             await _lastingCut.RunAsync();
             Repair();

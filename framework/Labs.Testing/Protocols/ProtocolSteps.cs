@@ -3,7 +3,14 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The steps in which the servers of a declared protocol get requests, and the way to draw them.</summary>
+/// <summary>Generates the workload of a protocol's search: defines a step for each kind of request, such as <c>ask server 1 to broadcast(a
+/// new number)</c>, and draws (chooses at random) the requests to make.</summary>
+/// <remarks>
+/// <para>The code that draws faults is shared with services, and sees this class as an <see cref="ICallDraw"/>. A protocol has no clients,
+/// so the "clients" of that interface are the servers themselves.</para>
+/// <para>A replayed, shrunk or edited plan runs its steps without drawing them. So the step itself, <see cref="Ask"/>, must skip a request
+/// that is not valid.</para>
+/// </remarks>
 internal sealed class ProtocolSteps : ICallDraw
 {
     private readonly SearchParts _search;
@@ -11,21 +18,28 @@ internal sealed class ProtocolSteps : ICallDraw
     private readonly ProtocolDeclaration _protocol;
     private readonly Func<NodeHandle, bool> _isReady;
     private readonly Action<NodeHandle, Func<Task>> _operate;
+
+    // A handle can have only one request under way, so each server has RequestsAtOnce handles. Clients holds the first handle of each.
     private readonly NodeHandle[] _callers;
+
     private readonly WordDice _words;
-    private readonly Random _numbers;
+    private readonly Random _numberSource;
     private readonly HashSet<int> _usedNumbers = [];
     private readonly IReadOnlyDictionary<string, Action<object?[]>> _steps;
+
+    // DrawStyle varies the workload: some kinds of request are favoured, and requests may tend to go to the same server as the last one.
     private IReadOnlyList<ProtocolRequest> _favourites = [];
     private NodeHandle? _lastAsked;
     private int _sameServerPercent;
 
+    /// <param name="isReady">Whether a handle's server is up and not paused, and the handle has no request under way.</param>
+    /// <param name="operate">Begins a request on a handle, without waiting for it to return.</param>
     public ProtocolSteps(
         SearchParts search, Dice dice, ProtocolDeclaration protocol, Func<NodeHandle, bool> isReady, Action<NodeHandle, Func<Task>> operate)
     {
         (_search, _dice, _protocol, _isReady, _operate) = (search, dice, protocol, isReady, operate);
         _callers = [.. Enumerable.Range(0, protocol.RequestsAtOnce).SelectMany(_ => protocol.NewHandles())];
-        _numbers = search.World.RandomFor("numbers");
+        _numberSource = search.World.RandomFor("numbers");
         Clients = _callers[..protocol.Size];
         Texts = new TextDraw(dice);
         _words = new WordDice(dice, protocol.Timeout, keys => keys is null ? Texts.NextValue() : Texts.NextKey(isWrite: true));
@@ -53,8 +67,10 @@ internal sealed class ProtocolSteps : ICallDraw
 
     public bool IsWaiting(NodeHandle client) => client.IsUp && !IsReady(client);
 
-    /// <summary>Defines a step for each request, and returns the steps by the names of their requests.</summary>
-    /// <param name="schedule">Gets the action that makes the request, and calls it now or later.</param>
+    /// <summary>Defines a step for each kind of request, and returns the steps by the request's name. A step's arguments are the server,
+    /// followed by the request's inputs.</summary>
+    /// <param name="prefix">Goes before the text of each step, to tell this set of steps from the others in a plan.</param>
+    /// <param name="schedule">When a step runs, gets the action that makes the request, and invokes it now or later.</param>
     public IReadOnlyDictionary<string, Action<object?[]>> DefineSteps(string prefix, Action<Action> schedule)
     {
         Dictionary<string, Action<object?[]>> steps = [];
@@ -70,7 +86,7 @@ internal sealed class ProtocolSteps : ICallDraw
         return steps;
     }
 
-    // A protocol has no reads that could show a change.
+    // For a service, this steers reads to the key that was last written. A protocol has no reads, so there is nothing to do.
     public Scope FollowKey() => new(static () => { });
 
     public void DrawStyle()
@@ -91,21 +107,24 @@ internal sealed class ProtocolSteps : ICallDraw
     {
         if (client is not null && IsReady(client) && Drawn < DeclaredOdds.OperationsMax)
             DrawRequest(client, _steps);
-        // No answer tells when the servers have reacted. And without requests, only time makes them work.
+        // No reply says when the servers have finished reacting to a request. So if the caller wants to see the effect, sometimes wait for
+        // a random time. Without requests, always wait, because only timers make the servers work.
         bool waits = _protocol.Requests.Count == 0 || (within > TimeSpan.Zero && _dice.Chance(50));
-        var longest = within > _protocol.Timeout ? 4 * _protocol.Timeout : _protocol.Timeout;
+        var longestWait = within > _protocol.Timeout ? 4 * _protocol.Timeout : _protocol.Timeout;
+        // Don't wait at a point, that is, in the middle of another step.
         if (waits && _search.Run.Point is null)
-            _search.Time.Wait(_dice.Between(1.Milliseconds(), longest));
+            _search.Time.Wait(_dice.Between(1.Milliseconds(), longestWait));
     }
 
-    // A leader sends most, or has the lowest or the highest number.
+    // Guesses the leader without knowing the protocol. The candidates are the server that got the last request, the one that has sent the
+    // most calls, and those with the lowest and the highest number.
     public SimulatedNode? Busiest()
     {
         var up = _protocol.Servers.Nodes.Where(server => server.IsUp).ToList();
         return up.Count == 0 ? null : _dice.OneOf(_lastAsked?.Node, up.MaxBy(server => server.CallsSent), up[0], up[^1]);
     }
 
-    /// <summary>Calls the steps of a small situation, without random choices.</summary>
+    /// <summary>Makes each kind of request once, without random choices. An exhaustive search starts from this run.</summary>
     public void Example()
     {
         foreach (var request in _protocol.Requests)
@@ -113,17 +132,20 @@ internal sealed class ProtocolSteps : ICallDraw
         _search.Time.Wait(_protocol.Timeout);
     }
 
-    /// <summary>Draws a request that a server may get now, and calls its step among those of <see cref="DefineSteps"/>.</summary>
+    /// <summary>Draws a request that the server is allowed to get now, and its inputs, and calls the request's step.</summary>
+    /// <param name="steps">A set of steps from <see cref="DefineSteps"/>.</param>
     public void DrawRequest(NodeHandle server, IReadOnlyDictionary<string, Action<object?[]>> steps)
     {
+        // A favourite is listed three times, which triples its odds.
         var allowed = _protocol.Requests.Concat(_favourites).Concat(_favourites).Where(one => one.IsAllowed(server.Id)).ToList();
         if (allowed.Count == 0)
             return;
         var request = _dice.Pick(allowed);
         object?[] inputs = _words.Draw(request.Words)
             ?? throw new DeclarationException($"an input of '{request.Name}' has no values to choose from; give its StepWord some Examples");
-        foreach (int place in PlacesOf(_protocol.OtherServer, request).Where(_ => Clients.Count > 1))
-            inputs[place] = (server.Id + _dice.Between(1, Clients.Count - 1)) % Clients.Count;
+        // An OtherServer input was drawn from all servers. Draw it again from all but this one.
+        foreach (int index in IndexesOf(_protocol.OtherServer, request).Where(_ => Clients.Count > 1))
+            inputs[index] = (server.Id + _dice.Between(1, Clients.Count - 1)) % Clients.Count;
         Drawn++;
         _lastAsked = server;
         steps[request.Name]([server, .. inputs]);
@@ -135,23 +157,24 @@ internal sealed class ProtocolSteps : ICallDraw
 
     private void Ask(NodeHandle server, ProtocolRequest request, object?[] inputs)
     {
-        if (FreeCaller(server) is not { } caller || PlacesOf(_protocol.OtherServer, request).Any(place => server.Id.Equals(inputs[place])))
+        // Skip the request if the server can't take one now, or if an OtherServer input names the server itself.
+        if (FreeCaller(server) is not { } caller || IndexesOf(_protocol.OtherServer, request).Any(index => server.Id.Equals(inputs[index])))
             return;
-        foreach (int place in PlacesOf(_protocol.NewNumber, request))
-            inputs[place] = NextNumber();
+        foreach (int index in IndexesOf(_protocol.NewNumber, request))
+            inputs[index] = NextNumber();
         _search.Faults.Timeline?.Add(TimelineEntry.OfCall(server.Node, _search.World.Now, inputs));
         _operate(caller, () => _protocol.BeginAsync(server, request, request.Join(inputs)));
     }
 
-    private static IEnumerable<int> PlacesOf(IStepWord word, ProtocolRequest request) =>
-        Enumerable.Range(0, request.Words.Length).Where(place => ReferenceEquals(request.Words[place], word));
+    private static IEnumerable<int> IndexesOf(IStepWord word, ProtocolRequest request) =>
+        Enumerable.Range(0, request.Words.Length).Where(index => ReferenceEquals(request.Words[index], word));
 
-    // Numbers that count up would tell a solution the order of all requests.
+    // Returns a number that is new in this trial. It is random, because a counter would tell the submission the order of all requests.
     private int NextNumber()
     {
-        int number = _numbers.Next(100, 1000);
+        int number = _numberSource.Next(100, 1000);
         while (_usedNumbers.Contains(number))
-            number += _numbers.Next(1, 1000);
+            number += _numberSource.Next(1, 1000);
         _usedNumbers.Add(number);
         return number;
     }

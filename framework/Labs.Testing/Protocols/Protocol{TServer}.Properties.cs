@@ -3,85 +3,93 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Testing;
 
-/// <content>The properties. Each is a rule of the handout.</content>
+/// <content>Declares the protocol's properties: safety (<c>Always</c>, <c>WhileHealthy</c>), liveness (<c>Eventually</c>, <c>WhileCut</c>)
+/// and limits on costs (the budgets). Each property's id and sentence become a rule in the lab's README. Safety and liveness properties
+/// come with a check, which reads the event logs and calls <c>Require</c> for each condition.</content>
 public abstract partial class Protocol<TServer>
 {
     /// <summary>The numbers of the servers that are up now, even if they are paused or cut off.</summary>
-    /// <remarks>A server that is paused before its constructor has run still counts as down, because its views are the old ones.</remarks>
+    /// <remarks>A server that was paused before its constructor ran still counts as down, because its logged views are out of
+    /// date.</remarks>
     protected IReadOnlyList<int> Up =>
         [.. _declared.Servers.Nodes.Where(node => node.IsRunning && !node.IsPausedAtStart).Select(node => node.Id)];
 
-    /// <summary>The numbers of the servers that never stop for good. They are known only in <see cref="Eventually"/> and
-    /// <see cref="WhileCut"/>.</summary>
+    /// <summary>The numbers of the servers that never stop for good.</summary>
+    /// <remarks>Only the checks of <see cref="Eventually"/> and <see cref="WhileCut"/> may read it. They run after the last fault, so the
+    /// servers that are still up count as the correct ones.</remarks>
     protected IReadOnlyList<int> Correct => _declared.Properties.Current is TimeRule
         ? Up
         : throw new InvalidOperationException("it is not yet known which servers are correct; use Correct only in Eventually, and Up elsewhere");
 
-    /// <summary>Keeps the links as a staged scenario has just cut them, and demands the properties of <see cref="WhileCut"/>.</summary>
+    /// <summary>Checks the <see cref="WhileCut"/> properties in a staged scenario. Call it right after cutting the links.</summary>
     public Task KeepCutAsync() => new ProtocolEnd(_declared, new Reachability(World, _declared.Servers.Nodes)).OutlastLimitsAsync();
 
-    /// <summary>Lets the properties that are declared after this call count only in the scenarios of this part and of later ones. The
-    /// handout lists them in the table with the part's name.</summary>
+    /// <summary>Restricts the properties that are declared after this call to the scenarios of the given part of the lab, and of later
+    /// parts. The README lists these properties in a table with the part's name.</summary>
     protected void FromPart(string part)
     {
         DeclaredSystem.Demand(part is [>= 'A' and <= 'Z'], $"FromPart was given \"{part}\"; write one capital letter");
         _declared.Properties.FirstPart = part;
     }
 
-    /// <summary>Declares what must hold at each event of a log, under any faults.</summary>
+    /// <summary>Declares a safety property, which is checked at each new event of a log, under any faults.</summary>
     /// <param name="id">The name of the rule: lower-case words with hyphens.</param>
-    /// <param name="sentence">The demand, for the handout.</param>
-    /// <param name="events">The log.</param>
-    /// <param name="check">Calls <c>Require</c>. It gets the new event, which is already in its log.</param>
+    /// <param name="sentence">The requirement, as the README states it.</param>
+    /// <param name="events">The log whose events are checked.</param>
+    /// <param name="check">Calls <c>Require</c>. It gets the new event, which is already in the log.</param>
     protected void Always<T>(string id, string sentence, EventLog<T> events, Action<ProtocolEvent<T>> check) =>
         _declared.Properties.AddSafety(id, sentence, events, check, despite: null);
 
-    /// <summary>Declares what must hold at each event of a log while nothing is wrong: until the first fault, and again when there has been
-    /// none for the longest limit of <see cref="Eventually"/> and <see cref="WhileCut"/>. Staged scenarios don't check it.</summary>
+    /// <summary>Declares a safety property that is checked at each new event of a log, but only while nothing is wrong.</summary>
+    /// <remarks>A fault suspends the checking. It resumes when there has been no fault for the longest time limit of any
+    /// <see cref="Eventually"/> or <see cref="WhileCut"/> property. Scenarios with fixed steps never check this property.</remarks>
     /// <param name="id">The name of the rule.</param>
-    /// <param name="sentence">The demand, for the handout.</param>
-    /// <param name="events">The log.</param>
-    /// <param name="check">Calls <c>Require</c>. It gets the new event, which is already in its log.</param>
-    /// <param name="despite">The faults that are no excuse.</param>
+    /// <param name="sentence">The requirement, as the README states it.</param>
+    /// <param name="events">The log whose events are checked.</param>
+    /// <param name="check">Calls <c>Require</c>. It gets the new event, which is already in the log.</param>
+    /// <param name="despite">The kinds of fault that don't suspend the checking.</param>
     protected void WhileHealthy<T>(
         string id, string sentence, EventLog<T> events, Action<ProtocolEvent<T>> check, Harm despite = Harm.None) =>
         _declared.Properties.AddSafety(id, sentence, events, check, despite);
 
-    /// <summary>Declares what must hold at each correct server some time after the last fault and request, and from then on.</summary>
+    /// <summary>Declares a liveness property. It must hold at each correct server within a time limit after the last fault and the last
+    /// request, and from then on.</summary>
     /// <param name="id">The name of the rule.</param>
-    /// <param name="sentence">The demand, with <c>{}</c> for the limit.</param>
-    /// <param name="limit">The virtual time until which the property may still be false, or become false again.</param>
+    /// <param name="sentence">The requirement, with <c>{}</c> in place of the limit.</param>
+    /// <param name="limit">How long, in virtual time, the property may still be false, or become false again.</param>
     /// <param name="check">Calls <c>Require</c>. It gets the number of a correct server, and runs many times.</param>
     protected void Eventually(string id, string sentence, TimeSpan limit, Action<int> check) =>
         _declared.Properties.AddGoal(id, sentence, limit, check);
 
-    /// <summary>Declares what must hold at each correct server some time after a cut has begun, and for as long as the cut lasts.</summary>
-    /// <remarks>Some trials with <see cref="Harm.Cut"/> then end with a cut of any links, after the servers have recovered from all other
-    /// faults. Requests come just before the cut, at its beginning, and later. After later ones, the limit begins again.</remarks>
+    /// <summary>Declares a liveness property for a network partition (a <i>cut</i>). It must hold at each correct server within a time
+    /// limit after the cut begins, and for as long as the cut lasts.</summary>
+    /// <remarks>To test it, some trials with <see cref="Harm.Cut"/> end by cutting arbitrary links, once the servers have recovered from
+    /// all other faults. The servers may get requests just before the cut, at its start, and later. Later requests restart the
+    /// limit.</remarks>
     /// <param name="id">The name of the rule.</param>
-    /// <param name="sentence">The demand, with <c>{}</c> for the limit.</param>
-    /// <param name="limit">The virtual time until which the property may still be false, or become false again.</param>
+    /// <param name="sentence">The requirement, with <c>{}</c> in place of the limit.</param>
+    /// <param name="limit">How long, in virtual time, the property may still be false, or become false again.</param>
     /// <param name="check">Calls <c>Require</c>. It gets the number of a correct server, and which servers can reach each other.</param>
     protected void WhileCut(string id, string sentence, TimeSpan limit, Action<int, Reachability> check) =>
         _declared.Properties.AddCutGoal(id, sentence, limit, check);
 
-    /// <summary>Declares how much a trial without faults may use for each request, on average.</summary>
+    /// <summary>Limits the average cost per request, over a whole trial without faults.</summary>
     /// <param name="id">The name of the rule.</param>
-    /// <param name="sentence">The demand, with <c>{}</c> for the limit.</param>
+    /// <param name="sentence">The requirement, with <c>{}</c> in place of the limit.</param>
     /// <param name="unit">What is counted, such as <c>calls</c>.</param>
-    /// <param name="total">Returns the amount so far, such as <c>Network.Calls</c>.</param>
+    /// <param name="total">Returns the total cost so far, such as <c>Network.Calls</c>.</param>
     protected void BudgetPerRequest(string id, string sentence, long limit, string unit, Func<long> total) =>
         _declared.Properties.AddBudget(id, sentence, limit, unit, total, isPerSecond: false);
 
-    /// <summary>Declares how much the servers may use in a second, on average, while nothing is wrong and no request comes.</summary>
+    /// <summary>Limits the average cost per second, while there are no faults and no requests.</summary>
     /// <inheritdoc cref="BudgetPerRequest"/>
     protected void BudgetPerSecond(string id, string sentence, long limit, string unit, Func<long> total) =>
         _declared.Properties.AddBudget(id, sentence, limit, unit, total, isPerSecond: true);
 
-    /// <summary>States a demand of the property that is being checked, and ends the check if it doesn't hold.</summary>
-    /// <param name="holds">The demand.</param>
-    /// <param name="otherwise">What is wrong at the server, such as <c>it has not delivered 7</c>.</param>
-    /// <param name="because">The event that has created the demand. The failure points to it.</param>
+    /// <summary>States a condition of the property that is being checked, and aborts the check if the condition is false.</summary>
+    /// <param name="holds">The condition.</param>
+    /// <param name="otherwise">What is wrong at the server, such as <c>it has not delivered 7</c>. It follows "but" in the failure.</param>
+    /// <param name="because">The event that gave rise to the condition, such as the broadcast of 7. The failure points to it.</param>
     protected void Require([DoesNotReturnIf(false)] bool holds, string otherwise, ProtocolEvent? because = null) =>
         _declared.Properties.Require(holds, otherwise, because);
 

@@ -3,23 +3,28 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-// A change must keep three rules. A property's check calls Require and returns nothing, so that Labs knows whether the property has ever
-// applied, and which event triggered it. An Eventually property may become false again before its time limit, because the servers can agree
-// by chance before they have settled. And a server's call to its application reaches the log only through Record: a crashed server's code
-// runs on until its next await, so a plain callback would let it deliver.
+// A change must keep three design rules:
+// 1. A property's check calls Require instead of returning a bool. This tells Labs whether the property has ever demanded anything, and
+//    which event caused the demand.
+// 2. An Eventually property may become false again before its time limit, because servers can agree by chance before they have settled.
+// 3. An upcall (a server's call to its application) reaches the log only through EventLog.Record. The code of a crashed server keeps
+//    running until its next await, so a plain callback would let a dead server deliver a value.
 
-/// <summary>The declaration of a lab without clients: its servers and their faults, their events, and the properties of these.</summary>
+/// <summary>The base class for the tests of a lab that has servers but no clients, such as broadcast or failure detection. The lab's author
+/// declares the servers, their faults, their events and the properties of those events, and Labs generates the scenarios.</summary>
 /// <remarks>
-/// <para>A suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. From that class, Labs generates the
-/// <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with random steps and all faults), the rules of the
-/// lab's README, and the processes of <c>labs run</c>. Each trial records what the servers are asked to do and what they report, and checks
-/// the properties on those events.</para>
-/// <para>The class is also the cluster of a trial, so a <i>staged</i> scenario, which has fixed steps, takes it as its parameter.</para>
+/// <para>A suite derives one class from this one, and makes its declarations in a public constructor that takes a <see cref="Trial"/>. From
+/// that class, Labs generates the <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with random steps
+/// and all faults), the rules in the lab's README, and the processes of <c>labs run</c>. Each trial records what the servers are asked to
+/// do and what they report, and checks the properties on those events.</para>
+/// <para>Each trial has its own instance, which is also that trial's cluster. So a <i>staged</i> scenario, whose steps the author writes
+/// out, takes the instance as its parameter.</para>
 /// </remarks>
 /// <typeparam name="TServer">The interface of the student's server.</typeparam>
 public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclaredProtocol
     where TServer : class
 {
+    // This class is only the typed API for lab authors. The declaration holds the state, and does the work.
     private readonly ProtocolDeclaration _declared;
 
     /// <summary>Begins a declaration.</summary>
@@ -28,23 +33,25 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
         : base(trial)
     {
         _declared = new ProtocolDeclaration(this, trial, path);
+        // The lab's lambdas run on the servers' nodes. If one of them throws, the student must not be blamed.
         World.SuiteCode.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TServer).Assembly);
     }
 
-    /// <summary>The numbers of servers. The ladder and <c>labs run</c> use the first, and the search draws one. The default is 3.</summary>
+    /// <summary>The numbers of servers to test with. The ladder and <c>labs run</c> use the first size, and each trial of the search picks
+    /// any of them. The default is 3.</summary>
     protected IReadOnlyList<int> GroupSizes { get => _declared.GroupSizes; init => _declared.GroupSizes = value; }
 
-    /// <summary>Returns how many of a number of servers may suffer <see cref="Harm.Stop"/>. By default, fewer than half may.</summary>
+    /// <summary>Maps a group size to how many servers may stop for good (<see cref="Harm.Stop"/>); by default, a minority.</summary>
     protected Func<int, int>? MayStop { get => _declared.MayStop; init => _declared.MayStop = value; }
 
-    /// <summary>The time after which a usual solution gives up on another server. The search draws faults and waits below, around and
-    /// above it. The default is 500 ms.</summary>
+    /// <summary>The time after which a typical solution gives up on another server. Generated faults and waits have durations below, around
+    /// and above it. The default is 500 ms.</summary>
     protected TimeSpan Timeout { get => _declared.Timeout; init => _declared.Timeout = value; }
 
-    /// <summary>The virtual time within which the task of a request must end once the faults have ended. The default is 15 s.</summary>
+    /// <summary>The virtual time within which a request's task must complete once the faults have ended. The default is 15 s.</summary>
     protected TimeSpan ProgressLimit { get => _declared.ProgressLimit; init => _declared.ProgressLimit = value; }
 
-    /// <summary>The number of requests whose tasks may be under way at one server. The default is 1.</summary>
+    /// <summary>How many requests may be unfinished at one server at the same time. The default is 1.</summary>
     protected int RequestsAtOnce { get => _declared.RequestsAtOnce; init => _declared.RequestsAtOnce = value; }
 
     /// <summary>The parts of the lab to which the scenarios of the ladder belong. The default is A, B and C.</summary>
@@ -54,8 +61,8 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
 
     string IDeclaresScenarios.SourcePath => _declared.Path;
 
-    /// <summary>Runs a drawn plan with some of the declared faults. It is the whole body of a scenario whose name begins with
-    /// <c>Search_</c>.</summary>
+    /// <summary>Runs random requests, and random faults of the given kinds as far as they are declared. Use it as the whole body of a
+    /// scenario whose name begins with <c>Search_</c>.</summary>
     public Task SearchAsync(Harm faults) => new ProtocolSearch(_declared, new Rung(faults)).RunAsync();
 
     /// <summary>Gives a server a request in a staged scenario.</summary>
@@ -70,7 +77,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
         return _declared.BeginAsync(server, declared, value);
     }
 
-    /// <summary>Ends a staged scenario: ends all faults except stops, and demands what must hold eventually.</summary>
+    /// <summary>Ends a staged scenario: repairs all faults except stopped servers, and checks what must hold eventually.</summary>
     public Task FinishAsync()
     {
         var story = World.Announce("all faults end, except for stopped servers; what must hold eventually is checked", line: 0);
@@ -85,8 +92,8 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <param name="start">Creates the student's server on its node, at the start and after each crash.</param>
     protected void AddServers(Harm faults, Func<INode, TServer> start) => Servers = _declared.AddServers(faults, start);
 
-    /// <summary>Declares servers that get reliable FIFO links. Over these, faults of the network only delay a message.</summary>
-    /// <param name="faults">The faults, without <see cref="Harm.Crash"/>.</param>
+    /// <summary>Declares servers that get reliable FIFO links, on which a network fault can only delay a message.</summary>
+    /// <param name="faults">The faults. They must not include <see cref="Harm.Crash"/>, because the links don't survive a restart.</param>
     /// <param name="start">Creates the student's server on its node.</param>
     protected void AddServers(Harm faults, Func<INode, IFifoLinks, TServer> start)
     {
@@ -95,7 +102,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
         AddServers(faults, node => start(node, new FifoLinks(node, Timeout / 2)));
     }
 
-    /// <summary>Whether the servers need a majority. They don't, because the properties say what must hold.</summary>
+    /// <summary>False: Labs doesn't assume that progress needs a majority, because the declared properties say what must hold.</summary>
     protected override bool NeedsMajority => false;
 
     // This override only calls its base. It stays because it was released, and a public member is never removed.

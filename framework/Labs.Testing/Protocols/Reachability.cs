@@ -2,15 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A description of which servers can reach each other while a cut lasts. Servers are named by their numbers.</summary>
-/// <remarks>A server that has stopped, is down or is paused reaches no server, not even itself.</remarks>
+/// <summary>Tells a <c>WhileCut</c> check which servers can reach each other during a network partition (a <i>cut</i>).</summary>
+/// <remarks>
+/// <para>A cut can remove any links, so the servers need not fall into separate sides. If only the link between 0 and 1 is cut, these two
+/// are not <i>linked</i>, but they still <i>reach</i> each other through server 2. Servers are identified by their numbers.</para>
+/// <para>This is a snapshot from the start of the cut. A stopped, crashed or paused server reaches no server, not even itself.</para>
+/// </remarks>
 public sealed class Reachability
 {
-    private const int NamedMax = 6;
+    private const int ListedServersMax = 6;
 
+    // By server number: the servers that it is linked to, and its connected component. Both include the server itself, if it is working.
     private readonly IReadOnlyList<int>[] _neighbors;
     private readonly IReadOnlyList<int>[] _groups;
     private readonly TimeSpan _since;
+
+    // Whether the running check has read Since; see RunCheck.
     private bool _wasSinceRead;
 
     internal Reachability(World world, IReadOnlyList<SimulatedNode> servers)
@@ -29,8 +36,8 @@ public sealed class Reachability
     }
 
     /// <summary>The virtual time at which the cut began. Compare it with the <see cref="ProtocolEvent.Time"/> of an event.</summary>
-    /// <remarks>A check that reads it may assume that all earlier work had ended by then. So it demands nothing in a trial whose cut
-    /// interrupts a request.</remarks>
+    /// <remarks>A check that reads this property may assume that all earlier work had ended by that time. In a trial whose cut interrupts a
+    /// request, the failures of such a check are therefore ignored.</remarks>
     public TimeSpan Since
     {
         get
@@ -52,7 +59,7 @@ public sealed class Reachability
     /// <summary>Returns a server and all servers that it reaches, directly or through others, in the order of their numbers.</summary>
     public IReadOnlyList<int> GroupOf(int server) => _groups[server];
 
-    /// <summary>Runs a lab's check of one server. It demands nothing of a server that is down or paused.</summary>
+    /// <summary>Runs a lab's check for one server, unless that server is down or paused.</summary>
     internal void RunCheck(Action<int, Reachability> check, int server)
     {
         _wasSinceRead = false;
@@ -80,10 +87,11 @@ public sealed class Reachability
     private static string Names(int[] servers) => servers.Length switch
     {
         1 => $"server {servers[0]}",
-        <= NamedMax => $"servers {TraceText.List([.. servers.Select(server => $"{server}")], "and")}",
+        <= ListedServersMax => $"servers {TraceText.List([.. servers.Select(server => $"{server}")], "and")}",
         _ => $"{servers.Length} servers",
     };
 
+    // Finds the server's connected component by breadth-first search. The list doubles as the queue.
     private IReadOnlyList<int> FindGroup(int server)
     {
         List<int> group = [.. _neighbors[server]];
