@@ -3,48 +3,58 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The moves of a search that concern the clients of any service, and their messages. The clocks must run.</summary>
-/// <remarks>A <i>move</i> draws one or more steps. A <i>round</i> lasts until the next style, a set of random weights, is drawn.
-/// <see cref="KvSearch"/> offers these moves to labs, and describes those that have no comment here.</remarks>
-/// <param name="servers">The nodes that answer operations.</param>
+/// <summary>Generates the parts of a search's plan that suit any service with clients: lost replies that force a retry, operations that
+/// race, requests that arrive again, slow links, and faults of clients.</summary>
+/// <remarks>
+/// <para>To <i>draw</i> is to choose steps at random and run them at once, and a <i>move</i> is one recipe for doing so. Most methods are
+/// moves that the search calls between steps. <see cref="DrawAt"/> instead acts in the middle of a step, at a <see cref="SearchPoint"/>.
+/// Its probabilities, the <i>style</i>, are themselves drawn from <see cref="ClientOdds"/>, and hold for one <i>round</i>, which lasts
+/// until the next style is drawn.</para>
+/// <para>A replay runs only the recorded steps, and never this code, so a move must change the world only by calling steps. The moves
+/// assume running clocks, so don't use them after <see cref="PlanSearch.StopClocks"/>.</para>
+/// </remarks>
+/// <param name="servers">The nodes that answer the clients' operations.</param>
 internal sealed class ClientMoves<TClient>(
     SearchParts search, Dice dice, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<TClient> clients, OperationDraw<TClient> operations)
     where TClient : NodeHandle
 {
-    private const int RecentMessages = 500;
+    private const int RecentMessagesSearched = 500;
 
-    private readonly HashSet<string> _repeatedTypes = [];
+    private readonly HashSet<string> _redeliveredTypes = [];
     private readonly SearchFaults _faults = search.Faults;
     private readonly SearchMessages _messages = search.Messages;
-    private readonly RandomFaults _random = search.RandomFaults;
-    private MovePercents _percent;
+    private readonly RandomFaults _randomFaults = search.RandomFaults;
+    private MovePercents _percents;
     private SlowLink _slowLink;
     private int _racesLeft;
 
-    /// <summary>The client whose next answer is lost, and which is then cut off until a step recovers it; null for none.</summary>
+    /// <summary>The client that will lose its next reply, and then be cut off until a step recovers it; null for none.</summary>
     public TClient? NextToBeCutOff { get; set; }
 
-    /// <summary>Draws the kinds and the number of the faults at points.</summary>
+    /// <summary>Draws a new style for <see cref="RandomFaults"/>, but takes the rate and the number of its faults from
+    /// <see cref="ClientOdds"/>.</summary>
     public void DrawFaultStyle()
     {
-        _random.DrawStyle();
-        (_random.PerMille, _random.Left) = (dice.Pick(ClientOdds.FaultsPerMille), dice.Pick(ClientOdds.FaultCounts));
+        _randomFaults.DrawStyle();
+        (_randomFaults.PerMille, _randomFaults.Left) = (dice.Pick(ClientOdds.FaultsPerMille), dice.Pick(ClientOdds.FaultCounts));
     }
 
-    /// <summary>Draws how often the other moves happen at points.</summary>
+    /// <summary>Begins a round: draws the probability of each move of <see cref="DrawAt"/>, and resets the limits per round.</summary>
     public void DrawPointStyle()
     {
-        _percent = new MovePercents(
+        _percents = new MovePercents(
             dice.Pick(ClientOdds.Race),
             dice.Pick(ClientOdds.LostAnswer),
             dice.Pick(ClientOdds.EarlierRequest),
             dice.Pick(ClientOdds.ReplyToCopy));
         (_racesLeft, _slowLink) = (ClientOdds.RacesMax, default);
-        _repeatedTypes.Clear();
+        _redeliveredTypes.Clear();
     }
 
-    public void DrawNothingAtPoints() => (_random.Left, _percent, _slowLink) = (0, default, default);
+    /// <summary>Switches off new random faults and random moves at points, until the next style is drawn.</summary>
+    public void DrawNothingAtPoints() => (_randomFaults.Left, _percents, _slowLink) = (0, default, default);
 
+    /// <summary>Decides what happens just before a message arrives. Only the slow link affects idle ones, such as heartbeats.</summary>
     public void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
@@ -53,30 +63,35 @@ internal sealed class ClientMoves<TClient>(
         if (point.IsIdle)
             return;
 
-        // At most one of these moves happens at a point.
-        if (IsAnswerToClient(message) && (message.To == NextToBeCutOff?.Node || dice.Chance(_percent.LostAnswer)))
+        // At most one of these moves happens: the client loses its reply, another operation begins and races with the work in progress, an
+        // old request of the same type arrives again, or the caller gets the reply to a duplicate of its request.
+        if (IsAnswerToClient(message) && (message.To == NextToBeCutOff?.Node || dice.Chance(_percents.LostAnswer)))
         {
             LoseAnswerAndCutOff(message.To);
         }
-        else if (dice.Chance(_percent.Race) && _racesLeft > 0)
+        else if (dice.Chance(_percents.Race) && _racesLeft > 0)
         {
             _racesLeft--;
             Draw(operations.AnyReady());
         }
-        else if (dice.Chance(_percent.EarlierRequest) && EarlierRequestLike(message) is { } earlier)
+        else if (dice.Chance(_percents.EarlierRequest) && EarlierRequestLike(message) is { } earlier)
         {
-            _repeatedTypes.Add(message.Type);
+            _redeliveredTypes.Add(message.Type);
             _messages.Deliver(earlier);
         }
-        else if (dice.Chance(_percent.ReplyToCopy))
+        else if (dice.Chance(_percents.ReplyToCopy))
         {
-            _random.ReplyToCopy(message);
+            _randomFaults.ReplyToCopy(message);
         }
     }
 
+    /// <summary>Delays some of the next messages from one node to another, to reorder them. Replaces any earlier slow link.</summary>
     public void DrawSlowLink(SimulatedNode from, SimulatedNode to) => _slowLink = new SlowLink(
         from, to, dice.Pick(ClientOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(ClientOdds.SlowLinkMessages));
 
+    /// <summary>Tests the detection of duplicates: a client loses the reply to an operation and is cut off, so that its retry arrives only
+    /// after the service has moved on.</summary>
+    /// <param name="meanwhile">Draws what happens while the client is cut off, such as a change of servers.</param>
     public void DrawRetry(Action meanwhile)
     {
         if (operations.AnyReady() is not { } client)
@@ -89,18 +104,19 @@ internal sealed class ClientMoves<TClient>(
         DrawEndOfRetry(client);
     }
 
-    /// <summary>Draws another write, and then lets a client repeat its operation and read.</summary>
+    /// <summary>Draws a write by any ready client, and then reconnects the given client, awaits its retry, and lets it read.</summary>
     public void DrawEndOfRetry(TClient client)
     {
-        Draw(operations.AnyReady(), isWrite: true, 3 * _random.Timeout);
+        Draw(operations.AnyReady(), isWrite: true, 3 * _randomFaults.Timeout);
         NextToBeCutOff = null;
         _faults.Recover(client.Node);
-        operations.Await(client, 3 * _random.Timeout);
+        operations.Await(client, 3 * _randomFaults.Timeout);
         Draw(client, isWrite: false);
     }
 
+    /// <summary>Draws a wait that may be below, around or above <see cref="RandomFaults.Timeout"/>.</summary>
     public void DrawWait() => search.Time.Wait(
-        dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_random.Timeout.Ticks * dice.Pick(ClientOdds.WaitPercents) / 100)));
+        dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_randomFaults.Timeout.Ticks * dice.Pick(ClientOdds.WaitPercents) / 100)));
 
     public void DrawClientFault()
     {
@@ -110,16 +126,18 @@ internal sealed class ClientMoves<TClient>(
         else if (dice.Chance(ClientOdds.ClientClockJumps))
             _faults.Jump(node, dice.Pick(ClientOdds.JumpSeconds));
         else
-            _random.HarmNode(node);
+            _randomFaults.HarmNode(node);
     }
 
+    /// <summary>Delivers a few old messages to a node: duplicates of earlier requests, or messages that are still being held.</summary>
     public void DrawOldMessages(SimulatedNode node)
     {
-        int left = dice.Pick(ClientOdds.OldMessageCounts);
-        for (; left > 0 && _random.OldMessage(node, dice.Pick(ClientOdds.OldMessageAges)) is { } old; left--)
+        int copiesLeft = dice.Pick(ClientOdds.OldMessageCounts);
+        for (; copiesLeft > 0 && _randomFaults.OldMessage(node, dice.Pick(ClientOdds.OldMessageAges)) is { } old; copiesLeft--)
             _messages.Deliver(old);
     }
 
+    /// <summary>Gives each node with ongoing faults this chance of having them ended.</summary>
     public void DrawRecovery(int percent)
     {
         foreach (var node in _faults.InForce.Select(fault => fault.Node).Distinct().ToList().Where(_ => dice.Chance(percent)))
@@ -140,36 +158,38 @@ internal sealed class ClientMoves<TClient>(
     private bool IsAnswerToClient(SearchMessage message) =>
         message.IsReply && servers.Contains(message.From) && clients.Any(client => client.Node == message.To);
 
-    // Anything can then happen to the service before the client repeats its request. No further answer is lost by chance in this round.
+    // The cut keeps the client from retrying, so anything can happen to the service first. For the rest of the round, no further reply is
+    // lost by chance.
     private void LoseAnswerAndCutOff(SimulatedNode client)
     {
-        _percent.LostAnswer = 0;
+        _percents.LostAnswer = 0;
         NextToBeCutOff = null;
         _messages.Lose();
         _faults.CutOff(client, SearchFaults.Forever);
     }
 
-    // The latest request of an earlier step with the same type and receiver; null if there is none. Each type of request is repeated
-    // only once in a round, so that frequent types leave room for rare ones.
+    // Finds the latest request from an earlier step that has the same type and receiver, or returns null. Each type of request is
+    // redelivered only once per round, so that frequent types don't crowd out rare ones.
     private SearchMessage? EarlierRequestLike(SearchMessage message)
     {
-        if (message.IsReply || _repeatedTypes.Contains(message.Type))
+        if (message.IsReply || _redeliveredTypes.Contains(message.Type))
             return null;
-        return _messages.All.TakeLast(RecentMessages)
+        return _messages.All.TakeLast(RecentMessagesSearched)
             .LastOrDefault(old => !old.IsReply && (old.To, old.Type) == (message.To, message.Type) && old.Step < message.Step);
     }
 
-    // The chance of each move at a point, in this round.
+    // The probability of each move of DrawAt in this round. The default value switches them all off.
     private record struct MovePercents(int Race, int LostAnswer, int EarlierRequest, int ReplyToCopy);
 
-    // A link on which some of the next messages are late. The default value has none left.
+    // A link on which MessagesLeft more messages will be delayed. The default value means that no link is slow.
     private record struct SlowLink(SimulatedNode? From, SimulatedNode? To, TimeSpan DelayMax, int MessagesLeft);
 }
 
-/// <summary>The ways in which a search draws the operations of its service.</summary>
-/// <param name="AnyReady">Draws a client that can begin an operation; returns null if there is none.</param>
-/// <param name="Draw">Draws an operation of a client that is ready: a write, a read, or any. The plan waits for the answer for the given
-/// time.</param>
+/// <summary>The callbacks through which <see cref="ClientMoves{TClient}"/> runs operations without knowing the service.</summary>
+/// <param name="AnyReady">Picks a random client that can begin an operation; returns null if there is none.</param>
+/// <param name="Draw">Begins a random operation, unless the client is null or not ready. The other arguments say whether it is a write
+/// (null for either kind), and how long the plan then waits for the answer.</param>
+/// <param name="Await">Waits until the client's operation has finished, for at most the given time.</param>
 internal sealed record OperationDraw<TClient>(
     Func<TClient?> AnyReady, Action<TClient?, bool?, TimeSpan> Draw, Action<TClient, TimeSpan> Await)
     where TClient : NodeHandle;

@@ -1,12 +1,14 @@
 namespace Labs.Testing;
 
-/// <summary>The random choices with which a search draws its plan.</summary>
+/// <summary>Helpers for the random choices with which a search generates its steps.</summary>
+/// <remarks>All methods consume one seeded sequence of random numbers. A change in how many numbers a method takes shifts every later
+/// choice, so that the same seed generates different steps.</remarks>
 public sealed class Dice(Random random)
 {
-    /// <summary>The random numbers.</summary>
+    /// <summary>The underlying generator.</summary>
     public Random Random => random;
 
-    /// <summary>Returns true with a probability in percent.</summary>
+    /// <summary>Returns true with the given probability in percent. A probability of 0 consumes no random number.</summary>
     public bool Chance(int percent) => percent > 0 && random.Next(100) < percent;
 
     /// <summary>Returns a number from a range, which includes both ends.</summary>
@@ -21,6 +23,7 @@ public sealed class Dice(Random random)
     public int Magnitude(int min, int max)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(min, 1);
+        // Split the range at min, 2 * min, 4 * min and so on. Choose one of these intervals, and then a number within it.
         int doublings = System.Numerics.BitOperations.Log2((uint)(max / min));
         long low = (long)min << Between(0, doublings);
         return Between((int)low, (int)Math.Min((2 * low) - 1, max));
@@ -44,8 +47,8 @@ public sealed class Dice(Random random)
         return shuffled;
     }
 
-    /// <summary>Returns some of these values, at least one.</summary>
-    /// <remarks>A trial that uses only some kinds of step makes those meet more often (Groce and others, 'Swarm testing', 2012).</remarks>
+    /// <summary>Returns a random subset of these values that is never empty.</summary>
+    /// <remarks>This is for swarm testing (Groce and others, 2012): the fewer kinds of step a trial uses, the more they interact.</remarks>
     public IReadOnlyList<T> SomeOf<T>(params IReadOnlyList<T> values)
     {
         int percent = OneOf(25, 50, 80);

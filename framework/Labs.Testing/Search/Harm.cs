@@ -7,7 +7,9 @@ namespace Labs.Testing;
 // 3. In RandomFaults, add the member to Kinds, and call the step where that class injects similar faults.
 // 4. Add a case to PlanSearchTests.
 // 5. To offer the fault to the labs whose scenarios are generated, follow the steps at the top of Declarations/Ladder.cs.
-/// <summary>The kinds of fault that a search can inject.</summary>
+/// <summary>The kinds of fault that a search (a scenario with random steps) can inject.</summary>
+/// <remarks>A lab lists the kinds that each node may suffer with <c>SearchFaults.Allow</c>. A fault of a message counts as a fault of the
+/// node that made the call, even if it hits the reply.</remarks>
 [Flags]
 public enum Harm
 {
@@ -35,7 +37,7 @@ public enum Harm
     /// <summary>A node's clock runs up to 10 % fast or slow.</summary>
     Drift = 64,
 
-    /// <summary>A node's time of day is set.</summary>
+    /// <summary>A node's time of day jumps forwards or backwards.</summary>
     Jump = 128,
 
     /// <summary>A node stops for good (crash-stop), and its last messages may be lost. It is not a part of <see cref="All"/>.</summary>

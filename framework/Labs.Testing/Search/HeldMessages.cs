@@ -2,17 +2,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The messages that a search keeps from their receivers, oldest first. <see cref="Holding"/> says why.</summary>
+/// <summary>Stores the messages that a search has intercepted and not yet delivered, oldest first, so that they can arrive late.</summary>
+/// <remarks>
+/// <para>A message is held for one of two reasons (<see cref="Holding"/>). A <i>delayed</i> message is held by a fault, and arrives when
+/// that fault ends. A <i>waiting</i> message is held because the clocks are stopped, and is lost unless a step delivers it.</para>
+/// <para>To deliver a message early, call <see cref="Deliver"/> rather than <see cref="Release"/>. Otherwise the message's fault would stay
+/// in force, and release the message a second time when it ends.</para>
+/// </remarks>
 internal sealed class HeldMessages(World world)
 {
-    // Beyond this number of held messages, the oldest waiting one is lost.
+    // Beyond this number of held messages, the oldest waiting message is lost. Delayed messages are never dropped.
     private const int HeldMax = 100;
 
     private readonly List<SearchMessage> _held = [];
-    private readonly Dictionary<SearchMessage, Action> _endsOfDelays = [];
+    private readonly Dictionary<SearchMessage, Action> _endFaultByMessage = [];
 
     public IReadOnlyList<SearchMessage> All => _held;
 
+    /// <summary>The latest released message that its receiver could still use; null if there is none.</summary>
     public SearchMessage? LastDelivered { get; private set; }
 
     /// <summary>Whether the receiver could still use a message: it is a request, or a reply for which the caller waits.</summary>
@@ -23,24 +30,24 @@ internal sealed class HeldMessages(World world)
 
     public void AddWaiting(SearchMessage message) => Add(message, Holding.Waiting);
 
-    /// <summary>Holds a message during a fault.</summary>
-    /// <param name="endFault">Ends the fault early. However it ends, it must call <see cref="Release"/>.</param>
+    /// <summary>Holds a message for as long as a fault lasts.</summary>
+    /// <param name="endFault">Ends the fault early. Whether it ends early or on time, the fault must call <see cref="Release"/>.</param>
     public void AddDelayed(SearchMessage message, Action endFault)
     {
-        _endsOfDelays[message] = endFault;
+        _endFaultByMessage[message] = endFault;
         Add(message, Holding.Delayed);
     }
 
     /// <summary>Delivers a held message now, and ends the fault that delays it, if there is one.</summary>
     public void Deliver(SearchMessage message)
     {
-        if (_endsOfDelays.TryGetValue(message, out var endFault))
+        if (_endFaultByMessage.TryGetValue(message, out var endFault))
             endFault();
         else
             Release(message);
     }
 
-    /// <summary>Gives a message back to the network, once no fault delays it.</summary>
+    /// <summary>Hands a message back to the network, which delivers it at the current instant. No fault may still be delaying it.</summary>
     public void Release(SearchMessage message)
     {
         Remove(message);
@@ -64,6 +71,7 @@ internal sealed class HeldMessages(World world)
     private void Lose(SearchMessage message)
     {
         Remove(message);
+        // The network needs to learn of the loss only if a caller is still waiting.
         if (message.IsAwaited)
             world.Network.Lose(message.Transit);
     }
@@ -72,6 +80,6 @@ internal sealed class HeldMessages(World world)
     {
         message.Holding = Holding.None;
         _held.Remove(message);
-        _endsOfDelays.Remove(message);
+        _endFaultByMessage.Remove(message);
     }
 }

@@ -2,26 +2,31 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// A change must keep this rule: replaying the recorded steps repeats the run. So steps are plain methods that run the event loop
-// themselves, and add no events of their own. The trial's last phase, and whatever makes a trial large, are steps too, and a replay doesn't
-// derive them from the seed. So shrinking can remove them. Each step enforces the fault model itself, so even a shrunk or edited plan has
-// only faults that the lab allows.
+// A change must keep these rules:
+// - Replaying the recorded steps repeats the run. So steps are synchronous methods that run the event loop themselves, and add no events
+//   of their own.
+// - Shrinking can remove anything that the search has chosen. So the choice of the trial's last phase, and whatever makes a trial large,
+//   are steps too, and a replay doesn't derive them from the seed.
+// - Even a shrunk or edited plan has only faults that the lab allows. So each step enforces the fault model itself.
 
-/// <summary>A scenario that takes random steps, to find bugs that no scenario with fixed steps was written for.</summary>
+/// <summary>The base class of a <i>search</i>: a scenario that takes random steps, to find bugs that scripted scenarios miss.</summary>
 /// <remarks>
-/// <para>Each trial <i>draws</i> (chooses at random) a list of steps, its <i>plan</i>, and then repairs all faults. The search treats the
-/// solution as a black box: it sees the types of messages, and effects such as saves, but not their content. The steps are drawn while the
-/// trial runs, so a fault can be aimed at what has just happened, such as a commit. A <i>point</i> is such a moment within a step: before a
-/// message arrives, or after an effect.</para>
-/// <para>A search runs in one of two modes. Usually the clocks run, and each message arrives unless a step takes it. After
-/// <see cref="StopClocks"/>, the clocks stand still and messages wait, so that only steps fire timers and deliver messages.</para>
-/// <para>An <i>exhaustive search</i> draws nothing. It replays a small situation, a <i>start</i> (<see cref="DefineStart"/>), again and
-/// again, and adds the steps that <see cref="ListAt"/> names at its points.</para>
+/// <para>Each trial <i>draws</i> steps: it chooses them at random, and runs each at once. Then it repairs all faults and demands progress.
+/// The steps are recorded as text, such as <c>wait 1 s</c>, and form the trial's <i>plan</i>. A plan can be replayed, edited, and shrunk to
+/// the steps that a failure needs.</para>
+/// <para>The search treats the solution as a black box. It sees the types of messages, and <i>effects</i> such as sends and saves, but not
+/// their content. A <i>point</i> is a moment within a step, just before a message arrives or just after an effect. Further steps can happen
+/// there, so a fault can be aimed at what has just happened, such as a commit.</para>
 /// <para>A lab derives its own search. The constructor states the fault model (<see cref="Faults"/>) and defines the lab's
 /// <see cref="Steps"/>. <see cref="Draw"/> calls steps, and <see cref="FinishAsync"/> demands progress after the repair. The cluster's
 /// invariants run after every event, as in any scenario.</para>
-/// <para>Drawing may look at the world, but only steps may change it. A plan that is replayed or shrunk is not drawn at all, so whatever
-/// the checks need must be recorded by steps.</para>
+/// <para>Code that draws may look at the world, but only steps may change it. That code doesn't run at all when a plan is replayed or
+/// shrunk, so whatever the checks need must be recorded by steps.</para>
+/// <para>A search runs in one of two modes. Usually the clocks run, and each message arrives unless a step loses or holds it. After
+/// <see cref="StopClocks"/>, the clocks stand still and messages wait, so that only steps fire timers and deliver messages.</para>
+/// <para>The same class also serves an <i>exhaustive search</i>, which draws nothing. It replays a small situation, a <i>start</i>
+/// (<see cref="DefineStart"/>), again and again, and each time adds other steps from those that <see cref="ListAt"/> offers at its
+/// points.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -31,14 +36,17 @@ namespace Labs.Testing;
 /// </example>
 public abstract class PlanSearch
 {
-    private const string StartWord = "start: ";
+    private const string StartStepPrefix = "start: ";
 
     private readonly Cluster _cluster;
     private readonly PlanRun _run;
     private readonly SearchInterceptor _interceptor;
+
+    // Lets the nodes' clocks agree exactly in some trials, to find ids that are taken from a clock.
     private readonly SearchTies _ties;
+
     private readonly List<(NodeHandle Client, Task Done)> _operations = [];
-    private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreached = [];
+    private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreachedSituations = [];
     private readonly Dictionary<string, bool> _wasReached = [];
     private readonly List<Action> _starts = [];
     private bool _isRepaired;
@@ -48,14 +56,16 @@ public abstract class PlanSearch
     {
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
+        // Deviations lists what shrinking may remove from a run. In a search, that is whole steps, and not the faults within them.
         World.Kernel.Deviations?.IsPlanned = true;
         _run = new PlanRun(World, DrawAllAt, World.Kernel.Checks.IsProbed ? CheckCoverage : null);
         _interceptor = new SearchInterceptor(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
 
-        // If a text fits several kinds of step, the one that was defined first wins. Time, Faults, Messages and _ties define their usual
-        // steps here, before the lab does. The other steps, such as those of Scale and Endings, are defined when the lab asks for them.
+        // The order matters: if a line of a saved plan matches several kinds of step, the kind that was defined first wins. Time, Faults,
+        // Messages and _ties define their usual steps here, before the lab does. Other steps, such as those of Scale and Endings, are
+        // defined when the lab asks for them.
         Time = new SearchTime(World, _run, _interceptor, Steps);
         Faults = new SearchFaults(World, _interceptor, Steps, Time);
         Messages = new SearchMessages(World, _run, _interceptor, Steps, Faults, Time);
@@ -69,7 +79,7 @@ public abstract class PlanSearch
     /// <summary>The world that the nodes run in.</summary>
     protected World World { get; }
 
-    /// <summary>The random choices for drawing. Steps must not use them.</summary>
+    /// <summary>The random choices for drawing. Steps must not use them, because a replay would get other numbers.</summary>
     protected Dice Dice { get; }
 
     /// <summary>The kinds of step, to which the lab adds its own.</summary>
@@ -84,38 +94,41 @@ public abstract class PlanSearch
     /// <summary>The steps that decide the fate of single messages.</summary>
     protected SearchMessages Messages { get; }
 
-    /// <summary>The usual way to draw faults.</summary>
+    /// <summary>The default generator of faults, which chooses their kinds, victims and durations.</summary>
     protected RandomFaults RandomFaults { get; }
 
-    /// <summary>The steps that make some trials large.</summary>
+    /// <summary>The steps that make some trials <i>large</i>, with many repetitions, many losses, long texts or a long duration.</summary>
     protected SearchScale Scale { get; }
 
-    /// <summary>The ways in which a trial can end, besides <see cref="FinishAsync"/>.</summary>
+    /// <summary>Further checks of progress that some trials run before or after <see cref="FinishAsync"/>.</summary>
     protected SearchEndings Endings { get; }
 
     /// <summary>The number of operations that are under way. A large trial repeats a step only as long as they don't pile up.</summary>
     protected virtual int PendingOperations => _operations.Count(operation => !operation.Done.IsCompleted);
 
-    /// <summary>Whether the plan begins with a start of the exhaustive search. Input that the seed draws should then be small.</summary>
+    /// <summary>Whether the plan begins with a step from <see cref="DefineStart"/>, as in an exhaustive search. Any input that the lab
+    /// derives from the seed should then be small.</summary>
     protected bool HasStart => PlanStep.In(World.Kernel.Deviations?.Keys ?? []) is [var first, ..]
-        && first.Text.StartsWith(StartWord, StringComparison.Ordinal);
+        && first.Text.StartsWith(StartStepPrefix, StringComparison.Ordinal);
 
     /// <summary>The operations that <see cref="Operate"/> has begun, as one task.</summary>
     protected Task Operations => Task.WhenAll(_operations.Select(operation => operation.Done));
 
     private protected SearchParts Parts { get; }
 
-    // The schedule that has the plan; null if the plan is drawn.
+    // The schedule that holds the plan to replay, or null if this trial draws its own plan. A schedule lists what may happen in a run, so
+    // one that allows all steps dictates no plan.
     private Schedule? ReplayedSchedule =>
         World.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
 
-    /// <summary>Runs the trial: the plan of the schedule, or else a drawn one.</summary>
+    /// <summary>Runs the trial: replays the plan that it was given, or else draws one, and then runs the final checks.</summary>
     public Task RunAsync()
     {
         var kernel = World.Kernel;
-        // The nodes' constructors run before the first step, and have no points.
+        // Let the nodes' constructors run before the interceptor is installed, so that they reach no points before the first step.
         kernel.EventLoop.RunUntil(kernel.Now);
         kernel.Interceptor = _interceptor;
+        // Coverage is collected only in runs that read the submission's probes, because the conditions of Sometimes may need them.
         if (kernel.Checks.IsProbed)
             World.Search = new() { Situations = _wasReached };
         try
@@ -124,6 +137,7 @@ public abstract class PlanSearch
         }
         catch (FailureException failure) when (!kernel.Judge.Counts(failure))
         {
+            // The failed check costs no points, as with an advisory rule. It cuts the plan short, but the final checks still run.
             kernel.Judge.NoteAdvice(failure.Violation);
         }
 
@@ -140,26 +154,28 @@ public abstract class PlanSearch
     /// <summary>Draws the steps at a point, if any. By default, <see cref="RandomFaults"/> decides.</summary>
     protected virtual void DrawAt(SearchPoint point) => RandomFaults.At(point);
 
-    /// <summary>Calls each step that an exhaustive search tries at a point. The steps are only listed, and don't happen.</summary>
-    /// <remarks>By default, these are the faults of the model: each for a moment, or for one and a half times
-    /// <see cref="RandomFaults.Timeout"/>.</remarks>
+    /// <summary>Lists the steps that an exhaustive search tries at a point, by calling each of them. Here, a call only adds the step to the
+    /// list, and doesn't run it.</summary>
+    /// <remarks>By default, these are the faults that the model allows, each for an instant or for one and a half times
+    /// <see cref="RandomFaults.Timeout"/>. While the clocks stand still, the longer faults last forever.</remarks>
     protected virtual void ListAt(SearchPoint point)
     {
         ArgumentNullException.ThrowIfNull(point);
-        var awhile = Time.AreClocksStopped ? SearchFaults.Forever : RandomFaults.Timeout + (RandomFaults.Timeout / 2);
+        var pastTimeout = Time.AreClocksStopped ? SearchFaults.Forever : RandomFaults.Timeout + (RandomFaults.Timeout / 2);
         if (point.Message is { } message)
         {
-            Try(Harm.Lose, message.Caller, TimeSpan.Zero, _ => Messages.Lose());
-            Try(Harm.Hold, message.Caller, awhile, Messages.Hold);
-            Try(message.IsReply ? Harm.None : Harm.Duplicate, message.Caller, TimeSpan.Zero, Messages.Duplicate);
-            Try(message.IsReply ? Harm.None : Harm.Duplicate, message.Caller, awhile, Messages.Duplicate);
+            ListIfAllowed(Harm.Lose, message.Caller, TimeSpan.Zero, _ => Messages.Lose());
+            ListIfAllowed(Harm.Hold, message.Caller, pastTimeout, Messages.Hold);
+            // Only requests can be duplicated, and Harm.None is never allowed.
+            ListIfAllowed(message.IsReply ? Harm.None : Harm.Duplicate, message.Caller, TimeSpan.Zero, Messages.Duplicate);
+            ListIfAllowed(message.IsReply ? Harm.None : Harm.Duplicate, message.Caller, pastTimeout, Messages.Duplicate);
             return;
         }
 
-        Try(Harm.Crash, point.Node, TimeSpan.Zero, time => Faults.Crash(point.Node, time));
-        Try(Harm.Pause, point.Node, awhile, time => Faults.Pause(point.Node, time));
+        ListIfAllowed(Harm.Crash, point.Node, TimeSpan.Zero, time => Faults.Crash(point.Node, time));
+        ListIfAllowed(Harm.Pause, point.Node, pastTimeout, time => Faults.Pause(point.Node, time));
 
-        void Try(Harm harm, SimulatedNode node, TimeSpan duration, Action<TimeSpan> step)
+        void ListIfAllowed(Harm harm, SimulatedNode node, TimeSpan duration, Action<TimeSpan> step)
         {
             if (Faults.Allows(harm, node, duration))
                 step(duration);
@@ -190,25 +206,28 @@ public abstract class PlanSearch
     /// <summary>Defines a small situation from which an exhaustive search starts.</summary>
     /// <param name="name">What happens in it, such as <c>two clients put the same key</c>.</param>
     /// <param name="steps">Calls its steps, without random choices.</param>
-    protected void DefineStart(string name, Action steps) => _starts.Add(Steps.Define(StartWord + name, () =>
+    protected void DefineStart(string name, Action steps) => _starts.Add(Steps.Define(StartStepPrefix + name, () =>
     {
         _run.TellsParts = true;
         steps();
     }));
 
-    /// <summary>Whether the plan will have a step without values. Call it in the constructor, for a step that chooses input which the nodes
-    /// need at their start.</summary>
-    /// <param name="isDrawn">The answer for a plan that is drawn. <see cref="Draw"/> must then call the step.</param>
+    /// <summary>Tells in advance whether the plan will contain a step. Call it in the constructor, for a step that chooses input which the
+    /// nodes need as soon as they start.</summary>
+    /// <param name="sentence">The text of the step, which must have no values.</param>
+    /// <param name="isDrawn">The result to return if the plan is drawn rather than replayed. If it is true, <see cref="Draw"/> must call
+    /// the step.</param>
     protected bool WillHave(string sentence, bool isDrawn) =>
         ReplayedSchedule is { } schedule ? PlanStep.In(schedule.Keys!).Any(step => step.Text == sentence) : isDrawn;
 
-    /// <summary>Names a situation that the search should reach. <c>labs soak</c> reports how often it does.</summary>
+    /// <summary>Declares a coverage goal: a situation that some trials should reach. <c>labs soak</c> reports how often they do.</summary>
     /// <param name="situation">The situation, as a sentence.</param>
-    /// <param name="holds">The condition. It gets each point, and <see langword="null"/> after each step. It may read probes.</param>
+    /// <param name="holds">The condition. It is called with each point, and with <see langword="null"/> after each step. It may read
+    /// probes.</param>
     protected void Sometimes(string situation, Func<SearchPoint?, bool> holds)
     {
         _wasReached[situation] = false;
-        _unreached.Add((situation, holds));
+        _unreachedSituations.Add((situation, holds));
     }
 
     /// <summary>Reaches a point that the lab defines, such as a call of the application. Call it while the node's code runs.</summary>
@@ -230,6 +249,7 @@ public abstract class PlanSearch
     {
         if (!IsReady(client))
             return;
+        // The new operation's messages may equal those of an earlier one. Don't mistake them for heartbeats, which faults mostly skip.
         _interceptor.ResetRepeats(client.Node);
         _operations.RemoveAll(earlier => earlier.Done.IsCompleted);
         _operations.Add((client, _cluster.RunAsync(async () =>
@@ -265,15 +285,15 @@ public abstract class PlanSearch
         DrawAt(point);
     }
 
-    // Notes which situations of Sometimes hold. One that has held is not checked again.
+    // Evaluates the conditions given to Sometimes. A situation that has been reached is not checked again.
     private void CheckCoverage(SearchPoint? point)
     {
-        for (int i = 0; i < _unreached.Count;)
+        for (int i = 0; i < _unreachedSituations.Count;)
         {
-            var (name, holds) = _unreached[i];
+            var (name, holds) = _unreachedSituations[i];
             _wasReached[name] = World.Kernel.Checks.Observe(() => holds(point));
             if (_wasReached[name])
-                _unreached.RemoveAt(i);
+                _unreachedSituations.RemoveAt(i);
             else
                 i++;
         }

@@ -2,33 +2,36 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The virtual time that a plan may use: the first half of the scenario's limit. The rest is for the trial's ending.</summary>
-/// <remarks>So a step that must not use up the plan's time raises the limit by twice the time that it takes. The waits of the ending get
-/// their own additions to <see cref="Kernel.ExtraTime"/>, for example from <see cref="SearchScale.Grow"/>.</remarks>
+/// <summary>Keeps the random steps of a search (its <i>plan</i>) within the first half of the scenario's time limit, so that the second
+/// half is left for the checks of progress at the end.</summary>
+/// <remarks>Because the plan gets only half of the limit, giving it one more second means raising the limit by two. The waits at the end
+/// make their own additions to <see cref="Kernel.ExtraTime"/>, for example in <see cref="SearchScale.Grow"/>. All times are virtual, and in
+/// ticks.</remarks>
 internal static class PlanTime
 {
-    /// <summary>A number of ticks that no step of a plan takes.</summary>
+    /// <summary>Stands in for infinity: longer than any step of a plan, but small enough to add to a time without overflow.</summary>
     public const long LongerThanAnyStep = 1_000_000 * TimeSpan.TicksPerSecond;
 
     private const int LimitPerPlanTime = 2;
 
-    /// <summary>Runs the simulation for a number of ticks. It ends earlier if the plan's time is over, or the condition holds.</summary>
+    /// <summary>Runs the simulation for a number of ticks, but stops early if the plan's time runs out or the condition holds.</summary>
     public static void Wait(Kernel kernel, long ticks, Func<bool> mayEnd)
     {
-        // A plan at full size gets the time of each wait in advance, and gives back what it hasn't used.
+        // In a full-size run, a saved plan must run exactly as written, so the time limit must not cut a wait short. The plan is therefore
+        // given the time for the whole wait in advance, and gives back what it hasn't used.
         long start = kernel.Now;
-        long lent = kernel.Options.IsFullSize ? ticks : 0;
-        Extend(kernel, lent);
+        long advanced = kernel.Options.IsFullSize ? ticks : 0;
+        Extend(kernel, advanced);
         kernel.EventLoop.RunUntil(start + Math.Min(ticks, TicksLeft(kernel)), mayEnd);
         long unused = ticks - (kernel.Now - start);
-        Extend(kernel, -Math.Min(lent, unused));
+        Extend(kernel, -Math.Min(advanced, unused));
     }
 
-    /// <summary>Does a step whose length is not known in advance, and leaves the plan as much time as it had.</summary>
+    /// <summary>Runs a step of unknown length without charging it to the plan, which afterwards has as much time left as before.</summary>
     public static void RunUncounted(Kernel kernel, Action step)
     {
         long start = kernel.Now;
-        // The limit is out of reach during the step.
+        // Move the limit out of reach during the step. Afterwards, raise it only for the time that the step really took.
         kernel.ExtraTime += LongerThanAnyStep;
         step();
         kernel.ExtraTime -= LongerThanAnyStep;

@@ -3,15 +3,23 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Draws the faults of a plan from the fault model, at points and between steps.</summary>
-/// <remarks>Each trial has a <i>style</i>: some kinds of fault, some durations, and some kinds of point at which faults are likely. A lab
-/// can change the style at any time while it draws.</remarks>
+/// <summary>Chooses the random faults of a search: when they happen, their kinds, their victims and their durations.</summary>
+/// <remarks>
+/// <para>Faults happen between steps (<see cref="HarmNode"/>), or in the middle of a step, at a <see cref="SearchPoint"/>
+/// (<see cref="At"/>). Bugs often need several related faults, so the choices are deliberately uneven. Each trial has a random
+/// <i>style</i>, as in swarm testing: some kinds of fault, some durations, and some kinds of point at which faults are likely. A lab can
+/// change the style at any time while it generates steps.</para>
+/// <para>To <i>draw</i> a fault is to choose it and inject it at once. A replay runs only the recorded steps, so this class must act only
+/// through the steps of <see cref="SearchFaults"/> and <see cref="SearchMessages"/>, which also enforce the lab's fault model. Adding,
+/// removing or reordering a random choice changes the plan that a seed generates.</para>
+/// </remarks>
 public sealed class RandomFaults
 {
     // The weight of a kind of point at which the chance of a fault is PerMille.
     private const int NeutralWeight = 2;
     private const int PerMillePerPercent = 10;
 
+    // The kinds of fault from which a style chooses. A kind that is listed twice is more likely.
     private static readonly Harm[] Kinds =
     [
         Harm.Crash, Harm.Crash, Harm.Pause, Harm.Cut, Harm.Lose, Harm.Lose, Harm.Hold, Harm.Hold, Harm.Duplicate, Harm.Duplicate,
@@ -23,15 +31,17 @@ public sealed class RandomFaults
     private readonly SearchFaults _faults;
     private readonly SearchMessages _messages;
     private readonly SearchTime _time;
-    private readonly Dictionary<(string What, bool IsReply), int> _weights = [];
+    private readonly Dictionary<(string What, bool IsReply), int> _weightByPointKind = [];
     private readonly List<PlannedEnd> _plannedEnds = [];
     private IReadOnlyList<Length> _lengths = [Length.Moment];
 
-    // The link whose messages an ambush holds; both null if there is none. It gives up at the first message after its count is used up.
+    // The link whose messages Ambush is holding; both null if there is none. Once the count is used up, the next message on that link is
+    // still held, but ends the ambush.
     private (SimulatedNode? From, SimulatedNode? To) _ambush;
-    private int _ambushLeft;
+    private int _ambushMessagesLeft;
 
-    // A chain of faults: at the next few points of the last fault's node, the chance of another fault is at least this percentage.
+    // Bugs hide in the recovery from a fault, so faults come in chains: at the next few points that involve the last victim, the chance of
+    // another fault is at least _chainPercent.
     private SimulatedNode? _chainNode;
     private int _chainPointsLeft;
     private int _chainPercent;
@@ -39,6 +49,8 @@ public sealed class RandomFaults
     internal RandomFaults(World world, Dice dice, SearchFaults faults, SearchMessages messages, SearchTime time) =>
         (_world, _dice, _faults, _messages, _time) = (world, dice, faults, messages, time);
 
+    // The classes of a fault's duration. Short, Timeout and Long are below, around and above the Timeout property. An UntilPoint fault is
+    // ended by a step at a later point, and its duration is only a fallback.
     private enum Length
     {
         Moment,
@@ -55,7 +67,7 @@ public sealed class RandomFaults
     /// <summary>The chance of a fault at an average point, in thousandths; 0 until a style is drawn.</summary>
     public int PerMille { get; set; }
 
-    /// <summary>The number of faults that may still happen at points.</summary>
+    /// <summary>The number of faults that may still be injected at points. Set it to 0 to inject no more.</summary>
     public int Left { get; set; }
 
     /// <summary>The kinds of fault at points. One that is listed twice is twice as likely.</summary>
@@ -73,16 +85,16 @@ public sealed class RandomFaults
             Length.Moment, Length.Short, Length.Timeout, Length.Long, Length.UntilPoint, Length.UntilPoint, Length.Forever);
         (PerMille, Left) = (_dice.Pick(FaultOdds.FaultsPerMille), _dice.Pick(FaultOdds.FaultCounts));
         _chainPercent = _dice.Pick(FaultOdds.SameNodeAgain);
-        _weights.Clear();
+        _weightByPointKind.Clear();
         _ambush = default;
     }
 
-    /// <summary>Draws whether a fault begins or ends at a point.</summary>
+    /// <summary>Decides whether a fault begins or ends at a point, and calls the steps for it.</summary>
     public void At(SearchPoint point)
     {
         ArgumentNullException.ThrowIfNull(point);
         if (point.Message is { IsTaken: false } message && message.To == _ambush.To)
-            AmbushAt(message, point.IsIdle);
+            ContinueAmbush(message, point.IsIdle);
         if (point.IsIdle && !_dice.Chance(FaultOdds.AtIdlePoint))
             return;
         EndDueFault();
@@ -105,29 +117,31 @@ public sealed class RandomFaults
         var harm = _dice.Chance(FaultOdds.HarmOfStyle) && harmsOfStyle.Count > 0
             ? _dice.Pick(harmsOfStyle)
             : _dice.OneOf(Harm.Crash, Harm.Pause, Harm.Cut, Harm.Drift, Harm.Jump);
-        const int Most = FaultOdds.DriftPercentMax;
+        const int DriftMax = FaultOdds.DriftPercentMax;
         if (harm == Harm.Drift && _faults.Allows(harm, node))
-            _faults.Drift(node, _dice.OneOf(-Most, Most, _dice.Between(-Most, Most)));
+            _faults.Drift(node, _dice.OneOf(-DriftMax, DriftMax, _dice.Between(-DriftMax, DriftMax)));
         else if (harm == Harm.Jump && _faults.Allows(harm, node))
             _faults.Jump(node, _dice.Pick(FaultOdds.JumpSeconds));
         else if (harm is Harm.Crash or Harm.Pause or Harm.Cut or Harm.Stop)
             InjectAtNode(harm, node, message: null);
     }
 
-    /// <summary>Holds the messages from one node to another, and lets them arrive right after the next new request of a third
+    /// <summary>Holds the messages from one node to another, and delivers them right after the receiver's next new request from a third
     /// node.</summary>
-    /// <remarks>So the receiver learns something in the middle of its work on that request.</remarks>
-    public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushLeft) = ((from, to), FaultOdds.AmbushedMax);
+    /// <remarks>The receiver thus learns something in the middle of handling that request, which finds state that changes during an
+    /// <c>await</c>.</remarks>
+    public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushMessagesLeft) = ((from, to), FaultOdds.AmbushedMax);
 
-    /// <summary>Holds the reply at the current point, and delivers its request again. So the caller gets the reply to the copy.</summary>
-    /// <returns>Whether it has done so. It does nothing at a request, or if the fault model forbids one of the two steps.</returns>
+    /// <summary>Holds the reply at the current point and delivers its request again, so that the caller gets the reply to the duplicate
+    /// first.</summary>
+    /// <returns>Whether it has done so. It does nothing at a request, or if the fault model forbids the delay or the duplicate.</returns>
     public bool ReplyToCopy(SearchMessage reply)
     {
         ArgumentNullException.ThrowIfNull(reply);
         if (reply is not { IsReply: true, IsTaken: false } || !_faults.Allows(Harm.Duplicate, reply.Caller))
             return false;
 
-        // If the call has had an earlier reply, this one already belongs to a copy.
+        // Usually the call's previous message is its request. If it is another reply, this reply already belongs to a duplicate.
         var earlier = _messages.PreviousOfCall(reply);
         if (earlier is not { IsReply: false } request || !_messages.CanBeLate(request) || !_messages.CanBeLate(reply))
             return false;
@@ -140,31 +154,32 @@ public sealed class RandomFaults
     }
 
     /// <summary>Draws the duration of a fault, which may be <see cref="SearchFaults.Forever"/>.</summary>
-    public TimeSpan Duration() => TimeOf(_dice.Pick(_lengths));
+    public TimeSpan Duration() => DrawTimeOf(_dice.Pick(_lengths));
 
-    /// <summary>Draws a message that a node could get now: one that is held, or a request that it has had before.</summary>
-    /// <remarks>Each type of message is equally likely, however many of it there are.</remarks>
+    /// <summary>Picks an old message that could be delivered to a node now: an earlier request, or a held reply that the node still waits
+    /// for.</summary>
+    /// <remarks>The type of message is picked first, so that a rare type is as likely as a frequent one.</remarks>
     /// <param name="node">The receiver.</param>
-    /// <param name="among">The number of the latest messages to choose from.</param>
+    /// <param name="among">How many of the latest messages to consider, counting those to all nodes.</param>
     /// <returns>The message; <see langword="null"/> if there is none.</returns>
     public SearchMessage? OldMessage(SimulatedNode node, int among = 200)
     {
-        var types = new List<List<SearchMessage>>();
+        var messagesByType = new List<List<SearchMessage>>();
         for (int i = _messages.All.Count - 1; i >= Math.Max(0, _messages.All.Count - among); i--)
         {
             var message = _messages.All[i];
             if (message.To != node || (message.IsReply && message is not { IsHeld: true, IsAwaited: true }))
                 continue;
-            if (types.Find(type => (type[0].Type, type[0].IsReply) == (message.Type, message.IsReply)) is { } known)
+            if (messagesByType.Find(type => (type[0].Type, type[0].IsReply) == (message.Type, message.IsReply)) is { } known)
                 known.Add(message);
             else
-                types.Add([message]);
+                messagesByType.Add([message]);
         }
 
-        return types.Count == 0 ? null : _dice.Pick(_dice.Pick(types));
+        return messagesByType.Count == 0 ? null : _dice.Pick(_dice.Pick(messagesByType));
     }
 
-    /// <summary>Draws how a node stops for good, if the model allows that now.</summary>
+    /// <summary>Stops a node for good, if the model allows that now, and draws whether its last messages are lost.</summary>
     internal void Stop(SimulatedNode node)
     {
         if (_faults.Allows(Harm.Stop, node, SearchFaults.Forever))
@@ -175,8 +190,9 @@ public sealed class RandomFaults
 
     private static SimulatedNode OtherEnd(SearchMessage message, SimulatedNode node) => message.To == node ? message.From : message.To;
 
-    // While the clocks stand still, a node that stays down is like one whose messages are held, so a crash takes only a moment. Any other
-    // fault that doesn't end at a point lasts forever. But the copy of a request comes at once if its drawn length is less than Long.
+    // Adapts a length to a search whose clocks stand still (PlanSearch.StopClocks). There, a node that stays down looks just like a node
+    // whose messages are held, so a crash lasts only a moment. Other faults last forever, unless they end at a point. The exception is a
+    // duplicate with a length below Long, which arrives at once.
     private static Length ForStoppedClocks(Harm harm, Length length) => (harm, length) switch
     {
         (Harm.Crash, _) => Length.Moment,
@@ -185,33 +201,34 @@ public sealed class RandomFaults
         _ => Length.Forever,
     };
 
-    private static bool Touches(SearchPoint point, SimulatedNode? node) =>
+    private static bool Involves(SearchPoint point, SimulatedNode? node) =>
         node is not null && (point.Node == node || point.Message?.From == node);
 
-    // Each kind of point gets its weight when it is first seen in a style. A point of the chain's node uses up one of the chain's points.
+    // Returns the chance of a fault at this point. Each kind of point gets its random weight when the style first sees it. As a side
+    // effect, a point that involves the chain's node uses up one of the chain's points.
     private int DrawPerMilleAt(SearchPoint point)
     {
         var kind = (point.What, point.Message is { IsReply: true });
-        if (!_weights.TryGetValue(kind, out int weight))
+        if (!_weightByPointKind.TryGetValue(kind, out int weight))
         {
             weight = _dice.Pick(FaultOdds.WeightsOfPoint);
-            _weights[kind] = weight;
+            _weightByPointKind[kind] = weight;
         }
 
-        int perMille = PerMille * weight * (Touches(point, Pivot) ? FaultOdds.PivotFactor : 1) / NeutralWeight;
-        if (_chainPointsLeft <= 0 || !Touches(point, _chainNode))
+        int perMille = PerMille * weight * (Involves(point, Pivot) ? FaultOdds.PivotFactor : 1) / NeutralWeight;
+        if (_chainPointsLeft <= 0 || !Involves(point, _chainNode))
             return perMille;
         _chainPointsLeft--;
         return Math.Max(perMille, PerMillePerPercent * _chainPercent);
     }
 
-    // Gets each message to the ambushed node. Those on the ambush's link are held, until a new request of another node releases them.
-    private void AmbushAt(SearchMessage message, bool isIdle)
+    // Handles a message to the ambushed node. Messages on the ambush's link are held, until a new request from another node releases them.
+    private void ContinueAmbush(SearchMessage message, bool isIdle)
     {
         if (message.From == _ambush.From)
         {
-            if (_ambushLeft > 0)
-                _ambushLeft--;
+            if (_ambushMessagesLeft > 0)
+                _ambushMessagesLeft--;
             else
                 _ambush = default;
             _messages.Hold(Timeout);
@@ -224,7 +241,8 @@ public sealed class RandomFaults
         if (ambushed.Count == 0)
             return;
         _ambush = default;
-        // The request must arrive first, but messages that are delivered at its point would overtake it. So it is held and delivered, too.
+        // The request must arrive first, but messages that are delivered at its point would overtake it. So hold the request too, and
+        // deliver it ahead of them. If the fault model refuses that hold, they stay held.
         _messages.Hold(Timeout);
         if (message.IsHeld)
             ambushed.Prepend(message).ToList().ForEach(_messages.Deliver);
@@ -239,7 +257,7 @@ public sealed class RandomFaults
             return false;
         if (harm == Harm.Duplicate && message.IsReply)
             return ReplyToCopy(message);
-        if (DrawDuration(harm, message.Caller) is not var (length, duration))
+        if (DrawAllowedDuration(harm, message.Caller) is not var (length, duration))
             return false;
 
         if (harm == Harm.Lose)
@@ -265,9 +283,9 @@ public sealed class RandomFaults
 
     private bool InjectAtNode(Harm harm, SimulatedNode node, SearchMessage? message)
     {
-        if (DrawDuration(harm, node) is not var (length, duration))
+        if (DrawAllowedDuration(harm, node) is not var (length, duration))
             return false;
-        // Only a cut uses the other node. But to draw it later would change the plan of a seed.
+        // Only a cut needs the other node. But picking it inside that branch would change the plans that existing seeds generate.
         var other = message is null ? _dice.Pick(_world.Nodes) : OtherEnd(message, node);
         if (harm == Harm.Stop)
             Stop(node);
@@ -297,19 +315,19 @@ public sealed class RandomFaults
 
     private IEnumerable<SimulatedNode> PeersOf(SimulatedNode node) => _world.Nodes.Where(one => one != node && one.Group == node.Group);
 
-    // Returns null if the model forbids the fault. One that may not last forever gets a long time instead.
-    private (Length Length, TimeSpan Duration)? DrawDuration(Harm harm, SimulatedNode node)
+    // Returns null if the model forbids the fault. If the model only forbids it to last forever, the fault gets a long duration instead.
+    private (Length Length, TimeSpan Duration)? DrawAllowedDuration(Harm harm, SimulatedNode node)
     {
         var length = _dice.Pick(_lengths);
         if (_time.AreClocksStopped)
             length = ForStoppedClocks(harm, length);
-        var duration = TimeOf(length);
+        var duration = DrawTimeOf(length);
         if (length == Length.Forever && !_faults.Allows(harm, node, duration))
-            duration = TimeOf(Length.Long);
+            duration = DrawTimeOf(Length.Long);
         return _faults.Allows(harm, node, duration) ? (length, duration) : null;
     }
 
-    private TimeSpan TimeOf(Length length) => length switch
+    private TimeSpan DrawTimeOf(Length length) => length switch
     {
         Length.Moment => TimeSpan.Zero,
         Length.Short => _dice.Between(
@@ -322,7 +340,7 @@ public sealed class RandomFaults
 
     private void BeginChain(SimulatedNode victim) => (_chainNode, _chainPointsLeft) = (victim, _dice.Pick(FaultOdds.PointsOfSameNode));
 
-    // Lets a fault end in the middle of other work.
+    // Arranges for a fault to end a random number of points later, and so in the middle of other work.
     private void PlanEndAtPoint(Func<bool> lasts, Action end)
     {
         var earliest = _time.AreClocksStopped || _dice.Chance(FaultOdds.EndsSoon) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
@@ -330,6 +348,7 @@ public sealed class RandomFaults
         _plannedEnds.Add(new PlannedEnd(_world.Now + earliest, lasts, end) { PointsLeft = points });
     }
 
+    // Counts the current point towards the planned ends, newest first, and carries out at most one of them.
     private void EndDueFault()
     {
         for (int i = _plannedEnds.Count - 1; i >= 0; i--)
@@ -343,12 +362,12 @@ public sealed class RandomFaults
             _plannedEnds.RemoveAt(i);
             if (planned.Lasts())
                 planned.End();
-            // The step may have reached other points, which change the list.
+            // Ending the fault is a step, which may have reached other points and changed the list. So the loop can't go on.
             return;
         }
     }
 
-    // From the earliest time on, it counts points. At the last one, it ends the fault if that still lasts.
+    // A countdown of points that starts at the time Earliest. At zero, End is called, unless Lasts says that the fault is already over.
     private sealed record PlannedEnd(TimeSpan Earliest, Func<bool> Lasts, Action End)
     {
         public int PointsLeft { get; set; }

@@ -2,9 +2,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Turns messages and effects into the points of a plan.</summary>
-/// <remarks>A message is <i>idle</i> if it repeats an earlier one, as a heartbeat does: it has the same sender, receiver and content, and
-/// a reply also the same request. Its points are idle, too. Faults are rarely drawn there, and they don't count as activity.</remarks>
+/// <summary>Lets a search inject faults in the middle of a step, by turning what the simulator reports into <i>points</i> at which
+/// <see cref="PlanRun"/> can run further steps.</summary>
+/// <remarks>
+/// <para>There is a point just before a message arrives, and just after an <i>effect</i> of a node, such as a send or a save. Points are
+/// numbered within their step, as in 'the 2nd save of raft/1'. Saved plans refer to them by these names, so a change in what is counted
+/// changes the meaning of those plans.</para>
+/// <para>Most messages are heartbeats and polls, at which a fault changes little. So a message counts as <i>idle</i> if it repeats an
+/// earlier one: it has the same sender, receiver and content, and a reply also answers an equal request. The points of an idle message
+/// rarely get faults, and don't count as <see cref="Activity"/>.</para>
+/// </remarks>
 internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 {
     /// <summary>The names of the effects in plans: one for each <see cref="EffectKind"/>, in the order of that enum, and last a read of the
@@ -13,63 +20,70 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 
     private readonly HashSet<ulong> _sentHashes = [];
 
-    // The number of calls of ResetRepeats for each node. It is a part of the hash of the node's messages.
-    private readonly Dictionary<SimulatedNode, ulong> _resets = [];
+    // How often ResetRepeats was called for each node. The count goes into the hash of each message from or to the node, so raising it
+    // makes the earlier hashes stop matching.
+    private readonly Dictionary<SimulatedNode, ulong> _resetCounts = [];
+
+    // Carries the verdict of Sent over to the AfterEffect call for the same send or reply.
     private bool _isLastSentIdle;
 
-    /// <summary>The callback that notes a message, and returns whether it may go on to its point. If not, the callback has held or lost
-    /// it.</summary>
+    /// <summary>A filter that sees each message before its point. It returns false if it has held or lost the message, which then gets no
+    /// point.</summary>
     public Func<SearchMessage, bool> TryAdmit { get; set; } = _ => true;
 
-    /// <summary>Whether no message counts as idle, because steps cause them all.</summary>
+    /// <summary>Whether no message counts as idle. This is for stopped clocks, where steps cause all messages.</summary>
     public bool IsEveryMessageNew { get; set; }
 
-    /// <summary>The number of effects so far, without idle ones.</summary>
+    /// <summary>The number of effects so far, not counting idle ones. As long as it grows, the nodes are still doing real work.</summary>
     public int Activity { get; private set; }
 
-    /// <summary>Makes the next messages of a node count as new, even if they repeat earlier ones, because something has changed.</summary>
-    public void ResetRepeats(SimulatedNode node) => _resets[node] = _resets.GetValueOrDefault(node) + 1;
+    /// <summary>Makes the next messages from and to a node count as new, even if they repeat earlier ones.</summary>
+    public void ResetRepeats(SimulatedNode node) => _resetCounts[node] = _resetCounts.GetValueOrDefault(node) + 1;
 
     public void Sent(Transit message)
     {
         if (IsEveryMessageNew)
             return;
-        ulong ends = KeyedRandom.Combine(End(message.From), End(message.To));
-        ulong hash = KeyedRandom.Combine(KeyedRandom.Combine(ends, message.Request.Content), message.Content);
+        ulong endpoints = KeyedRandom.Combine(HashEndpoint(message.From), HashEndpoint(message.To));
+        ulong hash = KeyedRandom.Combine(KeyedRandom.Combine(endpoints, message.Request.Content), message.Content);
         _isLastSentIdle = !_sentHashes.Add(hash);
         message.IsIdle = _isLastSentIdle;
 
-        ulong End(SimulatedNode node) => KeyedRandom.Combine((ulong)node.Index, _resets.GetValueOrDefault(node));
+        ulong HashEndpoint(SimulatedNode node) => KeyedRandom.Combine((ulong)node.Index, _resetCounts.GetValueOrDefault(node));
     }
 
-    /// <summary>Reaches the point before a message arrives. Returns false if the search takes over its delivery.</summary>
+    /// <summary>Reaches the point before a message arrives. Returns true if the network should deliver the message as usual, and false if
+    /// the search takes over its delivery.</summary>
     public bool Admits(Transit message)
     {
+        // A message that nobody can use gets no point: its receiver is down, or the caller no longer waits for this reply.
         if (!message.To.IsRunning || (message.IsReply && !message.IsAwaited))
             return true;
         var name = run.Count(new(message.Request.Type.Name, message.To, message.From, message.IsReply));
-        var seen = new SearchMessage(message, name, run.StepNumber)
+        var searchMessage = new SearchMessage(message, name, run.StepNumber)
         {
             NameWithoutType = run.ReplayAt is null ? null : run.Count(name with { What = PointName.AnyType, Ordinal = 0 }),
         };
-        if (!TryAdmit(seen))
+        if (!TryAdmit(searchMessage))
             return false;
-        bool hasDoneSteps = run.Reach(new SearchPoint(name, message.IsIdle, seen));
+        bool hasDoneSteps = run.Reach(new SearchPoint(name, message.IsIdle, searchMessage));
         if (!hasDoneSteps)
             return true;
-        // The steps may have restarted the receiver, whose constructor must run first. So the message is delivered anew.
-        if (!seen.IsTaken)
+        // The steps may have restarted the receiver, whose constructor must run first. So unless a step has lost or held the message, queue
+        // it again. It then arrives without a second point.
+        if (!searchMessage.IsTaken)
             world.Network.Deliver(message);
         return false;
     }
 
-    /// <summary>Reaches the point after an effect. The effect null is a read of the shared folder.</summary>
+    /// <summary>Reaches the point after an effect. A null effect stands for a read of the shared folder.</summary>
     public void AfterEffect(SimulatedNode node, EffectKind? effect)
     {
         bool hasSentIdleMessage = effect is EffectKind.Send or EffectKind.Reply && _isLastSentIdle;
         Reach(node, effect is { } kind ? Effects[(int)kind] : Effects[^1], hasSentIdleMessage);
     }
 
+    /// <summary>Reaches a point in a node's running code. Plans call it by the name <paramref name="what"/>, such as <c>save</c>.</summary>
     public void Reach(SimulatedNode node, string what, bool isIdle)
     {
         Activity += isIdle ? 0 : 1;

@@ -2,7 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A request or reply that has reached its receiver. A search sees its type, but never its content.</summary>
+/// <summary>A search's view of a request or reply, which its steps can lose, hold, duplicate or deliver again.</summary>
+/// <remarks>The search intercepts a message just before it would arrive, a moment called the message's <i>point</i>. The object outlives
+/// that moment, so that later steps can refer to the message. It shows the message's type but never its content, because a search must work
+/// with any solution's protocol.</remarks>
 public sealed class SearchMessage
 {
     internal SearchMessage(Transit transit, PointName name, int step) => (Transit, Name, Step) = (transit, name, step);
@@ -16,7 +19,7 @@ public sealed class SearchMessage
     /// <summary>The node that made the call.</summary>
     public SimulatedNode Caller => Transit.Request.Source;
 
-    /// <summary>The name of the request's type.</summary>
+    /// <summary>The name of the request's type. A reply has the type of the request that it answers.</summary>
     public string Type => Name.What;
 
     /// <summary>Whether it is a reply.</summary>
@@ -25,23 +28,27 @@ public sealed class SearchMessage
     /// <summary>Whether the caller still waits for the reply.</summary>
     public bool IsAwaited => Transit.IsAwaited;
 
-    /// <summary>Whether it, or a copy of it, is being held.</summary>
+    /// <summary>Whether the search is holding back the message, or a duplicate of it.</summary>
     public bool IsHeld => Holding != Holding.None;
 
-    /// <summary>The number of the step in which it reached its receiver.</summary>
+    /// <summary>The number of the plan's step during which the search intercepted the message.</summary>
     public int Step { get; }
 
+    /// <summary>The network's own object for the message, which is needed to deliver or lose it.</summary>
     internal Transit Transit { get; }
 
+    /// <summary>The name that identifies the message within its step, as in 'the 2nd Put from client/0 to server/1'.</summary>
     internal PointName Name { get; }
 
-    /// <summary>Its name among the messages of all types; null in a drawn plan, which uses no such names.</summary>
+    /// <summary>A second name that counts messages of all types together, as in 'the 3rd request from client/0 to server/1', so that a
+    /// saved plan need not know the solution's types. It is null unless a plan is being replayed.</summary>
     internal PointName? NameWithoutType { get; init; }
 
     internal Holding Holding { get; set; }
 
-    /// <summary>Whether a step at its point has lost or held it, so that it doesn't arrive when the point is over.</summary>
-    /// <remarks>This is independent of <see cref="Holding"/>: a duplicated request is not taken, but its copy is held.</remarks>
+    /// <summary>Whether a step at the message's point has lost or held it, so that it doesn't arrive when the point is over.</summary>
+    /// <remarks>This is independent of <see cref="Holding"/>. A duplicated request is not taken, because it arrives as usual, but it counts
+    /// as held until its copy arrives.</remarks>
     internal bool IsTaken { get; set; }
 
     internal bool IsNamed(PointName name) => name == Name || name == NameWithoutType;
@@ -57,6 +64,6 @@ internal enum Holding
     /// <summary>A fault holds it. It arrives when that fault ends.</summary>
     Delayed,
 
-    /// <summary>The clocks stand still. It is lost unless a step delivers it.</summary>
+    /// <summary>The search has stopped the clocks, so messages don't arrive by themselves. It is lost unless a step delivers it.</summary>
     Waiting,
 }
