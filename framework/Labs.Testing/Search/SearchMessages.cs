@@ -2,10 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The steps of a search that decide the fate of single messages.</summary>
-/// <remarks>While the clocks run, a message arrives unless a step takes it. While they stand still, it is held unless it is part of an
-/// <see cref="Exchange"/>. A message's <i>point</i> is the moment just before it arrives. A step there <i>takes</i> the message if it
-/// loses or holds it. A message that waits for stopped clocks has no point.</remarks>
+/// <summary>Defines the steps with which a search (a randomized test) loses, delays, duplicates and delivers single messages.</summary>
+/// <remarks>
+/// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. Invoking one of the delegates here records a step
+/// and runs it. Plans are shrunk and edited, so a step must do nothing if it doesn't apply, or if the lab's fault model forbids it.</para>
+/// <para>The moment just before a message arrives is its <i>point</i>, where the search may insert steps. Such a step <i>takes</i> the
+/// message if it loses or holds it. Usually, every message that is not taken then arrives.</para>
+/// <para>A search may instead stop all clocks. A message then reaches its point only as part of an <see cref="Exchange"/>. Any other
+/// message is held until a step delivers it, and has no point.</para>
+/// </remarks>
 public sealed class SearchMessages
 {
     private readonly World _world;
@@ -34,39 +39,42 @@ public sealed class SearchMessages
         _deliver = steps.Passive.Define("deliver {}", MessageWord.For(world), at => DoDeliver(at.Name, at.Step));
     }
 
-    /// <summary>The step, at the point of a message, that loses it. The caller is told at once, unless the network is silent.</summary>
+    /// <summary>The step that loses the message of the current point. The call fails at once, unless the network is set to lose messages
+    /// silently.</summary>
     public Action Lose { get; }
 
-    /// <summary>The step, at the point of a message, that holds it for a time.</summary>
+    /// <summary>The step that delays the message of the current point by the given time.</summary>
     public Action<TimeSpan> Hold { get; }
 
-    /// <summary>The step, at the point of a request, that lets it arrive now, and again after a time.</summary>
+    /// <summary>The step that lets the request of the current point arrive now, and again after the given time.</summary>
     public Action<TimeSpan> Duplicate { get; }
 
-    /// <summary>The step, at a point, that ends the current <see cref="Exchange"/>.</summary>
+    /// <summary>The step, used at a point, that holds all remaining messages of the current <see cref="Exchange"/>. It has no effect while
+    /// the clocks run.</summary>
     public Action HoldAll { get; }
 
-    /// <summary>The step, at a point, after which only the requests of the current <see cref="Exchange"/> arrive.</summary>
+    /// <summary>Like <see cref="HoldAll"/>, but holds only replies, so that requests still arrive.</summary>
     public Action HoldReplies { get; }
 
-    /// <summary>The step that delivers all held replies for which a node still waits.</summary>
+    /// <summary>The step that delivers all held replies for which the given node is still waiting.</summary>
     public Action<SimulatedNode> DeliverReplies { get; }
 
-    /// <summary>The step that delivers all held messages between these nodes, and the messages between them that follow.</summary>
+    /// <summary>The step that delivers all held messages between the given nodes, and the further messages between them that
+    /// result.</summary>
     public Action<IReadOnlyList<SimulatedNode>> DeliverAmong { get; }
 
-    /// <summary>A further condition of the fault model: whether a step may hold or duplicate a message. By default, it may.</summary>
+    /// <summary>Lets a lab narrow its fault model: returns whether a step may delay or duplicate a message. The default is yes.</summary>
     public Func<SearchMessage, bool> CanBeLate { get; set; } = _ => true;
 
-    /// <summary>All messages that have reached their receiver, oldest first, including the lost and the held ones.</summary>
-    /// <remarks>If a large trial loses many messages in a row, only the first of them is listed.</remarks>
+    /// <summary>All messages that have become due at their receiver, oldest first, including those that were then lost or held.</summary>
+    /// <remarks>If a step of <see cref="SearchScale"/> loses many messages in a row, only the first of them is listed.</remarks>
     public IReadOnlyList<SearchMessage> All => _all;
 
     /// <summary>The messages that are being held, oldest first.</summary>
     public IReadOnlyList<SearchMessage> Held => _held.All;
 
-    /// <summary>The last held message that was let through to a node that could still use it; <see langword="null"/> if there is
-    /// none.</summary>
+    /// <summary>The most recently released of the held messages, not counting replies that nobody was waiting for; <see langword="null"/>
+    /// if there is none.</summary>
     public SearchMessage? LastDelivered => _held.LastDelivered;
 
     /// <summary>Whether a step at a point has lost or held a message since the last <see cref="Exchange"/> began.</summary>
@@ -74,28 +82,30 @@ public sealed class SearchMessages
 
     internal StoppedClockExchange Exchanges { get; }
 
-    // The message of the current point; null if there is none, or if it is taken or held.
+    // The message of the current point; null if there is none, or if a step has already lost, held or duplicated it.
     private SearchMessage? UntouchedMessage => _run.Point?.Message is { IsTaken: false, IsHeld: false } message ? message : null;
 
-    /// <summary>Delivers a held message, or any other request once more. This is the step <c>deliver MESSAGE</c>.</summary>
+    /// <summary>Delivers a held message, or duplicates a request that is not held. This is the step <c>deliver MESSAGE</c>.</summary>
     public void Deliver(SearchMessage message)
     {
         ArgumentNullException.ThrowIfNull(message);
         _deliver((message.Name, message.Step));
     }
 
-    /// <summary>Does something, and lets the new messages between some nodes arrive until none is left. Call it inside a step.</summary>
-    /// <param name="group">The nodes. While the clocks stand still, a message from or to any other node is held.</param>
-    /// <param name="begin">The action that causes the first messages.</param>
-    /// <param name="until">A condition that ends the exchange earlier.</param>
+    /// <summary>Runs an action, and lets the resulting messages within a group of nodes arrive until none is left. Call it inside a
+    /// step.</summary>
+    /// <param name="group">The nodes that may talk to each other. While the clocks are stopped, a message from or to any other node is
+    /// held.</param>
+    /// <param name="begin">The action that causes the first messages, for example by firing a timer.</param>
+    /// <param name="until">While the clocks are stopped, a condition under which further messages are held even within the group.</param>
     public void Exchange(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
     {
         ArgumentNullException.ThrowIfNull(begin);
         Exchanges.Run(group, begin, until);
     }
 
-    /// <summary>Ends the calls from one node to another whose request or reply is held. Call it inside a step.</summary>
-    /// <remarks>Their requests can still arrive, as after a timeout.</remarks>
+    /// <summary>Fails the calls from one node to another whose request or reply is being held. Call it inside a step.</summary>
+    /// <remarks>The messages stay held, so a request can still arrive later, as it can after a real timeout.</remarks>
     public void FailCalls(SimulatedNode caller, SimulatedNode callee)
     {
         var calls = _held.FindAll(held => held.IsAwaited && held.Caller == caller && (held.To == callee || held.From == callee));
@@ -103,25 +113,30 @@ public sealed class SearchMessages
             _world.Network.Lose(message.Transit);
     }
 
-    /// <summary>Returns the previous message of the same call; null if the search has seen none.</summary>
+    /// <summary>Returns the previous message of the same remote call, such as the request of a reply; null if the search has seen
+    /// none.</summary>
     internal SearchMessage? PreviousOfCall(SearchMessage latest) =>
         _all.FindLast(message => message != latest && message.Transit.Request == latest.Transit.Request);
 
+    /// <summary>Loses the messages that are held only because the clocks are stopped. Messages delayed by a fault stay held.</summary>
     internal void LoseAllWaiting() => _held.LoseAllWaiting();
 
+    /// <summary>Loses a message without recording a step. The caller must have checked that the fault model allows it.</summary>
     internal void LoseNow(SearchMessage message)
     {
         _world.Network.Lose(message.Transit);
         DoInstantFault(Harm.Lose, message, () => { });
     }
 
-    // The fault begins and ends at once, so that the fault model and the timeline learn of it.
+    // SearchFaults tracks faults as intervals. So that it also learns of a fault without a duration, begin one and end it at once. Ending
+    // the fault runs the effect.
     private void DoInstantFault(Harm harm, SearchMessage message, Action effect)
     {
         var end = _faults.Begin(harm, message.Caller, SearchFaults.Forever, effect);
         end();
     }
 
+    // The interceptor calls this for each message that is due. True lets the message go on to its point.
     private bool TryAdmit(SearchMessage message)
     {
         _all.Add(message);
@@ -144,7 +159,7 @@ public sealed class SearchMessages
         Delay(message, Harm.Hold, duration);
     }
 
-    // The request is held without being taken, so it arrives now and again later.
+    // The request is held but not taken. So it arrives when its point is over, and again when the hold ends.
     private void DoDuplicate(TimeSpan duration)
     {
         if (UntouchedMessage is { } message && MayArriveLate(message, Harm.Duplicate, duration))
@@ -153,6 +168,7 @@ public sealed class SearchMessages
 
     private void Delay(SearchMessage message, Harm harm, TimeSpan duration)
     {
+        // Make the caller's next messages, such as a retry, count as new activity, and not as idle repeats like heartbeats.
         _interceptor.ResetRepeats(message.Caller);
         var endFault = _faults.Begin(harm, message.Caller, duration, () => _held.Release(message));
         _held.AddDelayed(message, endFault);
@@ -162,7 +178,8 @@ public sealed class SearchMessages
     private bool MayArriveLate(SearchMessage message, Harm harm, TimeSpan duration) =>
         !(harm == Harm.Duplicate && message.IsReply) && CanBeLate(message) && _faults.Allows(harm, message.Caller, duration);
 
-    // Delivers the chosen held messages. While the clocks stand still, the messages that they cause arrive only within the group.
+    // Delivers the chosen held messages. While the clocks are stopped, the messages that they cause arrive only within the group, so an
+    // empty group holds them all.
     private void DeliverHeld(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
         Exchange(group, () => _held.FindAll(message => HeldMessages.IsUsable(message) && isChosen(message)).ForEach(DeliverOrDuplicate));
 

@@ -2,8 +2,9 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The parts of one search, for the steps that need many of them.</summary>
-/// <param name="Pending">Returns the number of operations that are under way.</param>
+/// <summary>Bundles the components of one <see cref="PlanSearch"/>, so that classes which need many of them take a single
+/// parameter.</summary>
+/// <param name="Pending">Returns the number of client operations that are in progress.</param>
 internal sealed record SearchParts(
     Cluster Cluster,
     PlanRun Run,
@@ -17,10 +18,13 @@ internal sealed record SearchParts(
 {
     public World World => Cluster.World;
 
-    /// <summary>Whether the ending keeps the links of a node slow or lossy at the moment.</summary>
+    /// <summary>Whether the trial's last phase (<see cref="SearchEndings"/>) is currently keeping the links of a node slow or
+    /// lossy.</summary>
     public bool HasBadLinks { get; set; }
 
-    /// <summary>Repairs the links that an ending keeps cut, slow or lossy.</summary>
+    /// <summary>Repairs the links that the trial's last phase keeps cut, slow or lossy.</summary>
+    /// <remarks>Call it only in that phase. It removes the kernel's interceptor, which is then at most a <see cref="LossyLinks"/>, but
+    /// earlier is the search's own.</remarks>
     public void RepairLinks()
     {
         World.Kernel.Interceptor = null;

@@ -2,14 +2,14 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A moment within a step at which another step can happen: just before a message arrives, or just after an effect of a
-/// node.</summary>
+/// <summary>A moment at which a search can interrupt its current step to inject a fault: just before a message arrives, or just after a
+/// node has had an <i>effect</i>, an externally visible action such as sending or saving.</summary>
 public sealed class SearchPoint
 {
     internal SearchPoint(PointName name, bool isIdle, SearchMessage? message) => (Name, IsIdle, Message) = (name, isIdle, message);
 
-    /// <summary>The type of the request, or the effect: <c>request</c>, <c>reply</c>, <c>save</c>, <c>callback</c>, <c>start</c>,
-    /// <c>read</c>, <c>write</c>, <c>rename</c>, or a word of the lab.</summary>
+    /// <summary>For a message, the name of the request's type. For an effect, its name: <c>request</c>, <c>reply</c>, <c>save</c>,
+    /// <c>callback</c>, <c>start</c>, <c>read</c>, <c>write</c>, <c>rename</c>, or a name that the lab defines.</summary>
     public string What => Name.What;
 
     /// <summary>The receiver of the message, or the node that had the effect.</summary>
@@ -23,5 +23,7 @@ public sealed class SearchPoint
 
     internal PointName Name { get; }
 
+    /// <summary>Whether a name in a plan refers to this point. A message has two names: one counts the messages of its type, and the other
+    /// those of all types.</summary>
     internal bool IsNamed(PointName name) => Message?.IsNamed(name) ?? name == Name;
 }

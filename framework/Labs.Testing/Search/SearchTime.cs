@@ -3,36 +3,47 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The steps of a search that let time pass, for all nodes or for one.</summary>
+/// <summary>Lets virtual time pass during a search (a randomized test), for all nodes or for a single one.</summary>
 /// <remarks>
+/// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. Time may pass only inside a step, or a replay would
+/// differ. Some methods here are steps themselves, and the others are building blocks for a lab's steps.</para>
 /// <para><see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> run the simulation, and work in any search. The other methods
-/// are for stopped clocks. <see cref="TimeOut"/> fires a node's timers one by one, <see cref="Age"/> stops just before the next one,
-/// <see cref="Sleep"/> jumps over minutes, and <see cref="Stall"/> keeps <see cref="Settle"/> from moving a node's clock.</para>
-/// <para>At a point, no time passes: there, these methods run only what is ready at that instant, and after an effect not even that.</para>
+/// are for a search that has stopped the nodes' clocks, to choose itself whose timer fires next. Messages still travel then. A <i>short
+/// wait</i>, a timer of up to 30 ms such as a disk's delay, counts as part of a node's work, so <see cref="Settle"/> fires it
+/// automatically.</para>
+/// <para>A step can be interrupted by another at a <see cref="SearchPoint"/>, where no time passes. At the point before a message, these
+/// methods run only the events that are ready at that instant. At the point after a node's effect, such as a save, they run none.</para>
 /// </remarks>
 public sealed class SearchTime
 {
     private const int TimersMax = 2000;
-    private const int RoundsMax = 60;
+    private const int SettleRoundsMax = 60;
     private const int SleepMinutesMax = 120;
 
-    // A node that polls always has a short wait, so Settle ends such waits only this often in a row without any activity.
+    // A node that polls is always in a short wait. So Settle gives up once it has ended short waits this many times in a row without
+    // causing any activity.
     private const int QuietRoundsMax = 2;
 
-    // A long timeout that is nearly over looks like a short wait. So it takes more than this many to show that a solution has any.
+    // A long timeout that is nearly over looks like a short wait, so this many short waits don't yet show that a solution uses any.
     private const int ShortWaitsByChance = 2;
 
-    // No message of the reliable network takes longer.
-    private static readonly TimeSpan Hop = 1.Milliseconds();
+    // The longest time that a message takes on the reliable network.
+    private static readonly TimeSpan MessageDelayMax = 1.Milliseconds();
 
     private readonly World _world;
     private readonly PlanRun _run;
     private readonly SearchInterceptor _interceptor;
     private readonly StepKinds _steps;
+
+    // For each stalled node, the last value of PlanRun.MainStepCount at which it is still stalled.
     private readonly Dictionary<SimulatedNode, int> _lastStalledStep = [];
+
     private readonly Action<TimeSpan> _wait;
+
+    // These two steps are null unless StopClocks has defined them.
     private Action<SimulatedNode>? _stall;
     private Action<SimulatedNode, int>? _sleep;
+
     private int _shortWaitsEnded;
 
     internal SearchTime(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps)
@@ -41,16 +52,17 @@ public sealed class SearchTime
         _wait = steps.Passive.Define("wait {}", StepWord.Time, time => Pass(time, null));
     }
 
-    /// <summary>Whether the nodes' clocks stand still.</summary>
+    /// <summary>Whether the nodes' clocks are stopped, so that only steps fire their timers.</summary>
     public bool AreClocksStopped { get; private set; }
 
     /// <summary>Whether the solution seems to wait in the middle of its work, for up to 30 ms, while the clocks stand still.</summary>
     public bool HasShortWaits => _shortWaitsEnded > ShortWaitsByChance;
 
-    /// <summary>Whether each wait of the plan ends as soon as any time has passed, because the trial has done too much work.</summary>
+    /// <summary>Whether each wait ends as soon as any time has passed. <see cref="WorkCap"/> sets this when the trial has become too
+    /// expensive to simulate.</summary>
     internal bool IsHurried { get; set; }
 
-    // At such a point, the node's code is still running, so no other event may run.
+    // At the point after an effect, the node's code is still on the stack, so no other event may run.
     private bool IsAfterEffect => _run.Point is { Message: null };
 
     /// <summary>Lets time pass. This is the step <c>wait TIME</c>.</summary>
@@ -60,21 +72,22 @@ public sealed class SearchTime
     public void WaitUntil(TimeSpan atMost, Func<bool> holds) => Pass(atMost, holds);
 
     /// <summary>Lets time pass until no new message is under way, for at most 60 ms. Call it inside a step.</summary>
-    /// <remarks>If the clocks stand still, it also ends the nodes' waits of up to 30 ms, which are a part of their work.</remarks>
+    /// <remarks>Messages that only repeat earlier ones, such as heartbeats, don't count. If the clocks are stopped, it also ends the nodes'
+    /// waits of up to 30 ms, which are a part of their work.</remarks>
     public void Settle()
     {
         int quietRounds = 0;
-        for (int round = 0; round < RoundsMax && _run.Point is null; round++)
+        for (int round = 0; round < SettleRoundsMax && _run.Point is null; round++)
         {
             int activity = _interceptor.Activity;
-            Pass(Hop, null);
+            Pass(MessageDelayMax, null);
             quietRounds = _interceptor.Activity == activity ? quietRounds + 1 : 0;
             if (quietRounds == 0)
                 continue;
             if (quietRounds > QuietRoundsMax)
                 break;
 
-            // Nothing has happened, but a node may go on after a short wait.
+            // The round was quiet, but a node with a stopped clock may have more to do after a short wait.
             bool hasEndedWait = EndShortWaits();
             if (!hasEndedWait)
                 break;
@@ -83,25 +96,26 @@ public sealed class SearchTime
         Pass(TimeSpan.Zero, null);
     }
 
-    /// <summary>Lets only this node's time pass, until it sends a request or the time is over. Call it inside a step, while the clocks
-    /// stand still.</summary>
+    /// <summary>Fires a node's timers one by one, until the node sends a request or the time is over. Call it inside a step, while the
+    /// clocks are stopped.</summary>
+    /// <remarks>The other nodes' clocks don't move. It also ends if the node restarts, is paused, or has no timer left.</remarks>
     public void TimeOut(SimulatedNode node, TimeSpan atMost)
     {
         ArgumentNullException.ThrowIfNull(node);
-        var (calls, life, left) = (node.CallsSent, node.Incarnation, atMost.Ticks);
-        for (int timers = 0; timers < TimersMax && left > 0 && (node.CallsSent, node.Incarnation) == (calls, life); timers++)
+        var (calls, incarnation, ticksLeft) = (node.CallsSent, node.Incarnation, atMost.Ticks);
+        for (int timers = 0; timers < TimersMax && ticksLeft > 0 && (node.CallsSent, node.Incarnation) == (calls, incarnation); timers++)
         {
             if (node.Clock.Stopped is not { Next: not null } clock || node.IsPaused)
                 return;
-            left -= clock.Advance(left);
+            ticksLeft -= clock.Advance(ticksLeft);
             if (IsAfterEffect)
                 return;
             Pass(TimeSpan.Zero, null);
         }
     }
 
-    /// <summary>Lets only this node's time pass, until just before its next timer. Call it inside a step, while the clocks stand
-    /// still.</summary>
+    /// <summary>Moves a node's clock to one tick before its next timer, so that time has passed for the node but nothing fires. Call it
+    /// inside a step, while the clocks are stopped.</summary>
     public void Age(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -112,12 +126,13 @@ public sealed class SearchTime
     /// <summary>Whether a node is in the middle of a wait of up to 30 ms, while the clocks stand still.</summary>
     public bool IsWorking(SimulatedNode node) => AreClocksStopped && node?.Clock.Stopped is { ShortWaitsLeft: > 0 };
 
-    /// <summary>Keeps a node's short waits from ending, until the end of the next step. This is the step <c>stall NODE</c>.</summary>
+    /// <summary>Keeps <see cref="Settle"/> from ending a node's short waits until the next step is over, so that the node is stuck in the
+    /// middle of its work. This is the step <c>stall NODE</c>, which exists only if the clocks were stopped.</summary>
     public void Stall(SimulatedNode node) => _stall?.Invoke(node);
 
-    /// <summary>Lets some minutes pass at once for a node, while the clocks stand still. This is the step <c>NODE sleeps for N
+    /// <summary>Moves a node's stopped clock ahead by some minutes in one jump. This is the step <c>NODE sleeps for N
     /// minutes</c>.</summary>
-    /// <remarks>A server must not forget anything because it is old.</remarks>
+    /// <remarks>It exposes servers that forget something merely because it is old.</remarks>
     public void Sleep(SimulatedNode node, int minutes) => _sleep?.Invoke(node, minutes);
 
     /// <summary>Defines the step that lets time pass until a client is ready, or the time is over.</summary>
@@ -125,9 +140,11 @@ public sealed class SearchTime
         _steps.Passive.Define("wait for the answer to {}, at most {}", clients, StepWord.Time, (client, time) =>
             WaitUntil(time, () => isReady(client)));
 
+    /// <summary>Stops all nodes' clocks, and defines the steps that need stopped clocks.</summary>
     internal void StopClocks()
     {
         AreClocksStopped = true;
+        // Steps cause every message in this mode, so none may be dismissed as an idle heartbeat.
         _interceptor.IsEveryMessageNew = true;
         _stall = _steps.Passive.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _lastStalledStep[node] = _run.MainStepCount + 1);
         _sleep = _steps.Define("{} sleeps for {} minutes", StepWord.OneOf(_world.Nodes), StepWord.Number(1, SleepMinutesMax), DoSleep);
@@ -135,6 +152,7 @@ public sealed class SearchTime
             node.Clock.Stop();
     }
 
+    /// <summary>Lets stopped clocks run again, for the last phase of the trial.</summary>
     internal void Repair()
     {
         foreach (var node in _world.Nodes.Where(_ => AreClocksStopped))
@@ -142,7 +160,8 @@ public sealed class SearchTime
         AreClocksStopped = false;
     }
 
-    /// <summary>Lets a time pass at once for some nodes, while the clocks stand still.</summary>
+    /// <summary>Moves the stopped clocks of some nodes ahead in one jump, firing all timers that become due. It skips paused nodes, and
+    /// does nothing at a point.</summary>
     internal void Skip(IReadOnlyList<SimulatedNode> nodes, TimeSpan time)
     {
         if (_run.Point is not null || nodes.All(node => node.IsPaused))
@@ -159,19 +178,20 @@ public sealed class SearchTime
     // Moves the stopped clocks to the end of their short waits, and returns whether any has moved.
     private bool EndShortWaits()
     {
-        bool any = false;
+        bool hasMovedClock = false;
         for (int i = 0; AreClocksStopped && i < _world.Nodes.Count; i++)
         {
             var node = _world.Nodes[i];
             if (node.Clock.Stopped is { ShortWaitsLeft: > 0 } clock && !IsStalled(node))
-                any |= clock.Advance(clock.ShortWaitsLeft) > 0;
+                hasMovedClock |= clock.Advance(clock.ShortWaitsLeft) > 0;
         }
 
-        _shortWaitsEnded += any ? 1 : 0;
-        return any;
+        _shortWaitsEnded += hasMovedClock ? 1 : 0;
+        return hasMovedClock;
     }
 
-    // Runs the simulation until the time is over or the condition holds. It ends earlier if the plan has no time left, or is hurried.
+    // Runs the simulation until the time is over or the condition (if any) holds. It ends earlier if IsHurried is set, or if the plan has
+    // used up its share of the trial's time limit.
     private void Pass(TimeSpan time, Func<bool>? isDone)
     {
         if (!_run.IsInStep)
@@ -180,19 +200,20 @@ public sealed class SearchTime
             return;
         var kernel = _world.Kernel;
         long start = kernel.Now;
-        long wanted = _run.Point is null ? Math.Clamp(time.Ticks, 0, PlanTime.LongerThanAnyStep) : 0;
-        bool hasHappened = false;
-        PlanTime.Wait(kernel, wanted, MayEnd);
-        if (kernel.Now - start < wanted && !hasHappened)
+        long wantedTicks = _run.Point is null ? Math.Clamp(time.Ticks, 0, PlanTime.LongerThanAnyStep) : 0;
+        bool isConditionMet = false;
+        PlanTime.Wait(kernel, wantedTicks, MayEnd);
+        if (kernel.Now - start < wantedTicks && !isConditionMet)
             NoteCutShort();
 
         bool MayEnd()
         {
-            hasHappened = isDone?.Invoke() == true;
-            return hasHappened || (IsHurried && kernel.Now > start);
+            isConditionMet = isDone?.Invoke() == true;
+            return isConditionMet || (IsHurried && kernel.Now > start);
         }
     }
 
-    /// <summary>Notes that a step has done less than it says, so that a saved plan can't pass in this run.</summary>
+    /// <summary>Notes that a limit has made a step do less than its text says. Such a run must not count as a pass of a saved plan (see
+    /// <see cref="SavedPlan"/>).</summary>
     internal void NoteCutShort() => _world.UpdateSearch(notes => notes with { IsCutShort = true });
 }

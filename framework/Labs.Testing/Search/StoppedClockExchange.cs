@@ -2,28 +2,33 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Decides which messages arrive while the clocks stand still.</summary>
-/// <remarks>A new message arrives only within the group of nodes of the current <i>exchange</i>. For example, a step fires A's timer in an
-/// exchange between A and B. Then A's request to B and B's reply arrive, but A's request to C waits. While the clocks run, an exchange
-/// holds nothing back.</remarks>
+/// <summary>Decides which messages arrive in a search that has stopped all clocks, so that its steps control exactly who hears from
+/// whom.</summary>
+/// <remarks>
+/// <para>A step opens an <i>exchange</i> among a group of nodes, and only messages within that group arrive. For example, a step fires A's
+/// timer in an exchange between A and B. Then A's request to B and B's reply arrive, but A's request to C waits in
+/// <see cref="HeldMessages"/> until a later step delivers it. While the clocks run, an exchange holds nothing back.</para>
+/// <para>An admitted message first reaches its <i>point</i> (<see cref="SearchPoint"/>), the moment just before its arrival, where another
+/// step may interrupt the exchange and still lose or hold the message.</para>
+/// </remarks>
 internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime time, HeldMessages held)
 {
-    // A solution may answer each message with another one, forever.
-    private const int MessagesMax = 120;
+    // A solution may answer each message with another one, forever. Messages beyond this limit are held.
+    private const int MessagesPerExchangeMax = 120;
 
-    // Whether a new message belongs to the current exchange; null outside an exchange.
-    private Func<SearchMessage, bool>? _joins;
+    // Returns whether a new message belongs to the current exchange, and if so counts it against the limit. Null outside an exchange.
+    private Func<SearchMessage, bool>? _tryJoinExchange;
 
     // The nodes whose clocks RunTogether is moving; null at other times.
     private IReadOnlyList<SimulatedNode>? _runningGroup;
 
-    /// <summary>Whether a step has taken a message, or restricted the exchange, since the last exchange began.</summary>
+    /// <summary>Whether <see cref="Take"/> or <see cref="Restrict"/> has interfered since the last exchange began.</summary>
     public bool WasCutShort { get; private set; }
 
     /// <inheritdoc cref="SearchMessages.Exchange"/>
     public void Run(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
     {
-        // No time passes at a point, so no exchange begins there. One that is under way goes on.
+        // No time passes at a point, so no new exchange begins there. The interrupted exchange, if any, stays in force.
         if (run.Point is not null)
         {
             begin();
@@ -31,12 +36,12 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
             return;
         }
 
-        var (outerExchange, messagesLeft) = (_joins, MessagesMax);
+        var (outerExchange, messagesLeft) = (_tryJoinExchange, MessagesPerExchangeMax);
         WasCutShort = false;
-        _joins = TryJoin;
+        _tryJoinExchange = TryJoin;
         begin();
         time.Settle();
-        _joins = outerExchange;
+        _tryJoinExchange = outerExchange;
 
         bool TryJoin(SearchMessage message)
         {
@@ -47,8 +52,9 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
         }
     }
 
-    /// <summary>Moves the stopped clocks of some nodes in step, from timer to timer. Their messages to each other arrive, and all other new
-    /// messages are lost, so that they don't push out the held ones.</summary>
+    /// <summary>Moves the stopped clocks of a group in lockstep, from timer to timer, while its nodes exchange messages.</summary>
+    /// <remarks>All other new messages are lost instead of held. The list of held messages is bounded, and they would push out the earlier
+    /// ones.</remarks>
     public void RunTogether(IReadOnlyList<SimulatedNode> group, TimeSpan duration, Func<bool> mayGoOn)
     {
         _runningGroup = group;
@@ -64,10 +70,10 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
         _runningGroup = null;
     }
 
-    /// <summary>Lets a new message go on to its point. If it may not, this loses it or lets it wait, and returns false.</summary>
+    /// <summary>Returns true if a new message may go on to its point. Otherwise, holds or loses the message, and returns false.</summary>
     public bool TryAdmit(SearchMessage message)
     {
-        if (!time.AreClocksStopped || _joins?.Invoke(message) == true)
+        if (!time.AreClocksStopped || _tryJoinExchange?.Invoke(message) == true)
             return true;
         if (_runningGroup is { } group && !message.IsWithin(group))
             world.Network.Lose(message.Transit);
@@ -76,20 +82,21 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
         return false;
     }
 
-    /// <summary>Keeps the message of the current point from arriving when that point is over.</summary>
+    /// <summary>Keeps the message of the current point from arriving when that point is over. The caller must lose or hold it.</summary>
     public void Take(SearchMessage message)
     {
         message.IsTaken = true;
         WasCutShort = true;
     }
 
-    /// <summary>Lets only some messages of the current exchange go on. The others wait, including the one at the current point.</summary>
+    /// <summary>Narrows the rest of the current exchange to the messages that satisfy a condition, and holds the others.</summary>
     public void Restrict(Func<SearchMessage, bool> goesOn)
     {
-        if (_joins is not { } before || !time.AreClocksStopped)
+        if (_tryJoinExchange is not { } previousTryJoin || !time.AreClocksStopped)
             return;
-        _joins = message => goesOn(message) && before(message);
+        _tryJoinExchange = message => goesOn(message) && previousTryJoin(message);
         WasCutShort = true;
+        // The message of the current point was admitted before the restriction, so it must be held here.
         if (run.Point?.Message is { IsTaken: false, IsHeld: false } current && !goesOn(current))
         {
             Take(current);

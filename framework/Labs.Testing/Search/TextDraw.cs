@@ -1,42 +1,52 @@
 namespace Labs.Testing;
 
-/// <summary>Draws the keys and values of a trial: one key or many, plain or unusual, and values that differ or repeat.</summary>
+/// <summary>Generates the random keys and values for the client operations of one trial.</summary>
+/// <remarks>
+/// <para>Most bugs need several operations on the same key, so keys come from a small pool, and the last key is often reused. Different
+/// bugs need different values: unique values show which operation was lost or repeated, while equal values expose servers that recognize
+/// duplicates by their content. So each trial first picks a <i>style</i> (swarm testing).</para>
+/// <para>The probabilities are percentages from <see cref="ClientOdds"/>.</para>
+/// </remarks>
 internal sealed class TextDraw(Dice dice)
 {
     private const int KeysMax = 6;
 
     private string[] _keys = ["k"];
-    private IReadOnlyList<string> _values = [];
-    private string? _key;
+
+    // The pool of values; empty if the style generates a fresh value each time.
+    private IReadOnlyList<string> _repeatingValues = [];
+
+    private string? _lastKey;
     private int _newKeyPercent;
     private int _oldValuePercent;
-    private int _written;
+    private int _uniqueValueCount;
 
-    /// <summary>The key that was drawn last.</summary>
-    public string Key => _key ??= _keys[0];
+    /// <summary>The key that <see cref="NextKey"/> returned last, or initially the first key of the pool.</summary>
+    public string Key => _lastKey ??= _keys[0];
 
-    /// <summary>Draws which keys and values the trial has.</summary>
+    /// <summary>Picks the trial's style: one key or several, plain or unusual texts, and unique or repeating values.</summary>
     /// <param name="mayRepeat">Whether values may repeat. If not, they are <c>[1]</c>, <c>[2]</c> and so on.</param>
     public void DrawStyle(bool mayRepeat)
     {
         _keys = dice.Chance(ClientOdds.UnusualKeys)
             ? [.. dice.Shuffled(dice.Pick(UnusualTexts.Groups)).Take(dice.Pick(ClientOdds.UnusualKeyCounts))]
             : ((string[])["k", "K", "m"])[..dice.Pick(ClientOdds.PlainKeyCounts)];
-        _values = !mayRepeat || dice.Chance(ClientOdds.UniqueValues) ? [] : DrawRepeatingValues();
+        _repeatingValues = !mayRepeat || dice.Chance(ClientOdds.UniqueValues) ? [] : DrawRepeatingValues();
         (_newKeyPercent, _oldValuePercent) = (dice.Pick(ClientOdds.NewKey), mayRepeat ? dice.Pick(ClientOdds.OldValue) : 0);
     }
 
-    /// <summary>Draws the key of an operation. Only a write gets a new one.</summary>
+    /// <summary>Picks the key of the next operation: the last key again, any key of the pool, or, for a write, sometimes a new
+    /// key.</summary>
     public string NextKey(bool isWrite)
     {
         if (isWrite && _keys.Length < KeysMax && dice.Chance(_newKeyPercent))
-            _keys = [.. _keys, _key = $"k{_keys.Length}"];
-        else if (dice.Chance(ClientOdds.OtherKey) || _key is null)
-            _key = dice.Pick(_keys);
-        return _key;
+            _keys = [.. _keys, _lastKey = $"k{_keys.Length}"];
+        else if (dice.Chance(ClientOdds.OtherKey) || _lastKey is null)
+            _lastKey = dice.Pick(_keys);
+        return _lastKey;
     }
 
-    /// <summary>Draws a key other than the last one, for an operation that has two.</summary>
+    /// <summary>Picks a key other than <see cref="Key"/>, for an operation that takes two keys.</summary>
     public string OtherKey()
     {
         if (_keys.Length == 1)
@@ -44,10 +54,12 @@ internal sealed class TextDraw(Dice dice)
         return dice.Pick(Array.FindAll(_keys, key => key != Key));
     }
 
-    public string NextValue() => _values.Count > 0 ? dice.Pick(_values) : $"[{++_written}]";
+    public string NextValue() => _repeatingValues.Count > 0 ? dice.Pick(_repeatingValues) : $"[{++_uniqueValueCount}]";
 
-    /// <summary>Draws a value, which may be one of those before the last. A server that has missed some writes may wrongly skip one that
-    /// brings an old value back.</summary>
+    /// <summary>Picks a value, and sometimes reuses the second or third most recent one, as in A, B, A.</summary>
+    /// <remarks>A server that has missed the write of B may wrongly skip the second write of A, because the value seems
+    /// unchanged.</remarks>
+    /// <param name="earlier">The values written so far, oldest first.</param>
     public string NextValue(IReadOnlyList<string> earlier) =>
         earlier.Count > 1 && dice.Chance(_oldValuePercent) ? dice.Pick(earlier.TakeLast(3).SkipLast(1).ToList()) : NextValue();
 

@@ -2,12 +2,14 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A fault or a call of a plan, with its time.</summary>
-/// <param name="Harm">The fault; none for a call.</param>
+/// <summary>Records when a fault or a client's call happened in a search, so that <see cref="PairLog"/> can tell which combinations of
+/// faults and loads the trial has covered.</summary>
+/// <param name="Harm">The kind of fault, or <see cref="Harm.None"/> for a call.</param>
 /// <param name="Node">The node of the fault, or the node at which the call begins.</param>
 internal sealed record TimelineEntry(Harm Harm, SimulatedNode Node, TimeSpan Start)
 {
-    /// <summary>The seconds of a jump, the number of further losses in a row, or the length of a call's longest text.</summary>
+    /// <summary>The size of the event: for a clock jump, its seconds (negative if backwards); for a lost message, the number of further
+    /// losses in a row; for a call, the length of its longest string.</summary>
     public int Amount { get; set; }
 
     /// <summary>The time at which the fault has ended; null while it lasts.</summary>

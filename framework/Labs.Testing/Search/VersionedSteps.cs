@@ -2,9 +2,16 @@ using Labs.Checking;
 
 namespace Labs.Testing;
 
-/// <summary>The gets and puts of a search, for a key/value service whose keys have versions.</summary>
-/// <remarks>The history checks each result, and so do the rules about what a clerk can know. A put names a version that the key has had, or
-/// one that it never reaches, so a late copy of a refused put changes nothing.</remarks>
+/// <summary>Generates and checks the random gets and puts of a search, for a key/value service with conditional puts: a put succeeds only
+/// if it names the key's current version.</summary>
+/// <remarks>
+/// <para>Each operation is a step of the search's replayable plan. Shrinking removes steps, which changes the keys' versions. So a step
+/// names its version relative to the newest one that any client has seen, as in "the previous version", and not as a number.</para>
+/// <para><see cref="VersionedHistory"/> checks each result. <see cref="ClerkRules"/> also checks that the clerk, the submission's client
+/// library, claims neither more nor less than it can know.</para>
+/// <para>A put must name either a version that the key has had, or one that it never reaches. That way, a late copy of a refused put can't
+/// succeed.</para>
+/// </remarks>
 /// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public sealed class VersionedSteps<TReply, TResult>
@@ -22,14 +29,16 @@ public sealed class VersionedSteps<TReply, TResult>
     [
         Newest, Previous, new("version 0", _ => 0),
         new("the newest version plus a million", newest => newest + 1_000_000),
+        // This looks like the newest version to a solution that truncates versions to 32 bits.
         new("the newest version plus 2^32", newest => newest + (1L << 32)),
     ];
 
-    // Operations meet most often on a single key. Similar keys find a server that takes them for one.
+    // The key sets to pick from. Operations conflict most often on a single key, so that set is repeated. Some trials use a group of
+    // UnusualTexts instead, whose similar keys expose a server that confuses them.
     private static readonly string[][] PlainKeys = [["k"], ["k"], ["k"], ["k"], ["k"], ["a", "b"], ["a", "b", "c", "d", "e"]];
 
-    // Each style draws one percentage of each list. Equal values find a put that is taken for another one, and unusual values a format
-    // that changes them.
+    // DrawStyle picks one percentage from each list. Equal values expose a put that is mistaken for another put, and unusual values expose
+    // an encoding that corrupts them.
     private static readonly int[] GetPercents = [15, 40, 60];
     private static readonly int[] EqualValuePercents = [0, 0, 50, 100];
     private static readonly int[] UnusualValuePercents = [0, 0, 40];
@@ -40,12 +49,13 @@ public sealed class VersionedSteps<TReply, TResult>
     private readonly ClerkRules _rules;
     private readonly Action<VersionedClient<TReply, TResult>, string> _get;
     private readonly Action<VersionedClient<TReply, TResult>, string, string, PutVersion> _put;
-    private (int Get, int Equal, int Unusual, int Wrong) _percent;
+    private (int Get, int EqualValue, int UnusualValue, int WrongVersion) _percent;
     private IReadOnlyList<string>? _keys;
-    private int _values;
+    private int _uniqueValueCount;
 
-    /// <summary>Defines the steps.</summary>
-    /// <param name="faults">The search's faults. If a request is duplicated during a put, a mismatch counts as a maybe.</param>
+    /// <summary>Adds the steps for gets and puts to a search.</summary>
+    /// <param name="faults">The search's faults. If a request is duplicated during a put, a version mismatch may come from the second copy,
+    /// so it counts as "maybe executed".</param>
     /// <param name="operate">Begins an operation of a client, as <see cref="PlanSearch.Operate"/> does.</param>
     public VersionedSteps(
         StepKinds steps,
@@ -58,16 +68,16 @@ public sealed class VersionedSteps<TReply, TResult>
         ArgumentNullException.ThrowIfNull(steps);
         ArgumentNullException.ThrowIfNull(faults);
         (_dice, _history, _rules) = (dice, history, new ClerkRules(history));
-        var word = StepWord.OneOf(clients);
+        var clientWord = StepWord.OneOf(clients);
         faults.Changed += (harm, _, begins) =>
         {
             if (harm == Harm.Duplicate && begins)
                 history.NoteDuplicate();
         };
-        _get = steps.Define("{} gets {}", word, StepWord.Text, (client, key) => operate(client, () => GetAsync(client, key)));
+        _get = steps.Define("{} gets {}", clientWord, StepWord.Text, (client, key) => operate(client, () => GetAsync(client, key)));
         _put = steps.Define(
             "{} puts {} in {} with {}",
-            word,
+            clientWord,
             StepWord.Text,
             StepWord.Text,
             StepWord.Choice("VERSION", Versions, version => version.Name),
@@ -75,7 +85,7 @@ public sealed class VersionedSteps<TReply, TResult>
                 client, async () => client.Answers.OfPut(await client.PutAsync(key, value, version.From(history.NewestVersion(key)))))));
     }
 
-    /// <summary>The number of operations that <see cref="Draw"/> has drawn.</summary>
+    /// <summary>The number of operations that <see cref="Draw"/> has generated.</summary>
     public int Drawn { get; private set; }
 
     /// <summary>The step in which a client gets a key.</summary>
@@ -84,8 +94,8 @@ public sealed class VersionedSteps<TReply, TResult>
     /// <summary>The step in which a client puts a value, with the newest version that any client knows.</summary>
     public void Put(VersionedClient<TReply, TResult> client, string key, string value) => _put(client, value, key, Newest);
 
-    /// <summary>Draws how often operations are gets, and have equal values, unusual values or wrong versions. The first call also draws
-    /// the keys.</summary>
+    /// <summary>Picks the mix of the following operations: how many are gets, and how many puts have equal values, unusual values or wrong
+    /// versions. The first call also picks the trial's keys.</summary>
     public void DrawStyle()
     {
         _keys ??= _dice.Chance(UnusualKeysPercent) ? _dice.Pick(UnusualTexts.Groups) : _dice.Pick(PlainKeys);
@@ -93,8 +103,8 @@ public sealed class VersionedSteps<TReply, TResult>
             _dice.Pick(GetPercents), _dice.Pick(EqualValuePercents), _dice.Pick(UnusualValuePercents), _dice.Pick(WrongVersionPercents));
     }
 
-    /// <summary>Draws a get or a put of a client. Call <see cref="DrawStyle"/> first.</summary>
-    /// <param name="key">The key; by default, one of those that <see cref="DrawStyle"/> has drawn.</param>
+    /// <summary>Begins a random get or put at a client. Call <see cref="DrawStyle"/> first.</summary>
+    /// <param name="key">The key; by default, one of those that <see cref="DrawStyle"/> has picked.</param>
     public void Draw(VersionedClient<TReply, TResult> client, string? key = null)
     {
         Drawn++;
@@ -105,10 +115,12 @@ public sealed class VersionedSteps<TReply, TResult>
             return;
         }
 
-        string value = _dice.Chance(_percent.Unusual) ? (_dice.Chance(EmptyValuePercent) ? "" : _dice.Pick(UnusualTexts.All))
-            : _dice.Chance(_percent.Equal) ? "x"
-            : $"v{++_values}";
-        var version = !_dice.Chance(_percent.Wrong) ? Newest : _dice.Chance(PreviousVersionPercent) ? Previous : _dice.Pick(Versions);
+        string value = _dice.Chance(_percent.UnusualValue) ? (_dice.Chance(EmptyValuePercent) ? "" : _dice.Pick(UnusualTexts.All))
+            : _dice.Chance(_percent.EqualValue) ? "x"
+            : $"v{++_uniqueValueCount}";
+        var version = !_dice.Chance(_percent.WrongVersion) ? Newest
+            : _dice.Chance(PreviousVersionPercent) ? Previous
+            : _dice.Pick(Versions);
         _put(client, value, key, version);
     }
 
@@ -125,5 +137,6 @@ public sealed class VersionedSteps<TReply, TResult>
         return OperationResult.Ok;
     });
 
+    // Name appears in saved plans, so it must not change. From calculates the put's version from the newest known one.
     private sealed record PutVersion(string Name, Func<long, long> From);
 }

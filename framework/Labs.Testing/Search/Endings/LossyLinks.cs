@@ -2,7 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Loses a share of the messages from and to one node.</summary>
+/// <summary>Drops a random percentage of the messages from and to one node, so that the last phase of a search
+/// (<see cref="SearchEndings"/>) can demand progress over links that stay lossy.</summary>
 internal sealed class LossyLinks(World world, SimulatedNode node, int percent) : IInterceptor
 {
     private readonly Dice _dice = new(world.RandomFor("lossy links"));

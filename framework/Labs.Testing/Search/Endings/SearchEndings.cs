@@ -2,27 +2,37 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Further ways in which a search can end. A lab defines those in which its handout promises progress, in its
-/// constructor.</summary>
-/// <remarks>The usual end repairs all faults and sends a new operation, which can repair the damage of a bug, too. An ending is the last
-/// step of a plan, so it is shrunk and replayed with it. The usual end is always checked as well.</remarks>
+/// <summary>Adds stricter checks of progress, called <i>endings</i>, to the last phase of some trials of a search (a randomized
+/// test).</summary>
+/// <remarks>
+/// <para>After its random steps, every trial has the <i>usual end</i>: it repairs all faults, sends a new operation, and demands progress.
+/// That can hide a bug, because the new operation or a returning node may get a stuck system going again. An ending demands progress
+/// without such help, for example while a minority stays down. A lab's search defines, in its constructor, the endings in which its handout
+/// promises progress.</para>
+/// <para>The choice of an ending is recorded as a step at the end of the trial's plan, so it is shrunk and replayed with the other steps.
+/// That step only selects a check. After the plan come the repair and the selected check, then the usual end, and last the check of
+/// <see cref="HealthyAgain"/>, if that was selected.</para>
+/// </remarks>
 public sealed class SearchEndings
 {
     private const int LossPercentMax = 50;
 
-    // The other bad links are lossy.
+    // The share of the endings with bad links in which the links are slow. In the others, they are lossy.
     private const int SlowLinkPercent = 60;
 
     private const int ClocksGoBackPercent = 15;
     private const int SecondsBack = 3600;
 
+    // The ways in which a node can be unavailable ("stay away"), each with its text in a plan.
     private static readonly (string Text, Harm Harm)[] Absences = [("cut off", Harm.Cut), ("down", Harm.Crash), ("paused", Harm.Pause)];
 
     private readonly SearchParts _search;
     private readonly Dice _dice;
 
-    // The endings that come before the usual end. A plan draws at most one of them.
-    private readonly List<(int Percent, Action Draw)> _choices = [];
+    // The endings that come before the usual end; a trial gets at most one. Draw picks an ending's parameters, and calls its step.
+    private readonly List<(int Percent, Action Draw)> _earlyEndings = [];
+
+    // Percent is 0 and Draw is null unless the lab has defined this ending.
     private (int Percent, Action? Draw) _healthyAgain;
 
     // An ending's step only sets one of these, and RunAsync runs them after the plan. They are null if the plan has no such step.
@@ -31,14 +41,15 @@ public sealed class SearchEndings
 
     internal SearchEndings(SearchParts search) => (_search, _dice) = (search, new Dice(search.World.RandomFor("ending")));
 
-    /// <summary>Whether the limits without faults are checked after the usual end. That end should then restart no server, because a
-    /// restart would clear what the faults have left behind.</summary>
+    /// <summary>Whether this trial has the ending <see cref="HealthyAgain"/>. The usual end should then restart no server, because a
+    /// restart would clear the damage that this ending looks for.</summary>
     public bool ChecksHealth => _checkAfterUsualEnd is not null;
 
-    /// <summary>Returns the time for which the repaired nodes run before some of them stay away.</summary>
+    /// <summary>Returns how long all nodes run after the repair, before <see cref="WithoutMinority"/> takes some of them away.</summary>
     internal Func<TimeSpan> RecoveryTime { get; set; } = () => TimeSpan.Zero;
 
-    /// <summary>Returns whether links may now keep losing messages, or delaying them by a time. If not, that ending is left out.</summary>
+    /// <summary>Returns whether the fault model currently allows links to keep losing messages (<see cref="Harm.Lose"/>), or to keep
+    /// delaying them by the given time (<see cref="Harm.Hold"/>). If not, the check of <see cref="OverBadLinks"/> is skipped.</summary>
     internal Func<Harm, TimeSpan, bool> PermitsBadLinks { get; set; } = (_, _) => true;
 
     /// <summary>Defines the ending in which no new operation begins after the repair.</summary>
@@ -46,13 +57,15 @@ public sealed class SearchEndings
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be
     /// forgotten is freed. It must not begin an operation.</param>
     public void Quiet(int percent, Func<Task> check) =>
-        _choices.Add((percent, _search.Steps.Passive.Define("at the end, no new operation begins", () => _checkBeforeUsualEnd = check)));
+        _earlyEndings.Add((percent, _search.Steps.Passive.Define(
+            "at the end, no new operation begins", () => _checkBeforeUsualEnd = check)));
 
     /// <summary>Defines the ending in which some nodes stay cut off, down or paused, as far as the fault model allows.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
-    /// <param name="nodes">The nodes that may stay away.</param>
-    /// <param name="canSpare">Whether the handout promises progress without these nodes. It is asked again after the repair.</param>
-    /// <param name="check">Demands progress of the others. It gets the nodes that stay away.</param>
+    /// <param name="nodes">The nodes from which the unavailable ones are chosen.</param>
+    /// <param name="canSpare">Whether the handout promises progress without the given nodes. It is asked when they are chosen, and again
+    /// after the repair; if it then says no, the check is skipped.</param>
+    /// <param name="check">Demands progress of the other nodes. It gets the unavailable ones.</param>
     public void WithoutMinority(
         int percent,
         IReadOnlyList<SimulatedNode> nodes,
@@ -64,12 +77,13 @@ public sealed class SearchEndings
             StepWord.Choice("HOW", Absences, absence => absence.Text),
             StepWord.ListOf(StepWord.OneOf(nodes)),
             (absence, away) =>
-                _checkBeforeUsualEnd = () => canSpare(away) ? WithoutAsync(away, absence.Harm, check) : Task.CompletedTask);
-        _choices.Add((percent, Draw));
+                _checkBeforeUsualEnd = () => canSpare(away) ? CheckWithoutNodesAsync(away, absence.Harm, check) : Task.CompletedTask);
+        _earlyEndings.Add((percent, Draw));
 
         void Draw()
         {
             List<SimulatedNode> away = [];
+            // Greedily take as many nodes as can be spared. Where is lazy, so each test sees the nodes that were added before.
             foreach (var node in _dice.Shuffled(nodes).Where(node => canSpare([.. away, node])))
                 away.Add(node);
             if (away.Count > 0 && Array.FindAll(Absences, absence => _search.Faults.Allowed.HasFlag(absence.Harm)) is [_, ..] allowed)
@@ -80,19 +94,20 @@ public sealed class SearchEndings
     /// <summary>Defines the ending in which the links of one node stay slow, or keep losing up to half of their messages.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
     /// <param name="nodes">The nodes whose links may be bad.</param>
-    /// <param name="delayMax">The longest time of a message, each way, over which the handout promises progress.</param>
+    /// <param name="delayMax">The longest one-way delay at which the handout promises progress. A longer delay in a plan is reduced to
+    /// it.</param>
     /// <param name="check">Demands progress. It gets the node whose links are bad.</param>
     public void OverBadLinks(int percent, IReadOnlyList<SimulatedNode> nodes, TimeSpan delayMax, Func<SimulatedNode, Task> check)
     {
         var slow = _search.Steps.Passive.Define(
             "at the end, messages from and to {} keep taking {}", StepWord.OneOf(nodes), StepWord.Time, (node, time) =>
-                _checkBeforeUsualEnd = () => SlowAsync(node, time < delayMax ? time : delayMax, check));
+                _checkBeforeUsualEnd = () => CheckOverSlowLinksAsync(node, time < delayMax ? time : delayMax, check));
         var lossy = _search.Steps.Passive.Define(
             "at the end, the links of {} keep losing {} % of their messages",
             StepWord.OneOf(nodes),
             StepWord.Number(1, LossPercentMax),
-            (node, share) => _checkBeforeUsualEnd = () => LossyAsync(node, share, check));
-        _choices.Add((percent, Draw));
+            (node, share) => _checkBeforeUsualEnd = () => CheckOverLossyLinksAsync(node, share, check));
+        _earlyEndings.Add((percent, Draw));
 
         void Draw()
         {
@@ -103,60 +118,66 @@ public sealed class SearchEndings
         }
     }
 
-    /// <summary>Defines the ending in which the limits for a group without faults must hold again, after the usual end.</summary>
+    /// <summary>Defines the ending that checks, after the usual end, that the nodes are again as fast and frugal as if there had been no
+    /// faults.</summary>
     /// <param name="percent">The share of the trials that end in this way. It can follow any other ending.</param>
     /// <param name="check">Checks the handout's limits for time, messages and bytes.</param>
     public void HealthyAgain(int percent, Func<Task> check) =>
         _healthyAgain = (percent, _search.Steps.Passive.Define(
             "at the very end, the limits without faults must hold again", () => _checkAfterUsualEnd = check));
 
+    /// <summary>Adds the last random steps to a new plan: perhaps a backward jump of the clocks, and the trial's endings, if any.</summary>
     internal void Draw()
     {
         if (_dice.Chance(ClocksGoBackPercent))
             SetClocksBack();
-        DrawChoice();
+        DrawEarlyEnding();
         if (_dice.Chance(_healthyAgain.Percent))
             _healthyAgain.Draw!();
     }
 
-    /// <summary>Ends the trial.</summary>
-    /// <param name="finish">The lab's usual end, which begins with a repair.</param>
+    /// <summary>Runs the last phase of the trial: the usual end, and the checks that the plan's steps have selected.</summary>
+    /// <param name="repair">Ends all faults.</param>
+    /// <param name="finish">The lab's usual end, which begins with a repair of its own.</param>
     internal Task RunAsync(Action repair, Func<Task> finish)
     {
-        // Another await would add an event, and so change the runs of plans that have no such ending.
+        // Without an ending, return the lab's task itself. Awaiting it would add an event to the simulation, and so change the run.
         return _checkBeforeUsualEnd is null && _checkAfterUsualEnd is null ? finish() : RunWithChecksAsync(repair, finish);
     }
 
-    // The shares follow each other: with 10 % and 20 %, the numbers 11 to 30 choose the second ending, and those above choose none.
-    private void DrawChoice()
+    // A weighted choice: with shares of 10 % and 20 %, a roll of 1 to 10 picks the first ending, 11 to 30 the second, and the rest none.
+    private void DrawEarlyEnding()
     {
-        int drawn = _dice.Between(1, 100);
-        foreach (var (percent, draw) in _choices)
+        int roll = _dice.Between(1, 100);
+        foreach (var (percent, draw) in _earlyEndings)
         {
-            if (drawn <= percent)
+            if (roll <= percent)
             {
                 draw();
                 return;
             }
 
-            drawn -= percent;
+            roll -= percent;
         }
     }
 
-    // A node that waits by the time of day then misses its retry. The search can't see which node waits, so it hits them all.
+    // A node that schedules a retry by the time of day misses it when that clock jumps back. The search can't see which node is waiting, so
+    // it sets back all the clocks that it may.
     private void SetClocksBack()
     {
         foreach (var node in _search.World.Nodes.Where(node => !node.HasStopped && _search.Faults.Allows(Harm.Jump, node)))
             _search.Faults.Jump(node, -SecondsBack);
     }
 
-    // A broken rule that doesn't count is only noted as advice. The trial then goes on to its usual end, which has the final reads.
+    // Some failed checks don't count against the submission, and are at most reported as advice (a warning). The trial must then still go
+    // on to its usual end, which has the final reads.
     private async Task RunWithChecksAsync(Action repair, Func<Task> finish)
     {
         var kernel = _search.World.Kernel;
         if (_checkBeforeUsualEnd is not null)
         {
             repair();
+            // Lets the cluster end this ending's faults if one of its waits exceeds a limit that is only advice.
             _search.Cluster.EndingRepair = RepairAll;
             try
             {
@@ -189,18 +210,18 @@ public sealed class SearchEndings
         }
     }
 
-    private async Task WithoutAsync(IReadOnlyList<SimulatedNode> away, Harm harm, Func<IReadOnlyList<SimulatedNode>, Task> check)
+    private async Task CheckWithoutNodesAsync(IReadOnlyList<SimulatedNode> away, Harm harm, Func<IReadOnlyList<SimulatedNode>, Task> check)
     {
         var faults = _search.Faults;
         var fault = harm switch { Harm.Cut => faults.CutOff, Harm.Crash => faults.Crash, _ => faults.Pause };
-        // The constructors of the nodes that the repair has started must run first.
+        // Wait even if the time is zero, so that the nodes that the repair has restarted run their constructors first.
         await _search.Cluster.PassAsync(RecoveryTime());
         _search.World.Tell($"{string.Join(", ", away.Select(node => node.Address))} must stay away, and the others must work");
         _search.Run.Unrecorded(() => away.ToList().ForEach(node => fault(node, SearchFaults.Forever)));
         await check(away);
     }
 
-    private async Task SlowAsync(SimulatedNode node, TimeSpan time, Func<SimulatedNode, Task> check)
+    private async Task CheckOverSlowLinksAsync(SimulatedNode node, TimeSpan time, Func<SimulatedNode, Task> check)
     {
         if (!PermitsBadLinks(Harm.Hold, time))
             return;
@@ -215,11 +236,11 @@ public sealed class SearchEndings
         await check(node);
         _search.HasBadLinks = false;
         network.Heal();
-        // What is still under way would eat into the limits of the usual end.
+        // Wait for one slow round trip. Messages that are still in flight would otherwise eat into the time limits of the usual end.
         await _search.Cluster.PassAsync(2 * time);
     }
 
-    private async Task LossyAsync(SimulatedNode node, int percent, Func<SimulatedNode, Task> check)
+    private async Task CheckOverLossyLinksAsync(SimulatedNode node, int percent, Func<SimulatedNode, Task> check)
     {
         if (!PermitsBadLinks(Harm.Lose, TimeSpan.Zero))
             return;

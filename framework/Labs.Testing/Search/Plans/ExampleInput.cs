@@ -1,10 +1,13 @@
 namespace Labs.Testing;
 
-/// <summary>Makes an input that any operation or request accepts: the first example of each word.</summary>
+/// <summary>Builds valid arguments for an operation or a request without random choices, for checks that just need some call.</summary>
+/// <remarks>Each <see cref="IStepWord"/> describes one parameter.</remarks>
 internal static class ExampleInput
 {
     public static object?[] For(IEnumerable<IStepWord> words) => [.. words.Select(ValueFor)];
 
+    /// <summary>Returns the parameter's first example, or null if that is missing or invalid. A parameter that must come from an earlier
+    /// result, such as a version, gets its declared initial value instead.</summary>
     public static object? ValueFor(IStepWord word) =>
         word.Source is { } source ? source.First : word.Examples.Select(text => Read(word, text)).FirstOrDefault();
 

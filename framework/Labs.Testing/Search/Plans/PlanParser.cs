@@ -2,25 +2,33 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Turns the texts of a saved plan into steps, and checks the names of messages and effects in them.</summary>
-/// <remarks>A wrong step makes the run inconclusive, and its number is noted in the run's result.</remarks>
+/// <summary>Turns the text of a saved plan into steps that can be run, and reports the mistakes of someone who has edited it.</summary>
+/// <remarks>
+/// <para>A step may name a message or a node's effect, as in <c>after the 2nd save of raft/1: crash raft/1 for 250 ms</c>. With a
+/// misspelled name, it would silently never happen. But the valid names are known only after the run, so there are two passes:
+/// <see cref="Parse"/> before the plan runs, and <see cref="CheckNames"/> afterwards.</para>
+/// <para>An invalid step is not the submission's fault, so it makes the run inconclusive. Its number is noted in the run's result.</para>
+/// </remarks>
+/// <param name="forms">The kinds of step that the search has defined.</param>
 internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
 {
     private readonly StepReader _reader = new(forms, world.Nodes);
 
-    /// <summary>Reads the steps of a schedule, in the plan's order.</summary>
-    /// <exception cref="InconclusiveException">A step can't be read.</exception>
+    /// <summary>Parses the steps of a schedule, in the plan's order.</summary>
+    /// <exception cref="InconclusiveException">A step can't be parsed.</exception>
     public List<ParsedStep> Parse(Schedule schedule)
     {
         var steps = PlanStep.In(schedule.Keys!).Select(Read).ToList();
         return schedule.Keys!.Contains(PlanStep.OtherNames) ? steps.ConvertAll(WithKnownTypes) : steps;
     }
 
-    /// <summary>Checks the names in a step. Call it at the end of the plan, because a server can register a handler at any time.</summary>
+    /// <summary>Checks the message types and effects that a step names. Call it at the end of the plan, because a server can register a
+    /// handler at any time.</summary>
     /// <param name="pointKinds">The built-in effects, and the effect or message type of each point that the run has reached.</param>
     /// <exception cref="InconclusiveException">A name is wrong.</exception>
     public void CheckNames(ParsedStep step, IReadOnlySet<string> pointKinds)
     {
+        // Names occur in the step's arguments (see MessageWord) and in its point. Only the name of a message has a sender, From.
         var messages = step.Call.Values.OfType<(PointName Name, int Step)>().Select(message => message.Name);
         foreach (var name in step.Point is { } point ? messages.Prepend(point) : messages)
         {
@@ -30,7 +38,8 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
             if (name.From is not null)
                 throw Wrong(step.Step, $"no node handles a request named '{name.What}'; {StepReader.Suggestion(name.What, types)}write one of {string.Join(", ", types.Append(PointName.AnyType))}");
 
-            // A lab doesn't list the points that it adds, so an unknown effect is wrong only if it looks like a known one.
+            // A lab can add effects without declaring them, and this run may just not have reached one. So an unknown effect is an error
+            // only if it looks like a typo of a known one.
             if (Spelling.Nearest(name.What, pointKinds.Order(StringComparer.Ordinal)) is { } effect)
                 throw Wrong(step.Step, $"there is no effect named '{name.What}'; did you mean '{effect}'?");
         }
@@ -49,18 +58,19 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
         }
     }
 
-    // Replaces each type of message that no node handles with the name for any type (see PlanStep.OtherNames).
-    // The run records the changed step, so that a shrunk plan needs no other names.
+    // A plan with the key PlanStep.OtherNames was saved from another solution, whose message types may have other names. Replace each type
+    // that no node handles with the wildcard. The step's text is rewritten too, so that a plan shrunk from this run works without that key.
     private ParsedStep WithKnownTypes(ParsedStep step)
     {
-        var point = step.Point is { } name ? Known(name) : step.Point;
-        object?[] values = [.. step.Call.Values.Select(value => value is (PointName message, int at) ? (Known(message), at) : value)];
+        var point = step.Point is { } name ? KnownOrAnyType(name) : step.Point;
+        object?[] values = [.. step.Call.Values.Select(value =>
+            value is (PointName message, int stepNumber) ? (KnownOrAnyType(message), stepNumber) : value)];
         if (point == step.Point && values.SequenceEqual(step.Call.Values))
             return step;
         var call = step.Call with { Values = values };
         return new ParsedStep(step.Step with { Text = point is { } known ? $"{known.AsTime}: {call}" : $"{call}" }, point, call);
 
-        PointName Known(PointName name) =>
+        PointName KnownOrAnyType(PointName name) =>
             name.From is null || world.Network.HandledRequests.Contains(name.What) ? name : name with { What = PointName.AnyType };
     }
 
@@ -71,6 +81,6 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
     }
 }
 
-/// <summary>A step of a saved plan, as text and as a call.</summary>
-/// <param name="Point">The point at which it happens; null for a main step.</param>
+/// <summary>A step of a saved plan, as text and as a call that can be run.</summary>
+/// <param name="Point">The moment at which it interrupts another step; null for a main step, which simply follows the previous one.</param>
 internal sealed record ParsedStep(PlanStep Step, PointName? Point, StepCall Call);

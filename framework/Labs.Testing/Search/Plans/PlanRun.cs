@@ -4,79 +4,94 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Does and records the steps of a plan. They come from the search that draws, or from a <see cref="PlanReplay"/>.</summary>
+/// <summary>Runs and records the steps of one trial of a search, so that the trial can be saved, shrunk and replayed as a list of steps,
+/// its <i>plan</i>.</summary>
 /// <remarks>
+/// <para>The steps are either <i>drawn</i> (chosen at random while the trial runs), and come through <see cref="Call"/>, or come from a
+/// saved plan through <see cref="DoReplayed"/>. Drawing may look at the world, but every change must be a step. That is why the recorded
+/// steps alone give the same run again.</para>
 /// <para>A step happens in one of three ways. A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous one. A <i>step at a
-/// point</i>, such as <c>lose it</c>, interrupts a main step just before a message arrives, or just after an effect (<see cref="Reach"/>).
-/// A <i>part</i> is a step that another one calls, and is not recorded.</para>
-/// <para>Drawing only looks at the world, and every change is a step. So the recorded steps alone give the same run again.</para>
+/// point</i>, such as <c>lose it</c>, interrupts a main step just before a message arrives, or just after a node's effect, such as a save
+/// (<see cref="Reach"/>). A <i>part</i> is a step that another step calls. It is not recorded, because replaying the outer step calls it
+/// again.</para>
 /// </remarks>
-/// <param name="drawAt">May do steps at a point of a drawn plan.</param>
-/// <param name="checkCoverage">Sees each point before any step happens at it, and null after each main step.</param>
+/// <param name="drawAt">Lets the search inject random steps at a point. It is not called in a replay.</param>
+/// <param name="checkCoverage">Notes which interesting situations the trial reaches. It gets each point before any step happens there, and
+/// null after each main step. It is null if the run doesn't measure coverage.</param>
 internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<SearchPoint?>? checkCoverage)
 {
     private readonly Kernel _kernel = world.Kernel;
+
+    // The simulated node on which the scenario's own code runs.
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _testerContext = new((Incarnation)world.Tester);
+
     private readonly Dictionary<PointName, int> _pointCountsOfStep = [];
     private readonly HashSet<StepForm> _occurredForms = new(ReferenceEqualityComparer.Instance);
 
-    // While this is not null, a call only adds its text here, and does nothing.
+    // Not null only during ListInto. Call then adds a step's text to this list instead of running the step.
     private List<string>? _listedSteps;
 
-    // The number of steps that are running inside each other. At a point, it begins at 0 again.
+    // The nesting depth of the running steps: 1 in a recorded step, and more in its parts. At a point, it begins at 0 again, so that the
+    // steps there are recorded.
     private int _depth;
 
     // The number of main steps and steps at points so far. A drawn step gets its number in the plan from it.
     private int _recordedCount;
     private bool _drawsAtPoints = true;
 
-    /// <summary>The number that the plan gives to the main step that runs, or ran last.</summary>
+    /// <summary>The plan's number for the main step that is running, or ran last. A shrunk or edited plan can have gaps in its
+    /// numbers.</summary>
     public int StepNumber { get; private set; }
 
     public int MainStepCount { get; private set; }
 
-    /// <summary>The point that was just reached; null between points.</summary>
+    /// <summary>The point at which a step is currently interrupted; null between points.</summary>
     public SearchPoint? Point { get; private set; }
 
     public bool IsInStep => _depth > 0;
 
-    /// <summary>Whether the last step is done, so that the trial's ending runs.</summary>
+    /// <summary>Whether the plan is over, and the trial is in its last phase.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>Whether the trace also shows the parts that the current main step calls. Each main step begins with false.</summary>
+    /// <summary>Whether the trace also shows the parts that the current main step calls directly. Each main step resets it to
+    /// false.</summary>
     public bool TellsParts { get; set; }
 
-    /// <summary>Does the steps that a saved plan has at a point; null if the plan is drawn.</summary>
+    /// <summary>Runs the steps that a saved plan has at a point; null if the plan is drawn.</summary>
     public Action<SearchPoint>? ReplayAt { get; set; }
 
+    /// <summary>The kinds of step that the search has defined, in the order of their definition.</summary>
     public List<StepForm> Forms { get; } = [];
 
+    /// <summary>The hooks through which a large trial (a stress test) repeats main steps, or makes their strings long.</summary>
     public RepeatableSteps Repeatable { get; } = new();
 
-    /// <summary>Describes each kind of step, and whether the plan has had one.</summary>
+    /// <summary>Describes each kind of step, and whether it has occurred in the plan.</summary>
     public List<StepNote> Notes() => Forms.ConvertAll(form => new StepNote($"{form}", form.Example, _occurredForms.Contains(form)));
 
-    /// <summary>Keeps the kinds of step from this index of <see cref="Forms"/> on from being repeated or changed.</summary>
+    /// <summary>Keeps a large trial from repeating or changing the kinds of step that were defined since <see cref="Forms"/> had
+    /// <paramref name="firstForm"/> entries.</summary>
     public void ExcludeFromRepeats(int firstForm) => Repeatable.Exclude(Forms.Skip(firstForm));
 
-    /// <summary>Does a part of a step at whose points nothing is drawn, and coverage is not checked.</summary>
+    /// <summary>Runs a part of a step without drawing steps at its points, and without checking coverage there.</summary>
     public void WithoutDrawing(Action part)
     {
-        bool before = _drawsAtPoints;
+        bool drewAtPoints = _drawsAtPoints;
         _drawsAtPoints = false;
-        using var restore = new Scope(() => _drawsAtPoints = before);
+        using var restore = new Scope(() => _drawsAtPoints = drewAtPoints);
         part();
     }
 
-    /// <summary>Ends the plan, even in the middle of a step.</summary>
+    /// <summary>Ends the plan, even if an exception has left a step unfinished.</summary>
     public void End()
     {
         HasEnded = true;
         _depth = 0;
     }
 
-    /// <summary>Does steps after the end of the plan, as the parts of a step that appears neither in the plan nor in the trace.</summary>
+    /// <summary>Runs steps after the end of the plan, without listing them as steps in the plan or the trace.</summary>
+    /// <remarks>It treats them as the parts of an imaginary outer step.</remarks>
     public void Unrecorded(Action steps)
     {
         TellsParts = false;
@@ -85,7 +100,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _depth--;
     }
 
-    /// <summary>Does a step that the search calls. It is recorded, unless it is a part of another step.</summary>
+    /// <summary>Runs a step that the search's code has called, and records it unless it is a part of another step.</summary>
     public void Call(StepCall call)
     {
         if (_listedSteps is not null)
@@ -98,12 +113,15 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             DoDrawn(call);
     }
 
-    /// <summary>Numbers a point among the equal ones of the current main step, as in 'the 2nd save of raft/1'.</summary>
+    /// <summary>Counts an occurrence of a point in the current main step, and returns its name with the ordinal, as in 'the 2nd save of
+    /// raft/1'.</summary>
+    /// <param name="name">The point's name, with the ordinal 0.</param>
     public PointName Count(PointName name) =>
         name with { Ordinal = ++CollectionsMarshal.GetValueRefOrAddDefault(_pointCountsOfStep, name, out _) };
 
-    /// <summary>Does the steps at a point, and returns whether there were any.</summary>
-    /// <remarks>They run as the scenario's code, and not as parts of the interrupted step. They may reach further points.</remarks>
+    /// <summary>Interrupts the current step to run the drawn or replayed steps at a point, and returns whether there were any.</summary>
+    /// <remarks>They run as the scenario's code, even if a node's code has reached the point. They may reach further points, so this method
+    /// must be reentrant.</remarks>
     public bool Reach(SearchPoint point)
     {
         var (outerPoint, outerDepth, recordedBefore) = (Point, _depth, _recordedCount);
@@ -128,7 +146,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         return _recordedCount > recordedBefore;
     }
 
-    /// <summary>Collects the texts of the steps that an action calls, without doing them.</summary>
+    /// <summary>Collects the texts of the steps that an action calls, without running them.</summary>
     public void ListInto(List<string> texts, Action callSteps)
     {
         _listedSteps = texts;
@@ -142,8 +160,8 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         RecordAndDo(step.Call, step.Step.Number, step.Step.Text);
     }
 
-    // No message can carry half of a surrogate pair, so no solution could handle it. It becomes U+FFFD.
-    private static string AsUnicode(string text) =>
+    // No message can carry half of a surrogate pair, so no solution could handle it. The round trip through UTF-8 turns it into U+FFFD.
+    private static string ReplaceLoneSurrogates(string text) =>
         text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
 
     private bool IsRepeatable(StepCall call) => Point is null && Repeatable.Includes(call.Form);
@@ -172,7 +190,8 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         RecordAndDo(call, _recordedCount, needsText ? TextWithPoint(call) : null);
     }
 
-    // The text is null if the run keeps neither its plan nor a trace.
+    // The text is null if the run keeps neither its plan nor a trace. The step is recorded before its strings are changed, because a replay
+    // comes through here too, and makes the same changes.
     private void RecordAndDo(StepCall call, int number, string? text)
     {
         if (Point is null)
@@ -182,7 +201,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _occurredForms.Add(call.Form);
 
         if (call.HasTexts)
-            call = call.WithTexts(static (text, _) => AsUnicode(text));
+            call = call.WithTexts(static (text, _) => ReplaceLoneSurrogates(text));
         if (IsRepeatable(call))
             call = Repeatable.ChangeAndRemember(call);
 
@@ -207,17 +226,19 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
 
-    // Adds a step to the run's deviations, from which its plan is saved. If the run keeps none, the step is only told in the trace.
+    // Adds a step to the run's deviations: the list of things that shrinking can remove, from which the plan is saved. If the run keeps no
+    // such list, the step only appears in the trace.
     private void Record(int number, string text, StepRole role)
     {
-        string told = _kernel.IsTraced ? $"step {number}: {text}" : "";
+        string traceText = _kernel.IsTraced ? $"step {number}: {text}" : "";
         if (_kernel.Deviations is not { } deviations)
         {
-            world.Tell(told);
+            world.Tell(traceText);
             return;
         }
 
-        deviations.Note(new Deviation(new PlanStep(number, text).Key, told, world.Now) { Role = role });
+        deviations.Note(new Deviation(new PlanStep(number, text).Key, traceText, world.Now) { Role = role });
+        // Make the trace name a main step as the cause of the events that follow from it.
         if (Point is null)
             _kernel.Trace.Causes.BeginSegment(deviations.LatestEvent);
     }
