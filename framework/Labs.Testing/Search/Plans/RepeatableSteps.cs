@@ -1,12 +1,19 @@
 namespace Labs.Testing;
 
-/// <summary>Gives a large trial access to the main steps of a plan, so that it can repeat them or lengthen their texts.</summary>
+/// <summary>Lets a large trial (a stress test) repeat a lab's steps or lengthen their strings, without knowing what the steps do.</summary>
+/// <remarks>
+/// <para>To support plan steps such as "repeat the last step 500 times" and "in the next step, each text has 9000 letters", this class
+/// remembers the latest steps and holds a pending change for the next step. A step's <i>texts</i> are its string arguments.</para>
+/// <para>A step is <i>repeatable</i> if it runs at the top level of the plan, rather than inside or in the middle of another step, and its
+/// kind has not been excluded.</para>
+/// </remarks>
 internal sealed class RepeatableSteps
 {
     private const int RecentMax = 3;
 
-    // A lab may draw a text from its history that a large step has made too long for a line of a plan.
-    private const int DrawnLettersMax = 1000;
+    // A lab may generate a step that reuses a text from an earlier operation. If that text was lengthened, it would be too long for a line
+    // of the plan, so it is truncated to this length.
+    private const int GeneratedTextLengthMax = 1000;
 
     private readonly HashSet<StepForm> _excludedForms = new(ReferenceEqualityComparer.Instance);
     private Func<StepCall, StepCall>? _changeNext;
@@ -15,22 +22,26 @@ internal sealed class RepeatableSteps
     /// <summary>The last three repeatable steps, oldest first.</summary>
     public Queue<StepCall> Recent { get; } = [];
 
-    /// <summary>A hook that gets each drawn repeatable step, and the action that does it. It may draw other steps around it.</summary>
+    /// <summary>A hook that wraps each repeatable step while a plan is being generated; null at other times, and in a replay.</summary>
+    /// <remarks>It receives the step and an action that records and runs it, and may add other steps before or after that action.</remarks>
     public Action<StepCall, Action>? Around { get; set; }
 
-    /// <summary>Keeps some kinds of step from being repeated or changed, such as the step that repeats others.</summary>
+    /// <summary>Keeps these kinds of step from being repeated or changed. For example, the step that repeats others must not repeat
+    /// itself.</summary>
     public void Exclude(IEnumerable<StepForm> forms) => _excludedForms.UnionWith(forms);
 
     public bool Includes(StepForm form) => !_excludedForms.Contains(form);
 
-    /// <summary>Changes the next repeatable step that has texts, and only that one.</summary>
+    /// <summary>Schedules a change for the next repeatable step that has texts. It replaces any change that is still pending.</summary>
     public void ChangeNext(Func<StepCall, StepCall> change) => _changeNext = change;
 
-    /// <summary>Shortens the long texts of a drawn step, if an earlier step has been changed.</summary>
+    /// <summary>Truncates the long texts of a newly generated step, but only if an earlier step has been changed.</summary>
     public StepCall CutLongTexts(StepCall call) =>
-        _hasChangedTexts ? call.WithTexts((text, _) => text.Length > DrawnLettersMax ? text[..DrawnLettersMax] : text) : call;
+        _hasChangedTexts ? call.WithTexts((text, _) => text.Length > GeneratedTextLengthMax ? text[..GeneratedTextLengthMax] : text) : call;
 
-    /// <summary>Applies any pending change to a step that is about to happen, and adds the result to the recent steps.</summary>
+    /// <summary>Applies any pending change to a step that is about to run, adds the result to <see cref="Recent"/>, and returns
+    /// it.</summary>
+    /// <remarks>Call it after the step has been recorded, so that the plan keeps the short original texts.</remarks>
     public StepCall ChangeAndRemember(StepCall call)
     {
         if (_changeNext is { } change && call.HasTexts)

@@ -2,18 +2,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>One kind of step: a sentence with holes for values.</summary>
-/// <param name="Sentence">The sentence, with <c>{}</c> for each value.</param>
+/// <summary>One kind of step in a search: the sentence that represents it in a plan, and the action that runs it.</summary>
+/// <remarks>The sentence is a template, such as <c>crash {} {}</c>. Filled with values, it becomes a line of a plan:
+/// <c>crash raft/0 for 250 ms</c>. Filled with the names of its words, as <see cref="ToString"/> does, it becomes a syntax summary:
+/// <c>crash NODE DURATION</c>.</remarks>
+/// <param name="Words">For each <c>{}</c> in the sentence, in order, the object that prints and parses its value.</param>
+/// <param name="Perform">Runs a step of this kind, given one value for each word.</param>
 internal sealed record StepForm(string Sentence, IStepWord[] Words, Action<object?[]> Perform)
 {
     private const string Hole = "{}";
 
+    /// <summary>What the step does to the nodes. It is used to present a run, and doesn't affect the run.</summary>
     public StepRole Role { get; init; }
 
-    /// <summary>The sentence's parts before, between and after the values.</summary>
+    /// <summary>The literal text before, between and after the holes. There is one more part than there are holes, and parts may be
+    /// empty.</summary>
     public string[] Parts => field ??= Sentence.Split(Hole);
 
-    /// <summary>A step of this kind, as text; null if one of its words has no example.</summary>
+    /// <summary>A sample line for this kind of step, built from each word's first example; null if a word has no examples.</summary>
     public string? Example => Words.All(word => word.Examples.Any()) ? Fill(Words.Select(word => word.Examples.First())) : null;
 
     public string Write(object?[] values) => Fill(Words.Select((word, i) => word.Write(values[i])));

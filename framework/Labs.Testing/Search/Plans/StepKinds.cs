@@ -2,12 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The kinds of step that a search has.</summary>
+/// <summary>Lets a search define its kinds of step: the actions from which it builds a random test case, called a <i>plan</i>.</summary>
 /// <remarks>
-/// <para>A kind of step is a sentence with <c>{}</c> for each value, and an action. <c>Define</c> returns a delegate that records the step
-/// in the plan, and does it. If a step calls another one, only the outer one is recorded.</para>
-/// <para>Shrinking leaves out any steps, and students edit plans. So a step must be legal in every state: if the fault model forbids it at
-/// that moment, it does nothing. It uses no random numbers of the search.</para>
+/// <para>A plan is saved as text, so each kind of step pairs its action with a sentence. The sentence has <c>{}</c> for each value, and a
+/// <see cref="StepWord{T}"/> prints and parses that value. For example, <c>Define("offer {}", StepWord.Number(1, 99), Offer)</c> returns a
+/// delegate. Calling it with 7 records the line <c>offer 7</c> in the plan and runs <c>Offer(7)</c>. If a step calls another step, only the
+/// outer step is recorded.</para>
+/// <para>Shrinking a failed plan can remove any step, and students edit plans. So an action must be safe to run in every state: if the
+/// fault model forbids it at that moment, it must do nothing. An action must not use the search's random numbers either, because a replay
+/// would get different numbers.</para>
 /// </remarks>
 public sealed class StepKinds
 {
@@ -16,11 +19,11 @@ public sealed class StepKinds
 
     internal StepKinds(PlanRun run, StepRole role = StepRole.Input) => (_run, _role) = (run, role);
 
-    /// <summary>The same kinds of step, to define one that calls no node, such as a wait or a setting.</summary>
+    /// <summary>A view for defining steps that call no node, such as a wait or a setting. Write <c>Steps.Passive.Define(...)</c>.</summary>
     public StepKinds Passive => As(StepRole.Passive);
 
-    /// <summary>Returns the same kinds of step, to define one with a role. Quizzes and pictures use the role; it doesn't affect a
-    /// run.</summary>
+    /// <summary>Returns a view that adds steps to the same search, but labels them with the given role.</summary>
+    /// <remarks>The role is used for quizzes and for the picture of a run. It doesn't affect the run itself.</remarks>
     public StepKinds As(StepRole role) => new(_run, role);
 
     /// <summary>Defines a step without values.</summary>
@@ -61,6 +64,7 @@ public sealed class StepKinds
         return (one, two, three, four) => _run.Call(new(form, [one, two, three, four]));
     }
 
+    /// <summary>Defines a step whose number and types of values are known only at run time.</summary>
     internal Action<object?[]> Define(string sentence, IStepWord[] words, Action<object?[]> perform)
     {
         var form = Add(sentence, words, perform);

@@ -4,12 +4,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The usual values in the text of a step.</summary>
+/// <summary>Provides ready-made <i>words</i> for the arguments of a search's steps: times, strings, numbers, nodes and lists.</summary>
+/// <remarks>A search saves its steps as lines of text, which form a <i>plan</i>. A word (<see cref="StepWord{T}"/>) prints one argument in
+/// such a line, parses it back, and can generate random values for it. For example, <c>crash raft/0 for 250 ms</c> uses a word for nodes
+/// and <see cref="Duration"/>. Plans are stored in files, so a text that parses today must keep its meaning.</remarks>
 public static partial class StepWord
 {
     private const int SecondsMax = 10_000;
 
-    /// <summary>A time, as in <c>250 ms</c> or <c>1.5 s</c>.</summary>
+    /// <summary>A length of time, as in <c>250 ms</c> or <c>1.5 s</c>.</summary>
     public static StepWord<TimeSpan> Time { get; } =
         new("TIME", Write, ReadTime, () => "a time such as 250 ms or 1.5 s") { Examples = ["250 ms"], Draw = dice => dice.Time() };
 
@@ -29,23 +32,26 @@ public static partial class StepWord
         Draw = dice => dice.Duration(),
     };
 
-    /// <summary>Any text, in quotation marks. A step gets U+FFFD in place of half a surrogate pair.</summary>
+    /// <summary>Any string, written in quotation marks, with backslash escapes.</summary>
+    /// <remarks>No message can carry an unpaired surrogate, so the step's action receives U+FFFD in its place.</remarks>
     public static StepWord<string> Text { get; } = new(
         "\"TEXT\"",
         text => $"\"{Special().Replace(text, special => special.Value is "\"" or "\\" ? $"\\{special.Value}" : $"\\u{(int)special.Value[0]:x4}")}\"",
-        text => Quoted().IsMatch(text) ? (true, Regex.Unescape(text[1..^1])) : (false, ""),
+        text => QuotedPattern().IsMatch(text) ? (true, Regex.Unescape(text[1..^1])) : (false, ""),
         () => "a text in quotation marks")
     {
         Examples = ["\"k\""],
         ChangeTexts = (text, change) => change(text),
     };
 
-    /// <summary>Any text that is a key of a declared service, such as the name of an account.</summary>
+    /// <summary>A string that selects a part of a declared service's state, such as the name of an account. See
+    /// <see cref="StepWord{T}.IsKey"/>.</summary>
     public static StepWord<string> Key { get; } = Text with { Name = "\"KEY\"", IsKey = true };
 
-    /// <summary>The number of the client that calls an operation of a declared service, if it matters to the model who calls.</summary>
-    /// <remarks>It is the <c>Id</c> of the clerk's node, and stays the same after a crash. Labs fills it in, so a plan only says
-    /// <c>itself</c>, and a staged scenario can pass any number.</remarks>
+    /// <summary>The number of the client that calls an operation of a declared service. Use it if the service's model must know who calls,
+    /// as for a lock.</summary>
+    /// <remarks>The number is the <c>Id</c> of the client's node, and stays the same after a crash. Labs fills it in when the operation
+    /// runs. So a plan only says <c>itself</c>, and a staged scenario can pass any number.</remarks>
     public static StepWord<int> Caller { get; } =
         new("CALLER", _ => "itself", text => (text == "itself", 0), () => "'itself'") { Examples = ["itself"], IsCaller = true };
 
@@ -69,9 +75,9 @@ public static partial class StepWord
     public static StepWord<T> OneOf<T>(IReadOnlyList<T> handles)
         where T : NodeHandle => Choice("NODE", handles, handle => handle.Node.Address);
 
-    /// <summary>Creates a word for one of some values.</summary>
-    /// <param name="name">The placeholder in the list of all steps.</param>
-    /// <param name="write">Returns the text of a value.</param>
+    /// <summary>Creates a word for a value from a fixed list.</summary>
+    /// <param name="name">The placeholder that stands for the value when the kinds of step are listed, such as <c>COLOR</c>.</param>
+    /// <param name="write">Formats a value. Parsing returns the first value with a matching text, so the texts should be distinct.</param>
     public static StepWord<T> Choice<T>(string name, IReadOnlyList<T> values, Func<T, string> write) => new(
         name,
         write,
@@ -82,8 +88,8 @@ public static partial class StepWord
         Values = [.. values.Cast<object?>()],
     };
 
-    /// <summary>Creates a word for a list of different values, separated by commas.</summary>
-    /// <param name="word">The word for each value.</param>
+    /// <summary>Creates a word for a comma-separated list of distinct values. A list with duplicates fails to parse.</summary>
+    /// <param name="word">The word for each item.</param>
     /// <param name="none">The text of the empty list.</param>
     public static StepWord<IReadOnlyList<T>> ListOf<T>(StepWord<T> word, string none = "none")
     {
@@ -100,11 +106,13 @@ public static partial class StepWord
         {
             Examples = word.Examples,
             Draw = dice => [.. dice.SomeOf(word).Cast<T>()],
-            ChangeTexts = word.ChangeTexts is { } inOne ? (values, change) => [.. values.Select(value => inOne(value, change))] : null,
+            ChangeTexts = word.ChangeTexts is { } changeItem
+                ? (values, change) => [.. values.Select(value => changeItem(value, change))]
+                : null,
         };
     }
 
-    /// <summary>Creates a word for a list in which a repeated value counts once.</summary>
+    /// <summary>Creates a word like <see cref="ListOf"/>, but one that drops duplicates instead of rejecting them.</summary>
     internal static StepWord<IReadOnlyList<T>> SetOf<T>(StepWord<T> word)
     {
         var list = ListOf(word);
@@ -115,7 +123,8 @@ public static partial class StepWord
         };
     }
 
-    // A value may contain commas itself. So an item ends at the first comma before which it is a right value.
+    // Splits a list into its items. An item may itself contain commas, as a quoted string can. So a comma ends an item only if the text
+    // before it parses. The remainder is returned as the last item, whether it parses or not.
     private static IEnumerable<string> ItemsOf<T>(string list, StepWord<T> word)
     {
         int begin = 0;
@@ -131,25 +140,30 @@ public static partial class StepWord
         yield return list[begin..].Trim();
     }
 
+    // Both formats have enough decimals for a single tick, so a time is parsed back exactly.
     private static string Write(TimeSpan time) => time >= TimeSpan.FromSeconds(1)
         ? string.Create(CultureInfo.InvariantCulture, $"{(decimal)time.Ticks / TimeSpan.TicksPerSecond:0.#######} s")
         : string.Create(CultureInfo.InvariantCulture, $"{(decimal)time.Ticks / TimeSpan.TicksPerMillisecond:0.####} ms");
 
+    // Returns whether the text is a valid time, and that time. Here, as in the other parsers, "default" means invalid.
     private static (bool, TimeSpan) ReadTime(string text)
     {
-        if (TimeText().Match(text) is not { Success: true } match)
+        if (TimePattern().Match(text) is not { Success: true } match)
             return default;
         decimal ticks = decimal.Parse(match.Groups["number"].Value, CultureInfo.InvariantCulture)
             * (match.Groups["unit"].Value == "s" ? TimeSpan.TicksPerSecond : TimeSpan.TicksPerMillisecond);
         return (ticks <= SecondsMax * TimeSpan.TicksPerSecond, TimeSpan.FromTicks((long)ticks));
     }
 
+    // A number without a sign, an optional space, and "ms" or "s".
     [GeneratedRegex(@"\A(?<number>[0-9]{1,8}(?:\.[0-9]{1,7})?) ?(?<unit>m?s)\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex TimeText();
+    private static partial Regex TimePattern();
 
+    // The characters that Text escapes: quotation marks, backslashes, control characters, surrogates, and line and paragraph separators.
     [GeneratedRegex(@"[""\\\p{Cc}\p{Cs}\p{Zl}\p{Zp}]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Special();
 
+    // A quoted string with only the escapes that Text writes: \", \\ and \uXXXX in lowercase hex.
     [GeneratedRegex(@"\A""(?:[^""\\]|\\[""\\]|\\u[0-9a-f]{4})*""\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Quoted();
+    private static partial Regex QuotedPattern();
 }

@@ -1,36 +1,50 @@
 namespace Labs.Testing;
 
-/// <summary>A value in the text of a step, such as a server or a time. <see cref="StepWord"/> has the usual ones.</summary>
-/// <param name="Name">The placeholder in the list of all steps, such as <c>NODE</c>.</param>
-/// <param name="Write">Returns the text of a value.</param>
-/// <param name="Read">Returns the value of a text, and whether there is one. It reads everything that <paramref name="Write"/>
-/// writes.</param>
-/// <param name="Expected">Describes the right texts, after the word 'write'.</param>
+/// <summary>Describes one argument of a search's step, such as a server or a time: how to print it, parse it, and generate it.</summary>
+/// <remarks>A search saves its steps as lines of text, such as <c>wait 250 ms</c>, and replays them by parsing those lines. So
+/// <paramref name="Read"/> must accept everything that <paramref name="Write"/> produces. <see cref="StepWord"/> has ready-made words for
+/// the common types.</remarks>
+/// <param name="Name">The placeholder that stands for the argument when the kinds of step are listed, such as <c>NODE</c>.</param>
+/// <param name="Write">Formats a value.</param>
+/// <param name="Read">Parses a text. If the text is invalid, <c>IsRight</c> is false and the value is ignored.</param>
+/// <param name="Expected">Describes the valid texts for an error message, in words that can follow 'write', such as "a number from 1 to
+/// 9".</param>
 /// <typeparam name="T">The type of the value.</typeparam>
 public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string, (bool IsRight, T Value)> Read, Func<string> Expected)
     : IStepWord
 {
-    /// <summary>Some right texts. <c>labs soak</c> tries the first in steps that were never drawn. If there are several, a misspelled value
-    /// gets the nearest one as a suggestion.</summary>
+    /// <summary>Some valid texts.</summary>
+    /// <remarks>If no trial has generated a kind of step, <c>labs soak</c> tests it with the first example. If there are several examples,
+    /// the error for a misspelled value suggests the closest. A word without a generator of its own also takes its random values from
+    /// them.</remarks>
     public IEnumerable<string> Examples { get; init; } = [];
 
-    /// <summary>Returns a value in which each text is changed, the stored value before the key; <see langword="null"/> if values have no
-    /// texts. A large trial uses it to make texts long, or new in each repetition.</summary>
+    /// <summary>Applies a function to each free-form string within a value, and returns the new value; <see langword="null"/> if the type
+    /// contains no such strings.</summary>
+    /// <remarks>Large trials (stress tests) use it to make strings long, or different in each repetition. They take the first string for
+    /// the data that a write stores. So if a value holds both data and a key, apply the function to the data first.</remarks>
     public Func<T, Func<string, string>, T>? ChangeTexts { get; init; }
 
-    /// <summary>Whether the value is a key of a declared service: it names the only part of the state that the operation touches. A trial
-    /// uses few keys, so that its operations meet.</summary>
+    /// <summary>Whether the argument is a key of a declared service, which means that the operation touches only the state that belongs to
+    /// its keys.</summary>
+    /// <remarks>A trial uses only a few keys, so that its operations interact.</remarks>
     public bool IsKey { get; init; }
 
+    /// <summary>Whether this is <see cref="StepWord.Caller"/>, whose value Labs replaces with the number of the calling client.</summary>
     internal bool IsCaller { get; init; }
 
+    /// <summary>All possible values, if the word is a choice from a fixed list; otherwise null.</summary>
     internal IReadOnlyList<object?>? Values { get; init; }
 
+    /// <summary>Where the value comes from if it is an earlier operation's result, such as a version that a get returned; null if the plan
+    /// states the value itself.</summary>
     internal ResultSource? Source { get; init; }
 
-    /// <summary>Draws a value. Without it, one of the examples is drawn, with new texts.</summary>
+    /// <summary>Generates a random value. If it is null, a random example is used instead, with newly generated strings in place of its
+    /// own.</summary>
     internal Func<WordDice, T>? Draw { get; init; }
 
+    // The rest implements IStepWord, the untyped view that lets a step keep words of different types in one array.
     bool IStepWord.IsCaller => IsCaller;
 
     bool IStepWord.HasTexts => ChangeTexts is not null;

@@ -2,51 +2,64 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Fails a large trial in which the solution keeps working after the faults, but gives no answer.</summary>
-/// <remarks>The waits of a large trial get minutes of virtual time. A loop that polls would reach the cap on work before that. So
-/// <see cref="WorkCap"/> has this class limit the work between two answers. An answer is an operation that returns, or any other completion
-/// that the kernel counts. <i>Bad links</i> are those that an ending keeps slow or lossy.</remarks>
+/// <summary>Detects livelock in a large trial (a stress test): the faults are over and the solution keeps working, but the scenario gets no
+/// answer.</summary>
+/// <remarks>
+/// <para>An ordinary trial catches this with a timeout. But a large trial extends its timeouts by minutes of virtual time, and a polling
+/// loop would reach <see cref="WorkCap"/>'s limit first, which would leave the trial inconclusive. So this class limits the <i>work</i>
+/// between two answers, as measured by <see cref="WorkMeter"/>. An <i>answer</i> is an operation that returns, or any other completion that
+/// the kernel counts.</para>
+/// <para>Some trials keep links slow or lossy during their final checks (<i>bad links</i>). A correct solution may make no progress over
+/// those links, so reaching a limit then repairs the links instead of failing the trial.</para>
+/// </remarks>
 internal sealed class AnswerWatch(SearchParts search)
 {
-    // The limits between two answers: for the units of WorkMeter, and for the calls and loop iterations of the submission.
+    // The limits between two answers. Work is in WorkMeter's units. Code steps are the submission's calls and loop iterations.
     private const long WorkMax = 2_000_000;
     private const long CodeStepsMax = 2_000_000_000;
 
-    // Those limits are for links that work. Over bad links, a right solution with a short timeout may resend forever.
+    // Over bad links, a correct solution with a short timeout may resend forever. The links are repaired at these lower limits.
     private const long BadLinksWorkMax = WorkMax / 8;
     private const long BadLinksCodeStepsMax = CodeStepsMax / 8;
 
-    // Counting the pending operations costs more than an event.
+    // Counting the pending operations costs more than simulating an event, so it isn't done after every event.
     private const long WorkBetweenChecks = 100;
 
-    // A right solution that saves long values again and again needs many bytes for one answer, but not this much time.
+    // A correct solution that saves long values repeatedly can write many bytes for one answer, but doesn't need this much virtual time. So
+    // until a wait has lasted this long, only its events count against WorkMax, and not its bytes.
     private static readonly TimeSpan TimeBeforeBytesCount = TimeSpan.FromSeconds(30);
 
-    // For a wait whose limit only the lab's own loop knows.
+    // The time limit to assume if the lab waits in a loop of its own, so that the cluster doesn't know the real limit.
     private static readonly TimeSpan AssumedLimit = TimeSpan.FromSeconds(60);
 
     private readonly Kernel _kernel = search.World.Kernel;
     private long _workAtNextCheck;
 
-    // The counts at the previous check. A change shows that an answer has come.
+    // The counts at the previous check. More completions or fewer pending operations mean that an answer has arrived.
     private long _previousCompletions;
     private int _previousPending;
 
-    // The last check at which no answer was due, or one had come. The limits count from there.
+    // The baseline from which the limits count: the counters at the last check at which an answer had arrived or none was due.
     private Counters _beforeWait;
 
-    // The first check that found the wait unanswered. The check before it may have been long before the wait.
+    // The time of the first check that found the current wait unanswered; null if no answer is due. _beforeWait.Time can't serve for this,
+    // because that check may have happened long before the wait began.
     private TimeSpan? _unansweredSince;
 
-    /// <summary>The trial's work up to the last answer. It stands still during a wait, so that the cap can't end an endless one.</summary>
+    /// <summary>The trial's total work, not counting the current unanswered wait.</summary>
+    /// <remarks>The cap on total work uses this value, so that an endless wait fails here instead of ending as inconclusive at the
+    /// cap.</remarks>
     public long WorkBeforeWait => _beforeWait.Work;
 
-    /// <summary>Whether a client waits for an answer.</summary>
+    /// <summary>Whether a client is waiting for an operation to return.</summary>
     public bool HasPendingOperation => search.Pending() > 0;
 
+    // Describes what the scenario is waiting for, for a failure message.
     private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.Progress.WaitingFor ?? "an operation to return";
 
-    /// <summary>Ends the run if too much work was done since the last answer. If links are still bad, it repairs them instead.</summary>
+    /// <summary>Fails the trial if too much work has been done since the last answer. If links are still bad, it repairs them
+    /// instead.</summary>
+    /// <param name="work">The trial's total work so far.</param>
     public void EnforceLimits(long work)
     {
         if (work < _workAtNextCheck)
@@ -56,7 +69,8 @@ internal sealed class AnswerWatch(SearchParts search)
         if (_unansweredSince is null)
             return;
 
-        // Unlike the exact count, the sampled one passes a limit at the same event in every run of the trial.
+        // The exact count can differ by a few steps between two runs of a trial. The sampled count crosses a limit at the same event in
+        // every run.
         long codeSteps = _kernel.WorkLimits.SampledSteps - _beforeWait.CodeSteps;
         if (search.HasBadLinks)
             RepairLinksIfOverLimit(work, codeSteps);
@@ -64,8 +78,8 @@ internal sealed class AnswerWatch(SearchParts search)
             FailIfOverLimit(work, codeSteps);
     }
 
-    /// <summary>Fails the trial if its faults are over, and its wait would have failed at the usual size. Call it when the trial is near
-    /// its limit of processor time or memory.</summary>
+    /// <summary>Fails the trial if its faults are over and the current wait has exceeded the time limit of an ordinary trial.</summary>
+    /// <remarks>Call it when the trial is about to run out of processor time or memory, and so can't wait for the extended limit.</remarks>
     public void FailIfOverdue(long work)
     {
         NoteProgress(work);
@@ -75,18 +89,21 @@ internal sealed class AnswerWatch(SearchParts search)
         if (!isOverdue || search.HasBadLinks)
             return;
 
-        // The wait's own timeout may prove nothing, for example because its rule is only advice.
+        // Ask the wait which exception its timeout would throw. If that wouldn't count against the submission, for example because the rule
+        // is only advice, don't fail the trial here either.
         var timeout = wait?.TimedOut?.Invoke() ?? new FailureException(FailureKind.Liveness, "");
         if (timeout is not FailureException failure || !_kernel.Judge.Counts(failure))
             return;
 
-        // This depends on the machine, like any hang. So the grader runs the trial once more, with twice the time and memory.
+        // Running out of processor time or memory depends on the machine. So report a hang, for which the grader runs the trial once more,
+        // with twice the time and memory.
         string text = $"no answer after the faults: the scenario had waited over {TraceText.Seconds(limit)} for {Awaited} "
             + "when the trial ran out of processor time or memory; look for a loop that awaits, but never ends";
         _kernel.Judge.Fail(FailureKind.Hang, failure.Violation with { Text = text });
     }
 
-    // Until the faults are over, and with each answer, the count begins again.
+    // Resets the baseline, unless an answer is due and hasn't arrived. An answer is due only if the scenario is waiting after the end of
+    // the random steps (Run.HasEnded).
     private void NoteProgress(long work)
     {
         int pending = search.Pending();
@@ -100,10 +117,10 @@ internal sealed class AnswerWatch(SearchParts search)
             return;
         }
 
-        RestartCount(work);
+        ResetBaseline(work);
     }
 
-    private void RestartCount(long work)
+    private void ResetBaseline(long work)
     {
         _unansweredSince = null;
         _beforeWait = new Counters(work, _kernel.Events, search.World.Now, _kernel.WorkLimits.Steps);
@@ -114,15 +131,15 @@ internal sealed class AnswerWatch(SearchParts search)
         if (work - _beforeWait.Work <= BadLinksWorkMax && codeSteps <= BadLinksCodeStepsMax)
             return;
         search.World.SuiteCode.Run(RepairLinksEarly);
-        RestartCount(work);
+        ResetBaseline(work);
     }
 
     private void FailIfOverLimit(long work, long codeSteps)
     {
         bool doBytesCount = search.World.Now - _beforeWait.Time > TimeBeforeBytesCount;
-        long unanswered = doBytesCount ? work - _beforeWait.Work : _kernel.Events - _beforeWait.Events;
-        search.World.NoteMargin("work without an answer in a large trial", unanswered, WorkMax);
-        if (unanswered > WorkMax)
+        long workWithoutAnswer = doBytesCount ? work - _beforeWait.Work : _kernel.Events - _beforeWait.Events;
+        search.World.NoteMargin("work without an answer in a large trial", workWithoutAnswer, WorkMax);
+        if (workWithoutAnswer > WorkMax)
             Fail($"the nodes did the work of {WorkMax:N0} events");
         else if (codeSteps > CodeStepsMax)
             Fail($"your code made {CodeStepsMax:N0} calls and loop iterations");
@@ -139,6 +156,7 @@ internal sealed class AnswerWatch(SearchParts search)
     private void Fail(string workDone)
     {
         string text = $"{workDone} while the scenario was waiting for {Awaited}; look for a loop that polls or resends forever";
+        // Report the violation that the wait's own timeout would have reported, but with this text.
         var timeout = search.Cluster.OpenWait?.TimedOut?.Invoke() as FailureException;
         var violation = timeout?.Violation ?? new Violation("");
         search.World.NoteTimeout(Awaited);

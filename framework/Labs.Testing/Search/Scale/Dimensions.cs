@@ -1,13 +1,14 @@
 namespace Labs.Testing;
 
-/// <summary>The ways in which a trial of a search can be large.</summary>
+/// <summary>The ways in which a search can turn a trial into a stress test, called a <i>large</i> trial.</summary>
+/// <remarks>A lab passes a combination to <see cref="SearchScale.Allow"/>, which picks one of them for each large trial.</remarks>
 [Flags]
 public enum Dimensions
 {
     /// <summary>The trial has the usual size.</summary>
     None = 0,
 
-    /// <summary>Some steps are repeated many times: with the same texts, with new values, with new keys, or by new clients.</summary>
+    /// <summary>Some steps are repeated many times: unchanged, with new values, with new keys, or by restarted clients.</summary>
     Repetitions = 1,
 
     /// <summary>Many messages on one link are lost in a row.</summary>

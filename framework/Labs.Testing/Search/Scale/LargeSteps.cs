@@ -3,16 +3,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The steps that make a trial large. They know no lab, only the kinds of value in its steps.</summary>
-/// <remarks><see cref="LargeTrial"/> draws most of them. A step that takes long stops early when <see cref="WorkCap.MayGrow"/> becomes
-/// false. <see cref="SearchScale.Grow"/> gives the trial's later waits more time.</remarks>
+/// <summary>Defines the steps that turn a trial of a search into a stress test (a <i>large</i> trial): many repetitions, many lost
+/// messages, long strings, or a long time.</summary>
+/// <remarks>
+/// <para>Each is a single line of the trial's plan, such as "repeat the last step 500 times, with new values", so a large trial can be
+/// replayed and shrunk like any other. The steps work for every lab, because they know only the types of the arguments of the lab's steps.
+/// The sentences are stored in plan files, so they must keep their meaning. <see cref="LargeTrial"/> chooses when to use the steps.</para>
+/// <para>A long step must stop early once <see cref="WorkCap.MayGrow"/> is false. A step that leaves the solution more to catch up on calls
+/// <see cref="SearchScale.Grow"/>, which extends the later timeouts.</para>
+/// <para>Some searches stop the nodes' clocks, so that only steps fire timers. The steps that let time pass handle that mode
+/// separately.</para>
+/// </remarks>
 internal sealed class LargeSteps
 {
     public const int RepetitionsMax = 3000;
     public const int LossesMax = 3000;
     public const int LettersMax = 100_000;
 
-    // If stopped clocks run for longer than this, no faults are drawn during that time.
+    // Random faults are injected during a RunClocks step only if the step is at most this long.
     private static readonly TimeSpan RunWithFaultsMax = 2.Seconds();
 
     private readonly SearchParts _search;
@@ -36,7 +44,7 @@ internal sealed class LargeSteps
             "wait until these messages are lost", () => RunWithoutFaults(Dimensions.Losses, losses.AwaitEnd));
         Lengthen = steps.Define(
             "in the next step, {} has {} letters",
-            StepWord.Choice("TEXTS", [false, true], isEach => isEach ? "each text" : "the first text"),
+            StepWord.Choice("TEXTS", [false, true], isEachText => isEachText ? "each text" : "the first text"),
             StepWord.Number(1, LettersMax),
             DoLengthen);
         LetTimePass = steps.Define(
@@ -53,14 +61,17 @@ internal sealed class LargeSteps
                 DoRunClocks);
         }
 
+        // The steps defined above must not themselves be repeated or lengthened.
         search.Run.ExcludeFromRepeats(firstForm);
 
-        // The losses in a row come before the usual handling, so these messages have no points and are not listed.
+        // Drop the messages of a run of losses before the search's usual filter sees them. They then get no injection point, and don't
+        // appear in the search's list of messages.
         var usualHandling = search.Interceptor.TryAdmit;
         search.Interceptor.TryAdmit = message => !losses.TryLose(message) && usualHandling(message);
     }
 
-    /// <summary>The difference between the repetitions of a step. New clients are restarted ones, and use new values, too.</summary>
+    /// <summary>What differs between the repetitions of a step. <c>Clients</c> restarts the step's clients each time, and also uses new
+    /// values.</summary>
     public enum Change
     {
         Nothing,
@@ -69,23 +80,25 @@ internal sealed class LargeSteps
         Clients,
     }
 
-    /// <summary>The step that repeats the last steps. It takes their number, the number of repetitions, and the change.</summary>
+    /// <summary>The step that repeats the most recent steps. Its arguments are how many steps, how many times, and what to vary.</summary>
     public Action<int, int, Change> Repeat { get; }
 
-    /// <summary>The step, at the point of a message, that loses it and a number of further ones on its link.</summary>
+    /// <summary>The step that loses the message that is about to arrive, and the given number of further messages on its link.</summary>
     public Action<int> Lose { get; }
 
-    /// <summary>The step that waits while those losses go on, and then cancels the remaining ones.</summary>
+    /// <summary>The step that waits for the losses that <see cref="Lose"/> began, and cancels the rest if the link goes quiet.</summary>
     public Action AwaitLosses { get; }
 
-    /// <summary>The step that lengthens each text of the next step, or else only the first, to a number of letters.</summary>
+    /// <summary>The step that pads strings of the next step to the given length: all of them if the flag is true, and otherwise only the
+    /// first.</summary>
     public Action<bool, int> Lengthen { get; }
 
-    /// <summary>The step that lets a time pass, in which some nodes are paused as far as the fault model allows. While the clocks stand
-    /// still, the clocks of these nodes skip the time instead.</summary>
+    /// <summary>The step that lets time pass while the given nodes sleep, which means that they are paused if the fault model allows
+    /// it.</summary>
+    /// <remarks>If the clocks are stopped, the clocks of these nodes jump ahead by that time instead.</remarks>
     public Action<TimeSpan, IReadOnlyList<SimulatedNode>> LetTimePass { get; }
 
-    /// <summary>The step that lets some stopped clocks run; null if the search's clocks run anyway.</summary>
+    /// <summary>The step that runs the stopped clocks of some nodes for a time; null if the search doesn't stop its clocks.</summary>
     public Action<IReadOnlyList<SimulatedNode>, TimeSpan>? RunClocks { get; }
 
     private static string Describe(Change change) => change switch
@@ -96,28 +109,29 @@ internal sealed class LargeSteps
         _ => "new clients",
     };
 
-    // A digit now and then shows if pieces of the text were swapped or repeated.
+    // Returns padding of the given length. Occasional digits among the dots reveal if a solution swaps or repeats pieces of the string.
     private static string Filler(int letters) =>
-        new([.. Enumerable.Range(1, Math.Max(0, letters)).Select(place => place % 50 == 0 ? (char)('0' + (place / 50 % 7)) : '.')]);
+        new([.. Enumerable.Range(1, Math.Max(0, letters)).Select(i => i % 50 == 0 ? (char)('0' + (i / 50 % 7)) : '.')]);
 
-    // Draws nothing at the step's points, because faults at thousands of them would make the plan too long to read. No time can pass at
-    // a point, so there the step does nothing.
+    // Runs a long step without injecting random faults. The step passes thousands of injection points, and faults at those would make the
+    // plan too long to read. If the step is itself called at an injection point, where no time can pass, it does nothing.
     private void RunWithoutFaults(Dimensions dimension, Action step)
     {
         if (_search.Run.Point is null)
             _search.Run.WithoutDrawing(() => _cap.RunLongStep(dimension, step));
     }
 
-    // The texts after the first are usually keys. They grow at the front, so that two of them differ only at their ends.
-    private void DoLengthen(bool isEach, int letters) => _search.Run.Repeatable.ChangeNext(call =>
+    // The first string is usually the stored value, and is padded at its end. The others are usually keys. They are padded at the front, so
+    // that two long keys differ only at their ends.
+    private void DoLengthen(bool isEachText, int letters) => _search.Run.Repeatable.ChangeNext(call =>
     {
         _cap.MakeLarge(Dimensions.Lengths);
-        // A solution that sends a long value in small pieces needs more time.
+        // Extend the later timeouts, because a solution may send a long value in small pieces.
         _scale.Grow(letters / 100);
-        return call.WithTexts((text, place) => place switch
+        return call.WithTexts((text, textIndex) => textIndex switch
         {
             StepCall.FirstText => text + Filler(letters - text.Length),
-            _ when isEach => Filler(letters - text.Length) + text,
+            _ when isEachText => Filler(letters - text.Length) + text,
             _ => text,
         });
     });
@@ -130,14 +144,15 @@ internal sealed class LargeSteps
             return;
         }
 
-        // A sleeper that comes back from an earlier crash or pause goes to sleep, too.
+        // A sleeper that is already crashed or paused may come back during the wait. So stop waiting when one does, and pause it for the
+        // remaining time.
         for (var end = _search.World.Now + time; _search.World.Now < end && _cap.MayGrow;)
         {
             var left = end - _search.World.Now;
             foreach (var node in sleepers)
                 _search.Faults.Pause(node, left);
-            var resting = sleepers.Where(node => !IsAwake(node)).ToList();
-            _search.Time.WaitUntil(left, () => !_cap.MayGrow || resting.Exists(IsAwake));
+            var downOrPaused = sleepers.Where(node => !IsAwake(node)).ToList();
+            _search.Time.WaitUntil(left, () => !_cap.MayGrow || downOrPaused.Exists(IsAwake));
         }
 
         static bool IsAwake(SimulatedNode node) => node is { IsUp: true, IsPaused: false };
@@ -146,10 +161,10 @@ internal sealed class LargeSteps
     private void DoRunClocks(IReadOnlyList<SimulatedNode> group, TimeSpan time)
     {
         if (time > RunWithFaultsMax)
-            RunWithoutFaults(Dimensions.Durations, Together);
+            RunWithoutFaults(Dimensions.Durations, RunGroup);
         else if (_search.Run.Point is null)
-            _cap.RunLongStep(Dimensions.Durations, Together);
+            _cap.RunLongStep(Dimensions.Durations, RunGroup);
 
-        void Together() => _search.Messages.Exchanges.RunTogether(group, time, () => _cap.MayGrow);
+        void RunGroup() => _search.Messages.Exchanges.RunTogether(group, time, () => _cap.MayGrow);
     }
 }

@@ -4,7 +4,16 @@ using static Labs.Testing.LargeSteps;
 
 namespace Labs.Testing;
 
-/// <summary>Draws the large steps of one trial, and puts them between the steps that the lab draws.</summary>
+/// <summary>Decides where and by how much one stress-test trial grows, by inserting <see cref="LargeSteps"/> among the steps that the lab
+/// generates.</summary>
+/// <remarks>
+/// <para>The trial grows in a single dimension, and usually gets one large step. The lab's steps are generated one at a time, so the place
+/// can't be chosen in advance. Instead, each step has a chance of being chosen, which is higher where a bug is more likely to show. Losses
+/// begin at a random message instead.</para>
+/// <para>To <i>draw</i> is to choose at random. This class runs only while a plan is generated, and not in a replay, so it must change the
+/// world only through <paramref name="steps"/>.</para>
+/// </remarks>
+/// <param name="repetitionsMax">The lab's limit on how often steps are repeated.</param>
 internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
 {
     private const int LossPercentAtMessage = 8;
@@ -14,14 +23,16 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
     private const int EachTextPercent = 35;
     private const int RepetitionsMin = 6;
 
-    // A client that gives up after many attempts shows only if it stays awake while it waits.
+    // A client that wrongly gives up after many attempts is caught only if it keeps running while its operation is pending.
     private const int NobodySleepsWhileWaitingPercent = 50;
 
-    // The largest size finds all smaller limits, too. It is drawn more often where it costs little.
+    // A size near the maximum also exceeds every smaller limit that a solution may have. So where such a size is cheap, it gets this extra
+    // chance.
     private const int NearMaxPercent = 20;
 
-    // The weights of the places for a large step, relative to the usual one. Steps with texts are the clients' operations, and those
-    // with a key and a value write. These are worth enlarging most. A long time is best while an operation is under way.
+    // These weights scale the chance that a step is chosen; UsualWeight stands for _usualPercent. Steps with string arguments are the
+    // clients' operations, and those with two (a key and a value) are writes, which are most worth enlarging. A long time is most useful
+    // while an operation is pending.
     private const int UsualWeight = 4;
     private const int WeightWithoutText = 1;
     private const int WeightOfWrite = 12;
@@ -31,25 +42,29 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
     private const int LengthenedStepsMax = 3;
     private const int SecondsMin = 5;
 
-    // Hours are cheap only if no node runs.
+    // Simulating hours is cheap only if no node is running.
     private const int SecondsAsleepMax = 7200;
     private const int SecondsAwakeMax = 300;
 
-    // These are drawn in the order of their lines; another order would change every large trial.
+    // These initializers consume random numbers, so reordering them would change every large trial.
     private readonly int _usualPercent = dice.OneOf(5, 15, 50);
     private readonly int _letters = DrawOftenNearMax(dice, 100, LettersMax);
     private readonly bool _isEachTextLong = dice.Chance(EachTextPercent);
 
     private int _largeStepsLeft = dimension == Dimensions.Lengths ? LengthenedStepsMax : 1;
-    private bool _isLosing;
 
-    /// <summary>Draws a number of up to <paramref name="most"/>, and of at least a hundredth of that.</summary>
+    // Whether a run of losses has begun, and still needs the step that waits for its end.
+    private bool _mustAwaitLosses;
+
+    /// <summary>Draws a number between a hundredth of <paramref name="most"/> and <paramref name="most"/>, which counts as at least
+    /// 4.</summary>
     public static int DrawSize(Dice dice, int most) => DrawOftenNearMax(dice, Math.Max(1, most / 100), Math.Max(4, most));
 
     public static TimeSpan DrawTime(Dice dice, TimeSpan most) =>
         DrawSize(dice, (int)(most.Ticks / TimeSpan.TicksPerMillisecond)).Milliseconds();
 
-    /// <summary>Does a step that the lab has drawn, and perhaps a large one before or after it.</summary>
+    /// <summary>Runs one of the lab's steps by calling <paramref name="perform"/>, and may insert a large step before or after
+    /// it.</summary>
     public void Around(StepCall call, Action perform)
     {
         bool isChosen = DrawIsChosen(call.Texts switch { 0 => WeightWithoutText, 1 => UsualWeight, _ => WeightOfWrite });
@@ -60,28 +75,30 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
         }
 
         perform();
-        if (_isLosing)
+        if (_mustAwaitLosses)
             steps.AwaitLosses();
-        _isLosing = false;
+        _mustAwaitLosses = false;
 
-        // Whether a long time follows depends on what the step has left under way, so it is drawn anew.
+        // The chance of a long time depends on whether an operation is pending after the step, so the choice is made again.
         if (dimension == Dimensions.Durations)
             isChosen = DrawIsChosen(search.Pending() > 0 ? WeightOfTimeInOperation : WeightOfOtherTime);
         if (isChosen)
             Enlarge();
     }
 
-    /// <summary>Draws whether the losses begin at a point.</summary>
+    /// <summary>Called at each point where a fault can be injected. If a message is about to arrive, a run of losses may begin with
+    /// it.</summary>
     public void At(SearchPoint point)
     {
         bool mayBegin = dimension == Dimensions.Losses && _largeStepsLeft > 0 && point.Message is { IsTaken: false };
         if (!mayBegin || !dice.Chance(LossPercentAtMessage))
             return;
-        (_largeStepsLeft, _isLosing) = (0, true);
+        (_largeStepsLeft, _mustAwaitLosses) = (0, true);
         steps.Lose(dice.Magnitude(4, LossesMax));
     }
 
-    /// <summary>Draws the repetition or the long time now, unless the trial has had it.</summary>
+    /// <summary>Adds the trial's repetition or long time right now, unless the trial already has it. Does nothing in other
+    /// dimensions.</summary>
     public void Enlarge()
     {
         if (_largeStepsLeft == 0 || dimension is not (Dimensions.Repetitions or Dimensions.Durations))
@@ -94,11 +111,11 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
         }
 
         var change = dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
-        // If the search allows fewer repetitions than the smallest drawn number, the step stops at that limit.
+        // If the lab's limit is below RepetitionsMin, the drawn count exceeds it, but the step itself still stops at the limit.
         steps.Repeat(dice.OneOf(1, 1, 1, 2, 3), dice.Magnitude(RepetitionsMin, Math.Max(RepetitionsMin, repetitionsMax)), change);
     }
 
-    /// <summary>Draws the repetition or the long time now, even if the trial has had one.</summary>
+    /// <summary>Like <see cref="Enlarge"/>, but adds the step even if the trial already has one.</summary>
     public void EnlargeAgain()
     {
         if (dimension is Dimensions.Repetitions or Dimensions.Durations)
@@ -106,6 +123,7 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
         Enlarge();
     }
 
+    // Usually log-uniform, but sometimes from the top quarter of the range.
     private static int DrawOftenNearMax(Dice dice, int min, int max) =>
         dice.Chance(NearMaxPercent) ? dice.Between(3 * (max / 4), max) : dice.Magnitude(min, max);
 
@@ -113,28 +131,30 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
 
     private void DrawLongTime()
     {
-        var (nodes, areStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
-        if (areStopped && dice.Chance(StoppedClocksRunPercent))
+        var (nodes, areClocksStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
+        if (areClocksStopped && dice.Chance(StoppedClocksRunPercent))
         {
             steps.RunClocks!(dice.SomeOf(nodes), dice.Magnitude(SecondsMin, SecondsAwakeMax).Seconds());
             return;
         }
 
         var sleepers = DrawSleepers();
-        bool isCheap = areStopped
+        // The time is cheap to simulate if no node will run during it.
+        bool isCheap = areClocksStopped
             || nodes.All(node => !node.IsUp || node.IsPaused || (sleepers.Contains(node) && search.Faults.Allows(Harm.Pause, node)));
         int seconds = isCheap ? DrawOftenNearMax(dice, SecondsMin, SecondsAsleepMax) : dice.Magnitude(SecondsMin, SecondsAwakeMax);
         steps.LetTimePass(seconds.Seconds(), [.. sleepers]);
     }
 
-    // While the clocks stand still, time passes only for the sleepers, so there must be one.
+    // Chooses the nodes that are paused during a long time: all, one or none. If the search has stopped the clocks, time passes only for
+    // the sleepers, so there must be at least one.
     private IReadOnlyList<SimulatedNode> DrawSleepers()
     {
-        var (nodes, areStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
-        if (!areStopped && search.Pending() > 0 && dice.Chance(NobodySleepsWhileWaitingPercent))
+        var (nodes, areClocksStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
+        if (!areClocksStopped && search.Pending() > 0 && dice.Chance(NobodySleepsWhileWaitingPercent))
             return [];
         if (dice.Chance(AllSleepPercent))
             return nodes;
-        return areStopped || dice.Chance(OneSleepsPercent) ? [dice.Pick(nodes)] : [];
+        return areClocksStopped || dice.Chance(OneSleepsPercent) ? [dice.Pick(nodes)] : [];
     }
 }

@@ -2,57 +2,66 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Does the large steps that lose many messages in a row on one link.</summary>
+/// <summary>Loses a long run of consecutive messages on one link, to stress a solution's retries.</summary>
+/// <remarks>A step for each loss would make the trial's plan thousands of lines long. So one step (<see cref="Begin"/>) loses a message and
+/// sets a counter, and <see cref="TryLose"/> then drops the following messages with the same sender and receiver. A second step
+/// (<see cref="AwaitEnd"/>) lets time pass, so that those messages get sent. Only one run of losses is active at a time.</remarks>
 internal sealed class LossesInRow(SearchParts search, WorkCap cap)
 {
-    // A caller sends again after the default timeout of a call at the latest.
+    // How long to wait for the next message. It exceeds the default timeout of a call, after which a caller resends at the latest.
     private static readonly TimeSpan ResendWait = 12.Seconds();
 
-    // The message that began the losses, and how many more on its link are lost. The timeline has one entry for them all.
-    private SearchMessage? _first;
-    private int _left;
-    private TimelineEntry? _entry;
+    // The message that began the run of losses, and so identifies the link; null before Begin and after AwaitEnd.
+    private SearchMessage? _firstLost;
+    private int _lossesLeft;
 
-    /// <summary>Loses the message of the current point, and plans the loss of further ones.</summary>
+    // The one entry for all these losses in the search's log of faults; null if the trial keeps no such log.
+    private TimelineEntry? _timelineEntry;
+
+    /// <summary>Loses the message that is about to arrive, and schedules the loss of <paramref name="further"/> more on its link.</summary>
+    /// <remarks>It does nothing if there is no such message, if another step has already lost or held it, or if the fault model forbids the
+    /// loss.</remarks>
     public void Begin(int further)
     {
         if (search.Run.Point?.Message is not { IsTaken: false } message || !search.Faults.Allows(Harm.Lose, message.Caller))
             return;
         cap.MakeLarge(Dimensions.Losses);
         search.Messages.Lose();
-        (_first, _left) = (message, further);
-        _entry = search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
+        (_firstLost, _lossesLeft) = (message, further);
+        _timelineEntry = search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
     }
 
-    /// <summary>Loses a new message if it is one of the planned ones, and returns whether it has done so.</summary>
+    /// <summary>Loses an arriving message if it belongs to the run of losses, and returns whether it did.</summary>
     public bool TryLose(SearchMessage message)
     {
-        bool isPlanned = _left > 0 && (message.From, message.To) == (_first!.From, _first.To);
+        bool isPlanned = _lossesLeft > 0 && (message.From, message.To) == (_firstLost!.From, _firstLost.To);
         if (!isPlanned || !search.Faults.Allows(Harm.Lose, message.Caller))
             return false;
 
-        _left--;
-        _entry?.Amount += 1;
-        _entry?.End = search.World.Now;
+        _lossesLeft--;
+        _timelineEntry?.Amount += 1;
+        _timelineEntry?.End = search.World.Now;
         search.World.SuiteCode.Run(() => search.Messages.LoseNow(message));
         return true;
     }
 
-    /// <summary>Waits while the losses go on, and then cancels the remaining ones.</summary>
+    /// <summary>Lets time pass until all scheduled messages are lost, the link goes quiet, or the trial has done too much work. Then it
+    /// cancels any remaining losses.</summary>
     public void AwaitEnd()
     {
-        // While the clocks stand still, a timeout may send to another node first.
+        // If the search has stopped the clocks, each wait only fires the caller's timers until it sends a request. That request may go to
+        // another node, so allow a few waits without a loss.
         int waitsMax = search.Time.AreClocksStopped ? 3 : 1;
-        for (int waitsWithoutLoss = 0; _left > 0 && cap.MayGrow && waitsWithoutLoss < waitsMax;)
+        for (int waitsWithoutLoss = 0; _lossesLeft > 0 && cap.MayGrow && waitsWithoutLoss < waitsMax;)
         {
-            int leftBefore = _left;
+            int leftBefore = _lossesLeft;
             if (search.Time.AreClocksStopped)
-                search.Messages.Exchange([_first!.From, _first.To], () => search.Time.TimeOut(_first.Caller, ResendWait));
+                search.Messages.Exchange([_firstLost!.From, _firstLost.To], () => search.Time.TimeOut(_firstLost.Caller, ResendWait));
             else
-                search.Time.WaitUntil(ResendWait, () => _left < leftBefore);
-            waitsWithoutLoss = _left < leftBefore ? 0 : waitsWithoutLoss + 1;
+                search.Time.WaitUntil(ResendWait, () => _lossesLeft < leftBefore);
+            waitsWithoutLoss = _lossesLeft < leftBefore ? 0 : waitsWithoutLoss + 1;
         }
 
-        (_first, _left) = (null, 0);
+        (_firstLost, _lossesLeft) = (null, 0);
     }
 }

@@ -3,30 +3,41 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// This class is what labs call. LargeSteps defines and does the large steps, LargeTrial draws them between the lab's steps, and WorkCap
-// limits their work.
+// This class is the facade that labs call. LargeSteps defines and runs the steps that make a trial large, LargeTrial inserts them among the
+// lab's own steps, and WorkCap limits the work that they cause.
 
-/// <summary>Makes some trials of a search large in one dimension, to find bugs that show only past a size or a time.</summary>
+/// <summary>Turns some trials of a search into stress tests (<i>large</i> trials), to find bugs that appear only with much data or after a
+/// long time.</summary>
 /// <remarks>
-/// <para>The size is drawn log-uniformly, and becomes a step of the plan, so the trial shrinks and replays like any other.</para>
-/// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It is not held to
-/// budgets. If the solution needs much work, the trial stops growing, and goes on to its ending. There, too much work without an answer
-/// fails it.</para>
-/// <para>A trial is <i>drawn</i> as large by <see cref="Allow"/>. It is <i>judged</i> as large once a step has made it so, as through
-/// <see cref="Grow"/>. Methods such as <see cref="DrawNow"/> let a lab ask for a large step at a moment of its choice.</para>
+/// <para>A lab calls <see cref="Allow"/> once. Some trials then grow in one of the <see cref="Dimensions"/>, at a random place and by a
+/// roughly log-uniform size. The growth is a step in the trial's plan, such as "repeat the last step 500 times, with new values", so the
+/// trial is replayed and shrunk like any other.</para>
+/// <para>A lab can also choose the place itself, with the methods whose names begin with <c>Draw</c>. To <i>draw</i> is to choose a step at
+/// random and run it. Call these methods from the code that generates the plan, and not from inside a step.</para>
+/// <para>A correct solution must never fail just because a trial is large. So timeouts are extended for repetitions and long strings, and
+/// budgets, such as a maximum number of messages, don't apply. If the solution needs much work, the trial stops growing and goes on to its
+/// final checks. There, too much work without an answer does fail it.</para>
+/// <para>Being chosen to grow (<see cref="Drawn"/>) is not the same as being judged as large. The rules above apply only once a step has
+/// actually made the trial large, as through <see cref="Grow"/>, so they also apply in a replay.</para>
 /// </remarks>
 public sealed class SearchScale
 {
-    // A correct solution may catch up by only one entry in each heartbeat, after it has gone back by one in each.
+    // The extra time for each unit of growth, such as a log entry. A correct solution may need two heartbeats per entry: it backs up by one
+    // entry per heartbeat, and then catches up at the same rate.
     private static readonly TimeSpan TimePerUnit = 400.Milliseconds();
 
-    // The end of a run consists of several waits.
+    // The final checks consist of several waits, each of which may use the extra time. So the limit of the whole run grows by this
+    // multiple.
     private const int WaitsAtEnd = 8;
 
     private readonly SearchParts _search;
     private readonly WorkCap _cap;
     private readonly Dice _dice;
+
+    // Null until Allow is called.
     private LargeSteps? _steps;
+
+    // These two are set only while the plan is being generated, and only in the trials that use them.
     private LargeTrial? _trial;
     private TransferFaults? _transferFaults;
 
@@ -35,29 +46,32 @@ public sealed class SearchScale
         _search = search;
         _cap = new WorkCap(search.World, search.Time, new AnswerWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
-        // Even a plain wait may be long now, so the limits of a large trial apply from the start.
+        // A full-size run replays a saved plan exactly as written. Even a plain wait can then be very long, so the limits of a large trial
+        // apply from the start.
         if (search.World.Kernel.Options.IsFullSize)
             _cap.MakeLarge();
     }
 
-    /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>
+    /// <summary>The dimension in which this trial was chosen to grow; <see cref="Dimensions.None"/> for an ordinary trial.</summary>
+    /// <remarks>Only the code that generates the plan may read it. Steps and checks must not, because a replayed plan need not match
+    /// it.</remarks>
     public Dimensions Drawn { get; private set; }
 
-    /// <summary>The largest number of times that steps are repeated, up to 3,000. Lower it if the lab's checks can't take a history that
+    /// <summary>The largest number of times that steps are repeated, up to 3,000. Lower it if the lab's checks can't handle a history that
     /// long.</summary>
     public int RepetitionsMax { get; set; } = LargeSteps.RepetitionsMax;
 
-    /// <summary>Returns whether the lab's checks can take one more repetition.</summary>
+    /// <summary>Called before each repetition. It returns false if the history would become too long for the lab's checks.</summary>
     internal Func<bool> MayRepeat { get; set; } = () => true;
 
     internal LargeSteps Steps => _steps ?? throw new InvalidOperationException(
         "a search that draws a size or a time must call Scale.Allow in its constructor; with 0 percent, no other trial becomes large");
 
-    /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
-    /// <remarks>It defines the steps that the methods which draw a size or a time need. These steps know only the nodes that exist by then,
-    /// and depend on whether the clocks are stopped.</remarks>
-    /// <param name="dimensions">The dimensions in which the lab's steps can be large.</param>
-    /// <param name="percent">The share of the trials that are large.</param>
+    /// <summary>Lets some trials be large. Call it once, at the end of the search's constructor.</summary>
+    /// <remarks>It also defines the steps that <see cref="DrawRepetitions"/>, <see cref="DrawSleep"/> and similar methods need. Call it
+    /// last, because those steps know only the nodes that exist by then, and depend on whether the clocks are stopped.</remarks>
+    /// <param name="dimensions">The dimensions that make sense for the lab's steps.</param>
+    /// <param name="percent">The share of the trials that are chosen to grow.</param>
     public void Allow(Dimensions dimensions, int percent)
     {
         _steps = new LargeSteps(_search, this, _cap);
@@ -70,9 +84,9 @@ public sealed class SearchScale
             Drawn = _dice.Pick(allowed);
     }
 
-    /// <summary>Makes the trial a large one. Call it inside one of the lab's steps that can be large, such as one that sets the
-    /// input.</summary>
-    /// <param name="units">The number of things that a solution has to deal with. Each gives all later waits 400 ms more.</param>
+    /// <summary>Makes the trial count as large, and extends its timeouts. Call it inside a step of the lab that adds much data, such as one
+    /// that sets the input.</summary>
+    /// <param name="units">The number of items that a solution has to process. Each adds 400 ms to all later timeouts.</param>
     public void Grow(int units)
     {
         _cap.MakeLarge();
@@ -80,18 +94,19 @@ public sealed class SearchScale
         _search.World.Kernel.ExtraTime += WaitsAtEnd * units * TimePerUnit.Ticks;
     }
 
-    /// <summary>Draws a repetition of the last steps, or a long time, if the trial is large in that way. Call it while you draw, at a
-    /// moment at which that is likely to show a bug.</summary>
+    /// <summary>Adds a repetition of the last steps, or a long time, if the trial was chosen to grow in that dimension. Call it at a moment
+    /// when that is likely to expose a bug.</summary>
     public void DrawNow() => _trial?.EnlargeAgain();
 
-    /// <summary>Draws how often the last step is repeated, with new keys or by new clients. The trial becomes large by it. In a trial
-    /// with long texts, nothing is repeated.</summary>
-    /// <param name="most">The largest number, from 100 to 3,000. The smallest is a hundredth of it.</param>
+    /// <summary>Repeats the last step a random number of times, with new keys or by restarted clients, which makes the trial
+    /// large.</summary>
+    /// <remarks>In a trial that was chosen for long strings, nothing is repeated.</remarks>
+    /// <param name="most">The largest number of repetitions, from 100 to 3,000. The smallest is a hundredth of it.</param>
     public void DrawRepetitions(int most) => DrawCrowd(most, steps: 1);
 
-    /// <summary>Repeats the last step with new keys and values, until there is more data than fits into a usual chunk or batch. The trial
-    /// becomes large by it. In a trial with long texts, nothing is repeated.</summary>
-    /// <remarks>It also calls <see cref="DrawTransferFaults"/>.</remarks>
+    /// <summary>Repeats the last step with new keys and values, to create more data than fits into a typical chunk or batch. This makes the
+    /// trial large.</summary>
+    /// <remarks>It also calls <see cref="DrawTransferFaults"/>. In a trial that was chosen for long strings, nothing is repeated.</remarks>
     /// <param name="most">The largest number of repetitions, from 2 to 3,000. The smallest is half of it.</param>
     public void DrawFill(int most)
     {
@@ -99,7 +114,7 @@ public sealed class SearchScale
         DrawTransferFaults();
     }
 
-    /// <summary>Aims faults at the calls that carry much data, for the rest of the plan and as far as the fault model allows.</summary>
+    /// <summary>For the rest of the plan, injects faults into the calls that carry much data, as far as the fault model allows.</summary>
     /// <remarks>It does nothing if <see cref="Drawn"/> names a dimension, because repeating a transfer could then cost too much.</remarks>
     public void DrawTransferFaults()
     {
@@ -107,13 +122,13 @@ public sealed class SearchScale
             _transferFaults ??= new TransferFaults(_search, _dice);
     }
 
-    /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
-    /// no other node runs.</summary>
+    /// <summary>Pauses some nodes for a random time, to find state that wrongly expires.</summary>
+    /// <remarks>It works in any trial, large or not, and costs almost nothing if no other node is running.</remarks>
     /// <param name="most">The longest time. The shortest is a hundredth of it.</param>
     public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => Steps.LetTimePass(LargeTrial.DrawTime(_dice, most), nodes);
 
-    /// <summary>Draws a time for which the stopped clocks of some nodes run, and in which these nodes reach only each other. It finds
-    /// timers that were left behind, and state that expires while all seems well. Any trial may have it.</summary>
+    /// <summary>Runs the stopped clocks of some nodes for a random time, during which these nodes can reach only each other.</summary>
+    /// <remarks>This finds forgotten timers, and state that expires while all seems well. It works in any trial, large or not.</remarks>
     /// <inheritdoc cref="DrawSleep"/>
     public void DrawRun(IReadOnlyList<SimulatedNode> nodes, TimeSpan most)
     {
@@ -122,19 +137,21 @@ public sealed class SearchScale
         run(nodes, LargeTrial.DrawTime(_dice, most));
     }
 
-    /// <summary>Draws how often the last one, two or three steps are repeated, with new keys or by new clients.</summary>
+    /// <summary>Like <see cref="DrawRepetitions"/>, but repeats the last one, two or three steps as a group.</summary>
     internal void DrawCrowd(int most, int steps) =>
         Repeat(steps, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
 
-    /// <summary>Draws the lab's plan, with the large steps in between. It stops the lab's code early if the plan is full.</summary>
+    /// <summary>Runs the lab's code that generates the plan, and inserts large steps among its steps. Aborts that code once the trial has
+    /// done too much work.</summary>
     internal void Draw(Action draw)
     {
         _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
-        _search.Run.Repeatable.Around = DoUnlessPlanIsFull;
+        _search.Run.Repeatable.Around = PerformOrAbortPlan;
         using var enlarging = new Scope(() => _search.Run.Repeatable.Around = null);
         try
         {
             draw();
+            // If no earlier place was chosen for the repetition or the long time, add it at the end.
             _trial?.Enlarge();
         }
         catch (PlanFullException)
@@ -146,20 +163,22 @@ public sealed class SearchScale
         _transferFaults = null;
     }
 
+    /// <summary>Called at each point where a fault can be injected. It may begin a run of losses there, or disturb a transfer.</summary>
     internal void DrawAt(SearchPoint point)
     {
         _trial?.At(point);
         _transferFaults?.At(point);
     }
 
-    // Hundreds of long texts would bring a right solution to the host's limits, if it copies its state a few times.
+    // Long strings are never repeated. With hundreds of them, a correct solution that copies its state a few times would reach the limits
+    // on processor time or memory.
     private void Repeat(int steps, int times, LargeSteps.Change change)
     {
         if (Drawn != Dimensions.Lengths)
             Steps.Repeat(steps, times, change);
     }
 
-    private void DoUnlessPlanIsFull(StepCall call, Action perform)
+    private void PerformOrAbortPlan(StepCall call, Action perform)
     {
         if (_cap.IsPlanFull)
             throw new PlanFullException();
@@ -169,6 +188,7 @@ public sealed class SearchScale
             _trial.Around(call, perform);
     }
 
-    /// <summary>Leaves the lab's code that draws, which may be waiting for the effect of a step.</summary>
+    /// <summary>Unwinds the lab's code that generates the plan. Merely skipping its steps wouldn't do, because that code may be waiting for
+    /// a step to have an effect.</summary>
     private sealed class PlanFullException : Exception;
 }

@@ -4,28 +4,36 @@ using static Labs.Testing.LargeSteps;
 
 namespace Labs.Testing;
 
-/// <summary>Does the large step that repeats the last steps of the plan.</summary>
-/// <remarks>A new text is the old one with the repetition's number. With new values, a put of "x" is repeated with "x#1", "x#2" and so
-/// on.</remarks>
+/// <summary>Implements the stress-test step "repeat the last N steps M times", which builds a long history from a single line of a
+/// plan.</summary>
+/// <remarks>
+/// <para>To vary a string argument, it appends the number of the repetition. With new values, a put of "x" is repeated with "x#1", "x#2"
+/// and so on.</para>
+/// <para>The repetitions end early if operations stop returning, if the trial has done too much work, or at the lab's limit.</para>
+/// </remarks>
 internal sealed class StepRepeater(SearchParts search, SearchScale scale, WorkCap cap)
 {
-    // If a repeated operation has no answer by then, the repetitions stop. It can't depend on the drawn style, which a saved plan lacks.
+    // If a repeated operation hasn't returned after this time, the repetitions stop. It must not depend on the settings that a trial
+    // chooses at random while it generates its plan, because a replay doesn't have them.
     private static readonly TimeSpan AnswerWait = 3.Seconds();
 
+    // Counts across all of the trial's repeat steps, so that no suffix is used twice.
     private int _repetitionsInTrial;
 
     public void Repeat(int stepCount, int times, Change change)
     {
         cap.MakeLarge(Dimensions.Repetitions);
         var calls = search.Run.Repeatable.Recent.TakeLast(stepCount).ToList();
+        // Give earlier operations a chance to finish. If the search has stopped the clocks, run only what is ready at this instant.
         search.Time.WaitUntil(search.Time.AreClocksStopped ? TimeSpan.Zero : AnswerWait, () => search.Pending() == 0);
-        // Operations that pile up would make the history too hard to check.
+        // Stop as soon as more operations are pending than now. If they piled up, the history would be too hard to check.
         int pendingBefore = search.Pending();
         int done = 0;
         for (; done < times && search.Pending() <= pendingBefore; done++)
         {
             if (!MayRepeat(done))
             {
+                // Record that the step did less than its text says, so that a saved plan can't pass on this run alone.
                 search.Time.NoteCutShort();
                 break;
             }
@@ -33,11 +41,12 @@ internal sealed class StepRepeater(SearchParts search, SearchScale scale, WorkCa
             RepeatOnce(calls, change, pendingBefore);
         }
 
+        // Extend the later timeouts, because a node may have to catch up on all these operations.
         scale.Grow(done * calls.Count);
     }
 
-    // At full size, a plan's steps do all that they say, so they ignore the lab's limits on repetitions. If the history is then too long
-    // for the lab's checks, the trial stays unchecked.
+    // A full-size run replays a saved plan exactly as written, so it ignores the lab's limits on repetitions. If the history is then too
+    // long for the lab's checks, the trial is inconclusive.
     private bool MayRepeat(int done) =>
         cap.MayGrow && (search.World.Kernel.Options.IsFullSize || (done < scale.RepetitionsMax && scale.MayRepeat()));
 
@@ -49,14 +58,16 @@ internal sealed class StepRepeater(SearchParts search, SearchScale scale, WorkCa
         {
             if (change == Change.Clients)
                 RestartClientsOf(call);
-            call.WithTexts((text, place) => IsNew(place) ? text + suffix : text).Perform();
+            call.WithTexts((text, textIndex) => GetsSuffix(textIndex) ? text + suffix : text).Perform();
             if (search.Pending() > pendingBefore && !search.Time.AreClocksStopped)
                 search.Time.WaitUntil(AnswerWait, () => search.Pending() <= pendingBefore);
         }
 
-        bool IsNew(int place) => change == Change.KeysAndValues || (place == StepCall.FirstText && change != Change.Nothing);
+        // The first string is the stored value, which every kind of change varies. The other strings are usually keys.
+        bool GetsSuffix(int textIndex) => change == Change.KeysAndValues || (textIndex == StepCall.FirstText && change != Change.Nothing);
     }
 
+    // Restarts each client among the step's arguments, if the fault model allows it. A crash of zero duration is an immediate restart.
     private void RestartClientsOf(StepCall call)
     {
         var nodes = call.Values.Select(value => (value as NodeHandle)?.Node ?? value as SimulatedNode);

@@ -3,62 +3,73 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Aims faults at the calls that carry much data, in a trial whose data has a middling size.</summary>
-/// <remarks>A transfer has only a few chunks, so the faults at all points would hardly ever hit one.</remarks>
+/// <summary>Aims faults at bulk transfers, such as a snapshot that is sent in chunks, in trials with a moderate amount of data.</summary>
+/// <remarks>
+/// <para>A transfer has only a few chunks among a trial's many messages, so the search's ordinary random faults would rarely hit one. The
+/// search doesn't know the solution's protocol, so this class recognizes a <i>chunk</i> by its size alone.</para>
+/// <para>It runs only while a plan is generated. Every fault must therefore go through a step of the search, so that the plan records it
+/// for a replay.</para>
+/// </remarks>
 internal sealed class TransferFaults(SearchParts search, Dice dice)
 {
-    // A heartbeat or a single short operation has fewer bytes.
+    // Heartbeats and single short operations are smaller than this.
     private const int ChunkBytesMin = 200;
 
-    // Each type of request has its own limit, so that frequent types leave faults for rare ones.
+    // The limit is per type of request, so that frequent types don't use up the faults before a rare type appears.
     private const int FaultsOfTypeMax = 24;
+
+    // A stale chunk is chosen from this many of the latest chunks to the same node.
     private const int RecentChunks = 4;
 
     private readonly List<SearchMessage> _harmed = [];
-    private readonly List<SearchMessage> _requests = [];
+    private readonly List<SearchMessage> _chunkRequests = [];
     private Style? _style;
 
-    // The receiver of a chunk, if it restarts right after its next effect.
-    private SimulatedNode? _victim;
+    // The node to restart right after its next effect, such as a save or a send; null if no restart is planned.
+    private SimulatedNode? _restartAfterNextEffect;
 
-    /// <summary>Draws whether a fault happens at a point.</summary>
+    /// <summary>May inject a fault at a point, which is either just before a message arrives or, if it has no message, just after a node's
+    /// effect.</summary>
     public void At(SearchPoint point)
     {
-        if (point.Message is { IsTaken: false } message && CarriesChunk(message.Transit))
+        // A message is "taken" if another step has already lost or held it.
+        if (point.Message is { IsTaken: false } message && BelongsToTransfer(message.Transit))
         {
             MaybeHarm(message);
             if (!message.IsReply)
-                _requests.Add(message);
+                _chunkRequests.Add(message);
         }
-        else if (point.Message is null && point.Node == _victim)
+        else if (point.Message is null && point.Node == _restartAfterNextEffect)
         {
-            _victim = null;
+            _restartAfterNextEffect = null;
             Restart(point.Node);
         }
     }
 
-    private static bool CarriesChunk(Transit message) => Math.Max(message.Bytes, message.Request.Payload.Length) >= ChunkBytesMin;
+    // True for a large request or reply, and also for the small reply that acknowledges a large request.
+    private static bool BelongsToTransfer(Transit message) => Math.Max(message.Bytes, message.Request.Payload.Length) >= ChunkBytesMin;
 
     private void MaybeHarm(SearchMessage message)
     {
         if (_style is null || _style.Step != message.Step)
             _style = DrawStyle(message.Step);
-        bool hasRoom = _harmed.Count(other => other.Type == message.Type) < FaultsOfTypeMax
+        bool isWithinLimits = _harmed.Count(other => other.Type == message.Type) < FaultsOfTypeMax
             && _harmed.Count(other => other.Step == message.Step) < _style.FaultsMax;
         bool isAcknowledgement = message.Transit.Bytes < ChunkBytesMin;
-        if (!hasRoom || !dice.Chance(isAcknowledgement ? _style.Percent / 2 : _style.Percent))
+        if (!isWithinLimits || !dice.Chance(isAcknowledgement ? _style.Percent / 2 : _style.Percent))
             return;
         _harmed.Add(message);
         dice.Pick(_style.Harms).Invoke(message);
     }
 
-    // A loss or a restart often begins the transfer anew, which repairs the damage of other faults. So a step has few, of one kind.
+    // Chooses the faults for one step of the plan. A loss or a restart often makes the transfer start over, which would hide the damage
+    // done by other faults. So a step gets only a few faults, all from one family: losses, reordering and duplicates, or restarts.
     private Style DrawStyle(int step)
     {
-        List<Action<SearchMessage>[]> kinds = [[Lose], [Delay, Duplicate, RepeatEarlierChunk]];
+        List<Action<SearchMessage>[]> families = [[Lose], [Delay, Duplicate, RepeatEarlierChunk]];
         if (search.Faults.Allowed.HasFlag(Harm.Crash))
-            kinds.Add([RestartEitherEnd, RestartAfterEffect]);
-        return new Style(step, Percent: dice.OneOf(25, 50, 75), FaultsMax: dice.OneOf(1, 3, 10), dice.Pick(kinds));
+            families.Add([RestartEitherEnd, RestartAfterEffect]);
+        return new Style(step, Percent: dice.OneOf(25, 50, 75), FaultsMax: dice.OneOf(1, 3, 10), dice.Pick(families));
     }
 
     private void Lose(SearchMessage message)
@@ -77,6 +88,7 @@ internal sealed class TransferFaults(SearchParts search, Dice dice)
     private void Duplicate(SearchMessage message)
     {
         var delay = DrawDelay();
+        // Only requests can be duplicated. For a reply, hold it back and deliver its request again, so that the second reply overtakes it.
         if (message.IsReply)
             search.RandomFaults.ReplyToCopy(message);
         else if (search.Faults.Allows(Harm.Duplicate, message.Caller, delay))
@@ -86,14 +98,14 @@ internal sealed class TransferFaults(SearchParts search, Dice dice)
     private void RepeatEarlierChunk(SearchMessage message)
     {
         var callee = message.Transit.Request.Target;
-        List<SearchMessage> earlier = [.. _requests.Where(request => request.To == callee).TakeLast(RecentChunks)];
+        List<SearchMessage> earlier = [.. _chunkRequests.Where(request => request.To == callee).TakeLast(RecentChunks)];
         if (earlier.Count > 0 && search.Faults.Allows(Harm.Duplicate, message.Caller))
             search.Messages.Deliver(dice.Pick(earlier));
     }
 
     private void RestartEitherEnd(SearchMessage message) => Restart(dice.OneOf(message.From, message.To));
 
-    private void RestartAfterEffect(SearchMessage message) => _victim = message.To;
+    private void RestartAfterEffect(SearchMessage message) => _restartAfterNextEffect = message.To;
 
     private void Restart(SimulatedNode node)
     {
@@ -101,9 +113,10 @@ internal sealed class TransferFaults(SearchParts search, Dice dice)
             search.Faults.Crash(node, TimeSpan.Zero);
     }
 
-    // The next chunks overtake a message that is a little late, and a resend overtakes one that is very late.
+    // A slightly delayed message is overtaken by the next chunks, and a long-delayed message by its own retransmission.
     private TimeSpan DrawDelay() => dice.OneOf(3.Milliseconds(), 40.Milliseconds(), search.RandomFaults.Timeout);
 
-    /// <summary>The faults during one step of the plan.</summary>
+    /// <summary>How transfers are disturbed during one step of the plan: the chance of a fault per message, the limit on faults, and the
+    /// faults to choose from.</summary>
     private sealed record Style(int Step, int Percent, int FaultsMax, Action<SearchMessage>[] Harms);
 }
