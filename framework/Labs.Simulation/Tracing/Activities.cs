@@ -1,9 +1,10 @@
 namespace Labs.Simulation;
 
-/// <summary>Numbers the <i>activities</i> of a run. An activity is one chain of awaits, such as the handling of a request.</summary>
-/// <remarks>To explain a timeout, a report must find the code that is stuck. An event's cause doesn't show that, because one event can wake
-/// many background tasks. So each recorded event also gets the number of its activity. Only a traced run has
-/// these numbers, so they must never affect the run.</remarks>
+/// <summary>Tracks which <i>activity</i> the running code belongs to, so that the report of a timeout can find the code that is
+/// stuck.</summary>
+/// <remarks>An activity is a logical thread: one chain of awaits, such as the handling of a request. Each recorded event carries the number
+/// of its activity. The event's cause isn't enough to identify that code, because one event can wake many background tasks. Only a traced
+/// run (one that records events for a report) tracks activities, so their numbers must never affect the run.</remarks>
 internal sealed class Activities(bool isTraced)
 {
     /// <summary>The number for code that belongs to no activity, such as a constructor.</summary>
@@ -16,7 +17,8 @@ internal sealed class Activities(bool isTraced)
 
     public static int Current => Running.Value;
 
-    /// <summary>Makes the running code, and all that follows its awaits, part of an activity; by default, of a new one.</summary>
+    /// <summary>Assigns the running code, and its continuations after each await, to the given activity, or by default to a new
+    /// one.</summary>
     public void Begin(int activity = None)
     {
         if (isTraced)

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
-/// <summary>What a scenario does from a point of its run until the next announcement.</summary>
-/// <param name="Text">The sentence; empty outside all phases.</param>
-/// <param name="Source">The line of the suite at which the phase begins; null for a phase of the harness.</param>
-/// <param name="AfterEvent">The number of the last event before that point.</param>
+/// <summary>A scenario's description of its current phase, such as "the leader is cut off", valid until the next announcement.</summary>
+/// <param name="Text">The description that a failure report shows; empty while the scenario is in no phase.</param>
+/// <param name="Source">The line of the test suite that began the phase; null if the harness began it, or if there is no phase.</param>
+/// <param name="AfterEvent">The number of the last trace event before the announcement took effect.</param>
 internal sealed record Announcement(string Text, SourceLine? Source, int AfterEvent = 0);

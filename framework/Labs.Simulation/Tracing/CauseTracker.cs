@@ -1,13 +1,16 @@
 namespace Labs.Simulation;
 
-/// <summary>Knows which recorded event has caused the code that is running now, so that a report can follow a failure back.</summary>
+/// <summary>Tracks which trace event caused the running code, so that a report can follow a failure back to its origin.</summary>
 /// <remarks>
-/// <para>A turn inherits its cause from the turn that queued it. For example, a reply arrives, and queues the code after an await.
-/// That code later sends a message, whose cause is the reply's arrival.</para>
-/// <para>Some causes are known only after the queuing. If a timer's code starts a task and changes the node's state, that change is noticed
-/// at the end of the turn, and must then become the task's cause. So a queued entry doesn't store its cause. It stores a <i>segment</i>,
-/// which is an index into this class's list of causes. Each turn begins a new segment.</para>
-/// <para>An untraced run has a single segment, whose cause means nothing. So a cause must never affect the run.</para>
+/// <para>Causes propagate through the kernel's queue. A <i>turn</i> is the execution of one queue entry, and it inherits its cause from the
+/// code that queued the entry. For example, the arrival of a reply queues the continuation of an await. If that continuation sends a
+/// message, the message's cause is the reply's arrival.</para>
+/// <para>A cause may become known only after work has been queued. Suppose a timer callback starts a task and changes the node's state. The
+/// change is detected at the end of the turn, and must then become the task's cause retroactively. So a queue entry stores its cause
+/// indirectly, as a <i>segment</i>: the number of a stretch of execution, whose cause this class can still overwrite. Each turn begins a
+/// new segment.</para>
+/// <para>An untraced run (one that records no events) has a single segment with a meaningless cause. So a cause must never affect the
+/// run.</para>
 /// </remarks>
 internal sealed class CauseTracker(bool isTraced)
 {
@@ -20,7 +23,8 @@ internal sealed class CauseTracker(bool isTraced)
     public int Segment { get; private set; } = NoSegment;
 
     /// <summary>The number of the event that has caused the running code.</summary>
-    /// <remarks>Set it if the whole turn has this cause. That also changes the cause of what the segment has already queued.</remarks>
+    /// <remarks>Setting it is retroactive: the work that the current segment has already queued gets the new cause too. To affect only what
+    /// follows, call <see cref="BeginSegment"/>.</remarks>
     public int Current
     {
         get => _causeOfSegment[Segment];

@@ -1,17 +1,17 @@
 namespace Labs.Simulation;
 
-/// <summary>A summary of the oldest events of a run, which the trace has dropped because it had reached its limit.</summary>
-/// <remarks>A report shows values for each node, such as its term. An event contains only the values that it has changed. So without the
-/// last values in the dropped events, the report couldn't show a node's state at the first event that is left. The summary must
-/// stay small: it has one entry for each node, however many events are dropped.</remarks>
+/// <summary>Preserves each node's last known state when a full trace drops its oldest events.</summary>
+/// <remarks>A report shows a few state values for each node, such as its term. Events carry only the values that they changed, so dropping
+/// events would leave the report without a starting state. This class therefore folds the dropped changes into one synthetic event per
+/// node. Its size must not grow with the number of dropped events.</remarks>
 internal sealed class DroppedEvents
 {
-    // For each node, an event that contains all its last values. An inactive node has crashed or is paused.
+    // By node address: the synthetic event with the latest of each state value, and whether the node is crashed or paused.
     private readonly Dictionary<string, (TraceEvent Summary, bool IsInactive)> _nodes = new(StringComparer.Ordinal);
 
     public int Count { get; private set; }
 
-    /// <summary>Takes the next dropped event. They must come oldest first.</summary>
+    /// <summary>Folds a dropped event into the summary. Events must be added oldest first.</summary>
     public void Add(TraceEvent dropped)
     {
         Count++;
@@ -25,8 +25,9 @@ internal sealed class DroppedEvents
         _nodes[dropped.Node] = (WithChangesOf(dropped, summary), isInactive);
     }
 
-    /// <summary>Returns one event with all last values for each node that was active at the end of the dropped events.</summary>
-    /// <remarks>An event of a crashed or paused node would wrongly suggest that its code was running then.</remarks>
+    /// <summary>Returns the synthetic event of each node that has state values and was active at the end of the dropped events.</summary>
+    /// <remarks>Crashed and paused nodes are left out, because an event of theirs would wrongly suggest that their code was
+    /// running.</remarks>
     public List<TraceEvent> LastStates() =>
         [.. _nodes.Values.Where(node => !node.IsInactive && node.Summary.State?.Count > 0).Select(node => node.Summary)];
 
@@ -34,7 +35,8 @@ internal sealed class DroppedEvents
     {
         var changed = dropped.State ?? [];
         var unchanged = (summary.State ?? []).Where(value => changed.All(other => other.Name != value.Name));
-        // CutOff lists the nodes that this one can't reach. An event that changes it also has a state.
+        // CutOff lists the nodes from which this node is cut off, and is null if unchanged. An event that sets it also sets State, so Add
+        // doesn't skip such an event.
         return summary with { State = [.. unchanged, .. changed], CutOff = dropped.CutOff ?? summary.CutOff };
     }
 }

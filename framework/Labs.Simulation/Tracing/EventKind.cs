@@ -1,16 +1,18 @@
 namespace Labs.Simulation;
 
 // To add a kind of event:
-// 1. Add a member at the end, so that the others keep their numbers. Approve it, as CONTRIBUTING.md describes.
+// 1. Add a member at the end, so that the others keep their numbers. Update the snapshot of the public API (see CONTRIBUTING.md).
 // 2. Record the event where it happens: a node's action with Incarnation.Record, and a fault with FaultRecorder.Record. If other code needs
 //    a detail, put it into a property of TraceEvent, because no code should parse the event's text.
 // 3. Build the grader. The compiler reports an error in each class that must handle the new kind. TracedEvents says whether the event is an
 //    input, an output or a fault, and NodeCondition how it affects a node. Story describes it in the account of a run, and EventLook draws
 //    it in the picture. The grader's Questions/Runs/Wording.cs describes it in quizzes.
-/// <summary>The kinds of events in a trace. Logs and pictures show the names in lower case.</summary>
+/// <summary>The kinds of events in a trace, the record of a run from which a failure report is made.</summary>
+/// <remarks>A remote call that succeeds yields <see cref="Send"/>, <see cref="Receive"/>, <see cref="Reply"/> and <see cref="Answer"/>, in
+/// that order. The <i>suite</i> is a lab's test code. Logs and space-time diagrams show the names in lower case.</remarks>
 public enum EventKind
 {
-    /// <summary>A kind that a suite has named itself.</summary>
+    /// <summary>A custom kind, whose name a suite has chosen and <see cref="TraceEvent.Kind"/> holds.</summary>
     Other,
 
     /// <summary>A node sends a request.</summary>
@@ -22,7 +24,7 @@ public enum EventKind
     /// <summary>A node sends a reply.</summary>
     Reply,
 
-    /// <summary>A reply arrives, and ends its call.</summary>
+    /// <summary>A reply reaches the caller, and completes the call.</summary>
     Answer,
 
     /// <summary>A reply arrives, but the caller no longer waits.</summary>
@@ -46,7 +48,8 @@ public enum EventKind
     /// <summary>A node's code throws an exception.</summary>
     Throw,
 
-    /// <summary>A node's state changes, and no other event shows it.</summary>
+    /// <summary>A state value that reports show, such as a node's term, changes, and there is no other event to attach the change
+    /// to.</summary>
     State,
 
     /// <summary>A node reads from a shared folder.</summary>
@@ -82,7 +85,7 @@ public enum EventKind
     /// <summary>All links are restored.</summary>
     Heal,
 
-    /// <summary>A link gets another delay.</summary>
+    /// <summary>The latency of a link changes.</summary>
     Latency,
 
     /// <summary>A node's clock changes its speed.</summary>
@@ -97,25 +100,25 @@ public enum EventKind
     /// <summary>A client's operation returns.</summary>
     Return,
 
-    /// <summary>A check gives an operation its place in a legal order.</summary>
+    /// <summary>The consistency check reports an operation's position in the longest legal order of operations that it found.</summary>
     Order,
 
     /// <summary>A check finds that the result of an operation is wrong.</summary>
     Conflict,
 
-    /// <summary>The scenario calls a node, and later finds that the result is wrong.</summary>
+    /// <summary>The scenario calls a node directly. It appears in the trace only if the result later proves wrong.</summary>
     Called,
 
-    /// <summary>That call returns.</summary>
+    /// <summary>The call of a <see cref="Called"/> event returns.</summary>
     Returned,
 
-    /// <summary>A line about the scenario, or about the trace itself.</summary>
+    /// <summary>An annotation about the run or the trace itself. Its <see cref="EventVariant"/> may say more.</summary>
     Note,
 
-    /// <summary>A sentence that the suite adds to the story.</summary>
+    /// <summary>A sentence that the suite adds to the plain-language account of the run.</summary>
     Story,
 
-    /// <summary>A deviation happens, such as a step of a plan.</summary>
+    /// <summary>The run deviates from an undisturbed run, for example by a fault, a delay, or a step of a randomized test.</summary>
     Deviates,
 
     /// <summary>The scenario begins a wait that never ends.</summary>
@@ -127,7 +130,7 @@ public enum EventKind
     /// <summary>The scenario calls a node, and never gets a result.</summary>
     Pending,
 
-    /// <summary>A probe shows the first wrong state.</summary>
+    /// <summary>A probe, which inspects a server's internal state, finds the first wrong state. This helps to explain a failure.</summary>
     Explanation,
 
     /// <summary>The run fails.</summary>
@@ -136,6 +139,7 @@ public enum EventKind
     /// <summary>The suite, or the code of another lab, calls a method of a node's code.</summary>
     Enter,
 
-    /// <summary>A method of a lab's contract returns its result, or completes its task.</summary>
+    /// <summary>A method of a lab's contract (the interfaces between suite and submission) returns its result, or completes its
+    /// task.</summary>
     Exit,
 }

@@ -1,6 +1,9 @@
 namespace Labs.Simulation;
 
-/// <summary>The special cases of some kinds of events.</summary>
+/// <summary>Refines an event's <see cref="EventKind"/>, so that reports can tell special cases apart without parsing the event's
+/// text.</summary>
+/// <remarks>Each variant applies to only one or a few kinds. Below, a <i>wait</i> is an <see cref="EventKind.Waits"/> event, a <i>note</i>
+/// is an <see cref="EventKind.Note"/> event, and the <i>suite</i> is a lab's test code.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EventVariant
 {
@@ -13,7 +16,7 @@ public enum EventVariant
     /// <summary>A node restarts with its saved state.</summary>
     WithSavedState,
 
-    /// <summary>A node crashes before or after an effect, not between two turns.</summary>
+    /// <summary>A node crashes in the middle of running code, just before or after an effect such as a send or a save.</summary>
     InTurn,
 
     /// <summary>A save includes a snapshot.</summary>
@@ -25,10 +28,10 @@ public enum EventVariant
     /// <summary>A wait is for the reply to a call.</summary>
     ForReply,
 
-    /// <summary>A clock returns to its right speed, or a search ends all faults after its plan.</summary>
+    /// <summary>A drifting clock returns to its normal speed, or a randomized test ends all faults after its last step.</summary>
     EndsFault,
 
-    /// <summary>A note says that the full trace has dropped events.</summary>
+    /// <summary>A note marks the place at which events were dropped to keep the trace short.</summary>
     Gap,
 
     /// <summary>A wait is for <c>Task.WhenAll</c>.</summary>
@@ -43,13 +46,14 @@ public enum EventVariant
     /// <summary>A wait is for an item from a channel.</summary>
     ForChannel,
 
-    /// <summary>A request or a reply arrives long after the request was sent, or after that of a later call.</summary>
+    /// <summary>A request or a reply arrives long after the request was sent, or has been overtaken by that of a later call.</summary>
     Delayed,
 
-    /// <summary>A call is a request, an upcall or a change of a view in a declared protocol. Its text begins with a verb.</summary>
+    /// <summary>An <see cref="EventKind.Call"/> event is a request, an upcall or a view change of a protocol whose tests are generated from
+    /// a declaration. Its text begins with a verb.</summary>
     Declared,
 
-    /// <summary>The method that returns, or that sends a request, is the suite's, and a node's code has called it.</summary>
+    /// <summary>A node's code has called a method that the suite implements, and that method returns or sends a request.</summary>
     FromSuite,
 
     /// <summary>The caller of a method is not the suite, but the solution of another lab on the same node.</summary>
@@ -58,28 +62,31 @@ public enum EventVariant
     /// <summary>A wait is for room in a full channel.</summary>
     ForRoom,
 
-    /// <summary>A note says that an activity reads from a channel while its earlier read still waits.</summary>
+    /// <summary>A note says that a chain of awaits reads from a channel while its own earlier read is still pending.</summary>
     SecondRead,
 
-    /// <summary>A note says that a channel has refused an item.</summary>
+    /// <summary>A note says that <c>TryWrite</c> failed because a channel was full or closed.</summary>
     RefusedItem,
 
-    /// <summary>A note says that a failed check refers to the note's cause.</summary>
+    /// <summary>A note points to an earlier event that a failed check is about. That event is the note's cause.</summary>
     Citation,
 
-    /// <summary>A note has the state of all servers when a wait has timed out.</summary>
+    /// <summary>A note describes the state of all servers at the moment when the scenario timed out waiting.</summary>
     Summary,
 
-    /// <summary>A note says that code stops a timer for good, on a node that has no timer or delay running when a wait times out.</summary>
+    /// <summary>A note says that code stops a timer for good. It appears only after the scenario has timed out, and only for a node that
+    /// has no timer or delay left to wake it.</summary>
     StoppedTimer,
 
-    /// <summary>A note says that a timer or a line's delay runs out for the last time, on such a node.</summary>
+    /// <summary>Like <see cref="StoppedTimer"/>, but the note says that a timer, or the delay at a source line, expires for the last
+    /// time.</summary>
     LastTimer,
 
-    /// <summary>The failure is about this call of the scenario: the wait that has taken too long has waited for it.</summary>
+    /// <summary>An <see cref="EventKind.Pending"/> event is the call for which the scenario was waiting when it timed out.</summary>
     Awaited,
 
-    /// <summary>A note says that the failure is about a worker's task. The note's cause is an event of that task.</summary>
+    /// <summary>A note says that the failure is about a node's current job, such as a map task. The note's cause is an event of that
+    /// job.</summary>
     FailedTask,
 
     /// <summary>A message is lost because its link is cut.</summary>
@@ -91,10 +98,11 @@ public enum EventVariant
     /// <summary>A write has stored only the first part of its text so far, or a read has found no file.</summary>
     Incomplete,
 
-    /// <summary>A reply was made at an earlier time and kept, so its line has not run now.</summary>
+    /// <summary>A node sends a reply object that it created earlier and kept, so the event's source line ran at that earlier
+    /// time.</summary>
     MadeEarlier,
 
-    /// <summary>A note has a row that the suite adds to the timeline of its failure.</summary>
+    /// <summary>A note holds a row that the suite adds to the timeline in the failure report.</summary>
     Remark,
 
     /// <summary>A read lists the names in a folder, and opens no file.</summary>

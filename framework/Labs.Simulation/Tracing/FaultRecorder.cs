@@ -1,19 +1,17 @@
 namespace Labs.Simulation;
 
-/// <summary>Records when a scenario's faults begin and end, such as cut links and pauses.</summary>
-/// <remarks>
-/// <para>Each call of <see cref="Record"/> adds the fault's node to the run's hash, and an event to a traced run.</para>
-/// <para>Old seeds must keep their hashes. So a new kind of fault may call <see cref="Record"/>, but an existing one must keep its calls.
-/// Descriptions can change freely. Call it after the fault has taken effect, because it looks at the links.</para>
-/// </remarks>
+/// <summary>Records the start and end of injected faults, such as cut links and pauses, in the run's <see cref="Trace"/>.</summary>
+/// <remarks>Each call of <see cref="Record"/> changes the hash that identifies the run, and old seeds must keep their hashes in later
+/// releases. So a new kind of fault may call it, but don't add, remove or reorder calls for an existing kind. Of the arguments, only the
+/// node is hashed. The others go into an event if the run is traced (records events for a report), and can change freely.</remarks>
 internal sealed class FaultRecorder(World world)
 {
     private Kernel Kernel => world.Kernel;
 
-    /// <summary>Records a fault or its end.</summary>
+    /// <summary>Records a fault or its end. Call it after the change has taken effect, because it inspects which links are cut.</summary>
     /// <param name="node">The node at which a report shows it; null if it concerns the whole network.</param>
     /// <param name="variant">Tells faults of one kind apart, such as a clock's jump forward and backward.</param>
-    /// <param name="value">The fault's amount, such as '5 % fast', for reports that word the event themselves.</param>
+    /// <param name="value">The size of the fault, such as '5 % fast', for reports that compose their own text.</param>
     public void Record(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default, string? value = null)
     {
         Kernel.Trace.AddToHash(HashedAction.Fault, node?.Index ?? 0, content: 0);
@@ -24,8 +22,8 @@ internal sealed class FaultRecorder(World world)
         RecordCuts(cause: number);
     }
 
-    /// <summary>Records from which other nodes each node is cut off, if that has changed since the last call.</summary>
-    /// <param name="cause">The number of the event that has changed it.</param>
+    /// <summary>Records a state event for each node whose set of cut-off peers has changed since the last call.</summary>
+    /// <param name="cause">The number of the event that changed the links, or <see cref="Trace.NoEvent"/>.</param>
     public void RecordCuts(int cause)
     {
         if (!Kernel.IsTraced)
@@ -34,7 +32,7 @@ internal sealed class FaultRecorder(World world)
             Kernel.States.NoteCut(node, cause);
     }
 
-    /// <summary>Adds a line to the report, which says that the scenario now ends all faults. The hash doesn't change.</summary>
+    /// <summary>Adds the line "all faults end" to the report. Unlike <see cref="Record"/>, it doesn't change the hash.</summary>
     public void RecordEndOfAllFaults()
     {
         var line = TraceEvent.Of(world.Now, "tester", EventKind.Story, "all faults end");

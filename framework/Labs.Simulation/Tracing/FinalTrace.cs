@@ -1,16 +1,18 @@
 namespace Labs.Simulation;
 
-/// <summary>Turns the events that a run has recorded into the list that its result contains.</summary>
+/// <summary>Renumbers the recorded events at the end of a run, so that code that reads the trace can find an event by its
+/// position.</summary>
 /// <remarks>
-/// <para>Events refer to each other by number, for example to name their cause. During the run, numbers are handed out in the order of
-/// recording, but events are also inserted and dropped. In the result, the numbers count up along the list without holes, so that a reader
-/// of the list finds an event by its position. If the oldest events were dropped, the count begins after them.</para>
-/// <para>A change must keep every reference right. So if you give <see cref="TraceEvent"/> another member that refers to an event,
+/// <para>Events refer to each other by number, for example to name their cause. During the run, events are also inserted and dropped, so
+/// their numbers have holes and can be out of order, as in 1, 2, 9, 3. The final numbers are consecutive: 1, 2, 3, 4. If the oldest 100
+/// events were dropped, the first surviving event gets 101, and a summary of the dropped events precedes it.</para>
+/// <para>Every reference must be translated as well. If you give <see cref="TraceEvent"/> another member that holds an event's number,
 /// translate it in <see cref="ToList"/>.</para>
 /// </remarks>
 internal sealed class FinalTrace(TraceList recorded)
 {
-    // Some events that are causes of others never enter the list. Each is mapped to its own cause, which references get instead.
+    // A reserved event (see Trace.Reserve) can be the cause of others, and yet never enter the list. This maps its number to that of its
+    // own cause, so that references skip over it.
     private readonly Dictionary<int, int> _substitutes = [];
 
     // For an event and a node, the first iteration of the event loop in which that node's code ran because of the event.
@@ -20,7 +22,8 @@ internal sealed class FinalTrace(TraceList recorded)
 
     public void RemoveSubstitute(int inserted) => _substitutes.Remove(inserted);
 
-    /// <summary>Notes that a node's code runs because of an event, in an iteration of the event loop.</summary>
+    /// <summary>Notes that a node's code reacts to an event in the given iteration of the event loop. Only the first reaction is
+    /// kept.</summary>
     public void NoteReaction(int cause, string node, long iteration) => _firstReactions.TryAdd((cause, node), iteration);
 
     /// <summary>Returns the events with their final numbers. A reference to a dropped event becomes <see cref="Trace.NoEvent"/>.</summary>
@@ -45,7 +48,7 @@ internal sealed class FinalTrace(TraceList recorded)
         var numbers = new Dictionary<int, int>(recorded.Events.Count);
         foreach (var (index, happened) in recorded.Events.Index())
             numbers.Add(happened.Id, NumberAt(index));
-        // A substitute can be missing itself. It has a lower number, so this order resolves it first.
+        // A substitute may itself be missing from the list. A cause is older than its effect, so ascending order resolves it first.
         foreach (var (missing, substitute) in _substitutes.OrderBy(pair => pair.Key))
             numbers.Add(missing, numbers.GetValueOrDefault(substitute));
         return numbers;
@@ -56,8 +59,8 @@ internal sealed class FinalTrace(TraceList recorded)
 
     private int NumberAt(int index) => recorded.Dropped.Count + index + 1;
 
-    // A debugger stops at an event's iteration. But the end of a call and the start of a client's operation only queue the code that
-    // reacts to them, and the student wants to see that code.
+    // A student can replay a run and have the debugger stop in an event's iteration. But the end of a call and the start of a client's
+    // operation run no student code: they only queue it. So these events get the iteration in which that code runs.
     private long IterationForDebugger(TraceEvent happened) => happened.Event is EventKind.Answer or EventKind.Timeout or EventKind.Invoke
         ? _firstReactions.GetValueOrDefault((happened.Id, happened.Node), happened.Iteration)
         : happened.Iteration;

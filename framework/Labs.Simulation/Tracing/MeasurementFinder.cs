@@ -1,12 +1,17 @@
 namespace Labs.Simulation;
 
-/// <summary>Guesses from which readings of the traffic counters a scenario has calculated an amount.</summary>
-/// <remarks>For example, a scenario reads 100 calls at 2 s and 350 at 3 s, and then checks the amount 250. That is the difference of the
-/// two readings, so it has measured that second. If no difference fits, the amount may be a sum or a rate. Then all counters that the
-/// scenario has just read are taken as measured.</remarks>
+/// <summary>Guesses which traffic a scenario measured when it checked an amount against a budget, so that a report can list that
+/// traffic.</summary>
+/// <remarks>
+/// <para>A budget check receives only a number, and not how the scenario calculated it. So this class logs each reading of a traffic
+/// counter, and works backwards. If a scenario reads 100 calls at 2 s and 350 at 3 s, and then checks the amount 250, it has measured that
+/// second. If no difference fits, the amount may be a sum or a rate, and all counters that were just read count as measured.</para>
+/// <para>Not every budget is about messages, so old readings must not match by coincidence. Their age is judged by the <i>turn</i> (the
+/// iteration of the event loop, which <c>kernel.Events</c> counts), and by whether another budget check has happened since.</para>
+/// </remarks>
 internal sealed class MeasurementFinder(Kernel kernel)
 {
-    // Each list begins with TrafficReading.AtStart, which the scenario itself has not read.
+    // The readings of each counter, oldest first. Index 0 is the synthetic TrafficReading.AtStart, and the scenario's readings follow.
     private readonly Dictionary<TrafficCounter, List<TrafficReading>> _readings = [];
     private int _checkCount;
 
@@ -16,14 +21,15 @@ internal sealed class MeasurementFinder(Kernel kernel)
         _readings[counter].Add(new TrafficReading(value, messages, kernel.Now, kernel.Events, _checkCount));
     }
 
-    /// <summary>Records that an amount was compared with a budget, which has probably used up the readings so far.</summary>
+    /// <summary>Notes a budget check. The readings so far were probably taken for that check, and not for a later one.</summary>
     public void CountCheck() => _checkCount++;
 
+    /// <summary>Returns the measurements that most likely produced the amount, or an empty list if no readings fit.</summary>
     public List<TrafficMeasurement> Guess(long amount)
     {
         var lastReadFirst = _readings.Keys.OrderByDescending(counter => (Last(counter).Turn, Last(counter).ChecksBefore)).ToList();
         var difference = lastReadFirst.Select(counter => FindDifference(counter, amount)).FirstOrDefault(found => found is not null);
-        return difference is not null ? [difference] : [.. lastReadFirst.Where(IsJustRead).Select(SinceEarlierTurn)];
+        return difference is not null ? [difference] : [.. lastReadFirst.Where(IsJustRead).Select(MeasureSinceEarlierTurn)];
     }
 
     // Measures from the latest reading that is lower than the last one by exactly the amount; null if there is none, or if the match
@@ -36,14 +42,15 @@ internal sealed class MeasurementFinder(Kernel kernel)
         if (begin < 0)
             return null;
 
-        // If the counter was last read in an earlier turn, only its last two real readings count, and only if no check has come since.
+        // A counter that was read in this turn is trusted. Otherwise the match must be between the scenario's last two readings (which
+        // excludes AtStart), and no budget check may have happened since.
         bool isLastPair = begin > 0 && begin == readings.Count - 2;
         bool isPlausible = IsOfThisTurn(end) || (isLastPair && IsSinceLastCheck(end));
         return isPlausible ? new TrafficMeasurement(counter, readings[begin], end) : null;
     }
 
     // Measures from the counter's last reading in an earlier turn, or else from the start of the run.
-    private TrafficMeasurement SinceEarlierTurn(TrafficCounter counter)
+    private TrafficMeasurement MeasureSinceEarlierTurn(TrafficCounter counter)
     {
         var end = Last(counter);
         return new TrafficMeasurement(counter, _readings[counter].FindLast(reading => reading.Turn < end.Turn), end);
@@ -61,10 +68,14 @@ internal sealed class MeasurementFinder(Kernel kernel)
 /// <summary>A counter of bytes or of calls, for one sender or, if the node is null, for the whole network.</summary>
 internal sealed record TrafficCounter(SimulatedNode? Node, bool IsBytes);
 
-/// <summary>A counter's value, with the numbers of messages, turns and budget checks up to the time when it was read.</summary>
+/// <summary>A counter's value, and the point of the run at which it was read.</summary>
+/// <param name="Messages">The number of messages that all nodes had sent, which is a position in <see cref="TrafficMeter"/>'s log.</param>
+/// <param name="Time">The virtual time, in ticks.</param>
+/// <param name="ChecksBefore">The number of budget checks up to then.</param>
 internal readonly record struct TrafficReading(long Value, int Messages, long Time, long Turn, int ChecksBefore)
 {
     public static TrafficReading AtStart => default;
 }
 
+/// <summary>The traffic that one counter counted between two readings.</summary>
 internal sealed record TrafficMeasurement(TrafficCounter Counter, TrafficReading Begin, TrafficReading End);

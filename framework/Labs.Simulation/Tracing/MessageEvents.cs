@@ -1,6 +1,9 @@
 namespace Labs.Simulation;
 
-/// <summary>Makes the events of a call, for the <see cref="MessageRecorder"/> of a traced run.</summary>
+/// <summary>Builds the trace events that describe a remote call in a report. <see cref="MessageRecorder"/> records them.</summary>
+/// <remarks>A successful call has four events: Send at the caller, Receive and Reply at the target, and Answer back at the caller. All are
+/// built from the request's <see cref="Envelope"/>, and name the Send event in <see cref="TraceEvent.Call"/>, which ties them together. An
+/// <see cref="Origin"/> is the student's source line behind a message, or null if that is unknown.</remarks>
 internal static class MessageEvents
 {
     // If a message arrives this long after its request was sent, a report says when that was.
@@ -24,7 +27,7 @@ internal static class MessageEvents
 
     public static TraceEvent Timeout(Envelope call) => EventAt(call, call.Source, EventKind.Timeout, call.Unanswered);
 
-    // A late reply and a loss are not actions of the node, so they have no incarnation.
+    // Late replies and losses are shown at the caller, but its code never sees them. Incarnation = 0 marks them as not the node's doing.
     public static TraceEvent Late(in ReplyEnvelope reply)
     {
         var call = reply.Request;
@@ -33,6 +36,8 @@ internal static class MessageEvents
         return AsDelayed(call, late);
     }
 
+    /// <summary>Describes the loss of a request or of its reply. <paramref name="sendEvent"/> is the event that sent the lost
+    /// message.</summary>
     public static TraceEvent Lost(Envelope call, int sendEvent, string reason, EventVariant variant)
     {
         var loss = EventAt(call, call.Source, EventKind.Lost, $"{call.Text} to {call.Target.Address}: {reason}");
@@ -49,6 +54,8 @@ internal static class MessageEvents
             Outer = origin?.Outer,
         };
 
+    // Flags the cases in which the source line isn't simply what sent the message: the line called test code that sent the request for it,
+    // or the line created the reply at an earlier time.
     private static EventVariant VariantOf(Origin? origin, long now)
     {
         if (origin?.SuiteCall is not null)
@@ -56,12 +63,13 @@ internal static class MessageEvents
         return origin?.MadeAt < now ? EventVariant.MadeEarlier : EventVariant.None;
     }
 
-    // It also notes the arrival at the link, because a message counts as delayed if one of a later call has overtaken it.
+    // An arrival counts as delayed if it took long, or if the message of a later call has overtaken it. To detect overtaking, this method
+    // updates the link's record of the newest call that has arrived, separately for requests and replies. Later calls have higher numbers.
     private static TraceEvent Arrival(Envelope call, SimulatedNode at, EventKind kind, string message, int sendEvent)
     {
-        var newest = at.World.Network.LinkBetween(call.Source, call.Target).NewestArrived;
-        newest[kind] = Math.Max(call.SendEvent, newest.GetValueOrDefault(kind));
-        bool isDelayed = call.SendEvent < newest[kind] || at.World.Now - call.SentAt >= LongDelay;
+        var newestCallByKind = at.World.Network.LinkBetween(call.Source, call.Target).NewestArrived;
+        newestCallByKind[kind] = Math.Max(call.SendEvent, newestCallByKind.GetValueOrDefault(kind));
+        bool isDelayed = call.SendEvent < newestCallByKind[kind] || at.World.Now - call.SentAt >= LongDelay;
 
         var arrival = EventAt(call, at, kind, $"{message} from {PeerOf(call, at)}") with { Value = message, Cause = sendEvent };
         return isDelayed ? AsDelayed(call, arrival) : arrival;

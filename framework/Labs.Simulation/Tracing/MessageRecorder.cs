@@ -1,8 +1,14 @@
 namespace Labs.Simulation;
 
-/// <summary>The network's bookkeeping: it counts messages, and adds them to the run's trace. It decides nothing.</summary>
-/// <remarks>All runs of one seed, also in later releases, must make the same calls of <see cref="Trace.AddToHash"/>, in the same order. In
-/// an untraced run, the descriptions of messages are empty and the events' numbers mean nothing, so neither may affect the run.</remarks>
+/// <summary>Does the network's bookkeeping: counts messages for the labs' traffic budgets, and reports them to the run's
+/// <see cref="Trace"/>.</summary>
+/// <remarks>
+/// <para>This class only observes, and has no say in delivery. In every run, it feeds the hash that identifies the run. Only in a
+/// <i>traced</i> run, from which a report is made, does it also record events.</para>
+/// <para>A seed must have the same hash whether traced or not, and in later releases, so keep the calls of <see cref="Trace.AddToHash"/>
+/// and their order. In an untraced run, message descriptions are empty and event numbers are meaningless, so neither may affect the
+/// run.</para>
+/// </remarks>
 internal sealed class MessageRecorder(Kernel kernel)
 {
     /// <summary>The number of requests that nodes have sent.</summary>
@@ -15,8 +21,8 @@ internal sealed class MessageRecorder(Kernel kernel)
     public long LateReplies { get; private set; }
 
     /// <summary>Lets a report list the messages with which a submission has exceeded a lab's limit; null in an untraced run.</summary>
-    /// <remarks>To check a limit, a scenario subtracts two readings of a counter. The meter finds the messages between
-    /// those readings, so it must be told of each.</remarks>
+    /// <remarks>To check a limit, a scenario subtracts two readings of a counter. The meter finds the messages between those readings, so
+    /// scenarios must read the counters through <see cref="ReadCalls"/> and <see cref="ReadBytes"/>.</remarks>
     public TrafficMeter? Meter { get; } = kernel.IsTraced ? new TrafficMeter(kernel) : null;
 
     /// <summary>Returns <see cref="CallsSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
@@ -25,7 +31,7 @@ internal sealed class MessageRecorder(Kernel kernel)
     /// <summary>Returns <see cref="BytesSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
     public long ReadBytes() => Meter?.Read(node: null, isBytes: true, BytesSent) ?? BytesSent;
 
-    /// <summary>Records a request, and fills in the envelope's members for the trace.</summary>
+    /// <summary>Records that a request is sent. In a traced run, also stores in the envelope what the call's later events need.</summary>
     public void RequestSent(Incarnation sender, Envelope envelope, object request, long size)
     {
         kernel.Trace.AddToHash(HashedAction.Send, sender.Node.Index, envelope.Key);
@@ -35,8 +41,8 @@ internal sealed class MessageRecorder(Kernel kernel)
             return;
         }
 
-        // The origin is the student's line that sends the request. If that line has called the lab's own code, which sends the request
-        // for it, the report shows that call instead: the student has never seen the lab's private messages.
+        // The origin is the student's line that sends the request. If that line called a method of the lab's own code, which sends the
+        // request for it, the report shows that call (SuiteCall) instead: the student has never seen the lab's private messages.
         var origin = ClassCall.OriginOfRequest(kernel.Lines!.Sources.TakeActing());
         envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
         envelope.SuiteMethod = origin?.SuiteCall?.Method;
@@ -59,7 +65,10 @@ internal sealed class MessageRecorder(Kernel kernel)
         kernel.Trace.Causes.Current = kernel.Trace.Record(MessageEvents.Receive(request));
     }
 
-    /// <summary>Records a reply, and returns its description and the number of its event.</summary>
+    /// <summary>Records that a reply is sent, and returns its description and the number of its event.</summary>
+    /// <param name="key">The key that identifies the reply in the network's random decisions. It enters the run's hash.</param>
+    /// <param name="contentHash">A hash of the reply's bytes, by which the trace recognizes equal replies.</param>
+    /// <param name="origin">The student's line that created the reply; null if it is unknown.</param>
     public (string Text, int SendEvent) ReplySent(
         Incarnation sender, Envelope request, object reply, ulong key, ulong contentHash, long size, Origin? origin)
     {
@@ -82,7 +91,7 @@ internal sealed class MessageRecorder(Kernel kernel)
             kernel.Trace.Causes.Current = kernel.Trace.Record(MessageEvents.Answer(reply));
     }
 
-    /// <summary>Records that a call returns null. That becomes the cause of what the caller does next.</summary>
+    /// <summary>Records that a call gets no reply, and so returns null. That becomes the cause of what the caller does next.</summary>
     public void CallEndedWithoutReply(Envelope request)
     {
         if (kernel.IsTraced && request.Call.Caller.IsAlive)

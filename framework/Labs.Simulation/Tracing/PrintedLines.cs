@@ -2,22 +2,26 @@ using System.Text;
 
 namespace Labs.Simulation;
 
-/// <summary>Passes a submission's console output on, and also adds each line to the trace, like a line of its node's log.</summary>
-/// <param name="linesMax">The number of lines after which the trace gets no more, so that they don't displace all other events.</param>
+/// <summary>Copies a submission's console output into the trace, so that a student's debug prints appear among the events of the
+/// run.</summary>
+/// <remarks>This writer is a tee: all text goes on to the underlying writer, and each non-empty line also becomes a log event of the node
+/// that printed it. All nodes share the writer, so an unfinished line is flushed when another node prints.</remarks>
+/// <param name="linesMax">The maximum number of lines to record, so that they don't crowd all other events out of the trace.</param>
 internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
 {
-    // A trace shows no more of a line.
+    // One more than Trace keeps of an event's text, so that Trace still notices a longer line and ends it with "...".
     private const int CharactersMax = 2001;
 
     private readonly StringBuilder _line = new();
     private TextWriter _output = Null;
-    private Incarnation? _printer;
+    private Incarnation? _printingNode;
     private Origin? _origin;
     private int _lines;
 
     public override Encoding Encoding => Encoding.UTF8;
 
-    /// <summary>Sets the writer that gets the output, and returns this one.</summary>
+    /// <summary>Puts this writer in front of <paramref name="output"/>, to which it then forwards all text, and returns this
+    /// writer.</summary>
     public PrintedLines Before(TextWriter output)
     {
         if (_output != output)
@@ -34,26 +38,29 @@ internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
     public override void Write(ReadOnlySpan<char> buffer)
     {
         _output.Write(buffer);
+        // Don't record text from another thread, or from code that runs only because the tests are inspecting a node's state.
         if (!kernel.Thread.IsCurrent || kernel.Checks.IsObserving || kernel.Current is not { IsLogging: true } node || _lines >= linesMax)
             return;
-        if (_printer != node)
+        if (_printingNode != node)
             EndLine();
+        // The student's source line that is printing. If no new line has been marked since the last write, keep the previous one.
         _origin = kernel.Lines!.Sources.TakeActing() ?? _origin;
-        foreach (char letter in buffer)
+        foreach (char character in buffer)
         {
-            _printer = node;
-            if (letter == '\n')
+            _printingNode = node;
+            if (character == '\n')
                 EndLine();
-            else if (letter != '\r' && _line.Length < CharactersMax)
-                _line.Append(letter);
+            else if (character != '\r' && _line.Length < CharactersMax)
+                _line.Append(character);
         }
     }
 
-    /// <summary>Adds the line that was begun to the trace, because the next text may come from another node or at another time.</summary>
+    /// <summary>Flushes the buffered line to the trace, even if it is unfinished.</summary>
+    /// <remarks>Call it when a node's code stops running, because the next text may come from another node or at a later time.</remarks>
     public void EndLine()
     {
         if (_line.Length > 0 && _lines++ < linesMax)
-            _printer!.Record(EventKind.Log, _line.ToString(), _origin);
+            _printingNode!.Record(EventKind.Log, _line.ToString(), _origin);
         _line.Clear();
     }
 }

@@ -1,11 +1,13 @@
 namespace Labs.Simulation;
 
-/// <summary>The record of a run: a hash of what happened and, for a report, a list of events with their causes.</summary>
+/// <summary>Records a run in two forms: a hash that shows whether two runs were the same, and a list of events for a failure
+/// report.</summary>
 /// <remarks>
-/// <para>Every run has the hash, which shows whether two runs were the same. <see cref="AddToHash"/> feeds it. Only a <i>traced</i> run
-/// also has the list, to which <see cref="Record(TraceEvent)"/> adds. Most actions, such as sending a message, call both methods.</para>
+/// <para>Recording events is expensive, so an ordinary run keeps only the hash, which <see cref="AddToHash"/> feeds. A failed run is
+/// repeated as a <i>traced</i> run, in which <see cref="Record(TraceEvent)"/> also builds the list. Most actions, such as sending a
+/// message, call both methods.</para>
 /// <para>Each recorded event has a number (its <c>Id</c>), and the number of its <i>cause</i>: the earlier event that led to it. It also
-/// has the number of its <i>turn</i> (its <c>Iteration</c>), which is one round of the event loop.</para>
+/// has the number of its <i>turn</i> (its <c>Iteration</c>), which is one iteration of the event loop.</para>
 /// <para>A seed must have the same hash whether or not its run is traced, and also in later releases. So add nothing to the hash that only
 /// a traced run knows, such as texts, and keep the order and the arithmetic of the additions. Recording more events is safe.</para>
 /// </remarks>
@@ -30,18 +32,19 @@ internal sealed class Trace
         Final = new FinalTrace(_events);
     }
 
-    /// <summary>The hash so far. It begins with an arbitrary value.</summary>
+    /// <summary>The hash so far. Its initial value is arbitrary ("labs" in ASCII).</summary>
     public ulong Hash { get; private set; } = 0x6C616273;
 
-    /// <summary>Knows the cause that a recorded event gets by default.</summary>
+    /// <summary>Tracks the cause of the running code, which is the default cause of a recorded event.</summary>
     public CauseTracker Causes { get; }
 
-    /// <summary>Knows to which chain of awaits a recorded event belongs.</summary>
+    /// <summary>Tracks the <i>activity</i>, or chain of awaits, to which the running code and its events belong.</summary>
     public Activities Activities { get; }
 
-    /// <summary>Renumbers the events for the run's result, and collects what that needs.</summary>
+    /// <summary>Gives the events consecutive numbers at the end of the run. Until then, event numbers are provisional.</summary>
     public FinalTrace Final { get; }
 
+    /// <summary>The number that the next recorded or reserved event will get.</summary>
     public int NextNumber => _events.NextNumber;
 
     /// <summary>Adds an action to the hash, such as a node's sending or receiving of a message.</summary>
@@ -65,13 +68,14 @@ internal sealed class Trace
             return NoEvent;
         int number = _events.TakeNumber();
         string text = happened.Text;
-        // An exit says that a student's method has returned. That is recorded later, from another activity, so it names its own.
-        bool namesActivity = happened.Event == EventKind.Exit;
+        // An Exit event says that a method has returned. It can be recorded later, while another activity is running, so it brings its own
+        // activity.
+        bool hasOwnActivity = happened.Event == EventKind.Exit;
         _events.Add(happened with
         {
             Id = number,
             Iteration = _turn,
-            Activity = namesActivity ? happened.Activity : Activities.Current,
+            Activity = hasOwnActivity ? happened.Activity : Activities.Current,
             Cause = happened.Cause > NoEvent ? happened.Cause : Causes.Current,
             Text = text.Length <= TextLengthMax ? text : text[..TextLengthMax] + "...",
         });
@@ -94,15 +98,16 @@ internal sealed class Trace
         _events.BeginTurn();
     }
 
-    /// <summary>Notes that a node's code runs in this turn, so that a debugger can later stop there.</summary>
+    /// <summary>Notes that a node's code runs in this turn because of the current cause, so that a debugger can stop here in a
+    /// replay.</summary>
     public void NoteCodeRuns(string node)
     {
         if (_isTraced)
             Final.NoteReaction(Causes.Current, node, _turn);
     }
 
-    /// <summary>Takes an endless loop back out of the hash, and keeps only its first events in the list.</summary>
-    /// <remarks>A traced run may stop a loop after fewer rounds than an untraced one, but both must have the same hash.</remarks>
+    /// <summary>Rolls the hash back to where an endless loop began, and keeps only the loop's first events in the list.</summary>
+    /// <remarks>A traced run may stop a loop after fewer iterations than an untraced one, but both must end with the same hash.</remarks>
     /// <param name="firstEvent">The number of the loop's first event.</param>
     public void CutLoop(int firstEvent, ulong hashBefore)
     {
@@ -122,7 +127,8 @@ internal sealed class Trace
             return;
         }
 
-        // A timer records no event. So the changes get their own event, as the cause of what the node did in this turn.
+        // Otherwise there is no event to attach the changes to, for example because a timer began the turn. So they get an event of their
+        // own. It is inserted before what the node did in this turn, and becomes the cause of that.
         var change = TraceEvent.Of(TimeSpan.FromTicks(time), node, EventKind.State, "") with
         {
             Id = _events.TakeNumber(),
@@ -136,12 +142,13 @@ internal sealed class Trace
     }
 
     /// <summary>Gives an event its number and its cause, but keeps it out of the list until <see cref="Insert"/> adds it.</summary>
-    /// <remarks>This is for frequent events that matter only if the run fails at them, such as the start of a wait.</remarks>
+    /// <remarks>Some events, such as the start of a wait, are frequent but matter only if the run fails at them. The caller keeps the
+    /// returned event, and inserts it only if the failure report needs it.</remarks>
     public TraceEvent Reserve(TraceEvent happened) =>
         happened with { Id = _events.TakeNumber(), Iteration = _turn, Cause = Causes.Current, Activity = Activities.Current };
 
     /// <summary>Makes a reserved event the cause of the rest of the turn.</summary>
-    /// <remarks>If the reserved event is never inserted, the result skips it in the chain of causes.</remarks>
+    /// <remarks>If the reserved event is never inserted, its effects are attributed to its own cause instead.</remarks>
     public void UseAsCause(TraceEvent reserved)
     {
         Final.AddSubstitute(reserved.Id, reserved.Cause);

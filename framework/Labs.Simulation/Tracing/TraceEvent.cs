@@ -1,7 +1,8 @@
 namespace Labs.Simulation;
 
-/// <summary>Something that happened in a run, as a traced run records it for reports.</summary>
-/// <remarks>Four members change their meaning with the kind of event. They are <see langword="null"/> or 0 where they don't apply.
+/// <summary>One entry of a run's trace, such as a message, a crash or a log line. Failure reports are built from these events.</summary>
+/// <remarks>One record type serves all kinds of events, so most members are optional: they are <see langword="null"/> or 0 where they don't
+/// apply. Events refer to each other by <see cref="Id"/>, their <i>number</i>. The meaning of four members depends on the kind:
 /// <code>
 /// Kind                 Value                      Type                Call                  Wait
 /// a message's events   the message, or why lost   the request's type  the request's Send    at Send, the timeout
@@ -27,15 +28,16 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     // A new member must also be compared in Equals. If it holds the number of an event, FinalTrace.ToList must translate it.
 
     private static readonly string[] Words = [.. Enum.GetNames<EventKind>().Select(name => name.ToLowerInvariant())];
-    private static readonly Dictionary<string, EventKind> Kinds = Enum.GetValues<EventKind>().ToDictionary(kind => Words[(int)kind]);
+    private static readonly Dictionary<string, EventKind> KindsByWord = Enum.GetValues<EventKind>().ToDictionary(kind => Words[(int)kind]);
 
     /// <summary>The kind of event as a word. Code should use <see cref="Event"/>.</summary>
-    public string Kind { get; init => (field, Event) = (value, Kinds.GetValueOrDefault(value)); } = Kind;
+    /// <remarks>Setting it also sets <see cref="Event"/>. A word that names no known kind gives <see cref="EventKind.Other"/>.</remarks>
+    public string Kind { get; init => (field, Event) = (value, KindsByWord.GetValueOrDefault(value)); } = Kind;
 
     /// <summary>The kind of event.</summary>
-    public EventKind Event { get; private init; } = Kinds.GetValueOrDefault(Kind);
+    public EventKind Event { get; private init; } = KindsByWord.GetValueOrDefault(Kind);
 
-    /// <summary>The special case of its kind.</summary>
+    /// <summary>The special case of the event's kind, if any, such as a crash in the middle of running code.</summary>
     public EventVariant Variant { get; init; }
 
     /// <summary>The thing that the text is about, such as the message <c>Vote { Term = 3 }</c>.</summary>
@@ -47,16 +49,17 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The facts of a wait, a timeout or a duration; <see langword="null"/> if none are known.</summary>
     public WaitDetail? Wait { get; init; }
 
-    /// <summary>The nodes that the node is cut off from in at least one direction; <see langword="null"/> if that has not
-    /// changed.</summary>
+    /// <summary>The nodes from which this node is cut off in at least one direction; <see langword="null"/> if this event doesn't change
+    /// them.</summary>
     public IReadOnlyList<string>? CutOff { get; init; }
 
     /// <summary>The event's number in its run, from 1.</summary>
     public int Id { get; init; }
 
-    /// <summary>The iteration of the event loop in which it happened, from 1; 0 before the loop. Unlike <see cref="Id"/>, it doesn't depend
-    /// on log lines and on weaving.</summary>
-    /// <remarks>The end of a call, and a client's operation, only queue code. They have the iteration in which that runs.</remarks>
+    /// <summary>The iteration of the event loop in which the event happened, from 1; 0 before the loop.</summary>
+    /// <remarks>A debugger uses it to find the event in a replay. Unlike <see cref="Id"/>, it isn't shifted by log lines, or by the events
+    /// that instrumenting (<i>weaving</i>) the submission adds. The end of a call and the start of a client's operation only queue code, so
+    /// they get the iteration in which that code runs.</remarks>
     public long Iteration { get; init; }
 
     /// <summary>The number of the event that led to this one; 0 if there is none, or if it was dropped.</summary>
@@ -64,21 +67,23 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// called, or in which it began to wait.</remarks>
     public int Cause { get; init; }
 
-    /// <summary>The number of the activity whose code made the event; 0 for a constructor's code, and for no code.</summary>
+    /// <summary>The number of the <i>activity</i> (the logical thread, or chain of awaits) that produced the event; 0 if a constructor or
+    /// no code at all produced it.</summary>
     /// <remarks>An activity begins when a request arrives, when the scenario calls a node, and when a constructor calls
     /// <c>INode.Start</c> or creates a timer. It includes the code after each await, the code that it starts, and its timers' callbacks.
     /// The event that begins a client's operation has the activity that performs it.</remarks>
     public int Activity { get; init; }
 
-    /// <summary>The number of the node's incarnation, from 1; 0 if the node itself did nothing.</summary>
+    /// <summary>Which life of the node this is: 1 at first, and one more after each restart. It is 0 if the event is not the node's own
+    /// doing, such as the loss of its message.</summary>
     public int Incarnation { get; init; }
 
     /// <summary>The number of the first event of the call or the operation that this event belongs to; otherwise 0.</summary>
     public int Call { get; init; }
 
     /// <summary>The number of the event that wrote what this one reads; 0 if there is none.</summary>
-    /// <remarks>A read and a rename have the last change of their file. A request that arrives at a store of the suite has the arrival of
-    /// the request that wrote the value.</remarks>
+    /// <remarks>For a read or a rename, it is the last change of the file. For a request that arrives at a store that the tests provide, it
+    /// is the arrival of the request that wrote the value.</remarks>
     public int WrittenIn { get; init; }
 
     /// <summary>For a message, the node at the other end.</summary>
@@ -90,29 +95,30 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The size of a message that is sent, in bytes.</summary>
     public long Size { get; init; }
 
-    /// <summary>A hash of a message that is sent: the same for equal messages.</summary>
+    /// <summary>A hash of the content of a sent message, by which equal messages can be recognized.</summary>
     public ulong Content { get; init; }
 
-    /// <summary>The parts of the node's state that this event changed, as far as the suite shows them; <see langword="null"/> if there are
-    /// none.</summary>
+    /// <summary>The node's state values, such as its term, that this event changed; <see langword="null"/> if there are none. The lab's
+    /// tests choose which values are shown.</summary>
     public IReadOnlyList<StateValue>? State { get; init; }
 
     /// <summary>The submission's line that sent, saved, wrote, logged, threw or waits, or that made the reply; <see langword="null"/> for
     /// other events, and if the submission was loaded without symbols or without weaving.</summary>
     public SourceLine? Source { get; init; }
 
-    /// <summary>The line that called the method of <see cref="Source"/>; <see langword="null"/> if the framework called it, or if it has
-    /// waited since.</summary>
+    /// <summary>The line that called the method containing <see cref="Source"/>; <see langword="null"/> if the framework called the method,
+    /// or if the method has since been suspended at an await.</summary>
     public SourceLine? Caller { get; init; }
 
-    /// <summary>For a request that one class of the submission sends for another, the line of the outermost class, such as a lock that
-    /// calls its clerk; otherwise <see langword="null"/>.</summary>
+    /// <summary>For a request that one class of the submission sends on behalf of another, the calling line in the outermost class;
+    /// otherwise <see langword="null"/>. For example, if a lock calls a client stub, <see cref="Source"/> is in the stub, and this line is
+    /// in the lock.</summary>
     public SourceLine? Outer { get; init; }
 
     /// <summary>Creates an event.</summary>
     public static TraceEvent Of(TimeSpan at, string node, EventKind kind, string text) => new(at, node, Words[(int)kind], text);
 
-    /// <summary>Whether all values of two events are equal.</summary>
+    /// <summary>Compares two events by value. Unlike a record's generated equality, it compares the lists by their elements.</summary>
     public bool Equals(TraceEvent? other) => other is not null
         && (At, Node, Kind, Text, Incarnation) == (other.At, other.Node, other.Kind, other.Text, other.Incarnation)
         && (Id, Iteration, Cause, Call, Activity, Wait) == (other.Id, other.Iteration, other.Cause, other.Call, other.Activity, other.Wait)

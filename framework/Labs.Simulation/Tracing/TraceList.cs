@@ -1,24 +1,24 @@
 namespace Labs.Simulation;
 
-/// <summary>The list of the events that a run has recorded for a report. It drops events if there are too many.</summary>
+/// <summary>Stores the events that a run records for a report, and bounds their memory by dropping those that matter least.</summary>
 /// <remarks>
-/// <para>When the list reaches its limit, it first drops a long series of equal messages, since a stuck run makes thousands of them. If
-/// there is no such series, it drops its older half, because the events before the run's failure matter most. A note, called a <i>gap</i>,
-/// takes the place of dropped events. <see cref="FinalTrace"/> adds the gap at the beginning, and repairs references to dropped
-/// events.</para>
-/// <para>The list is in the order in which things happened. Each event takes the next number when it is recorded, and keeps it. So numbers
-/// mostly rise along the list. But gaps and <see cref="InsertAsCauseOfTurn"/> put a new number between older ones, as in 1, 2, 9, 3, 4. So
-/// to find the place of a number, search from the end for the first lower one.</para>
-/// <para>A change must keep the events in the order in which they happened. It must also keep <c>_turnStart</c> at the first event of the
-/// current turn.</para>
+/// <para>When the list reaches its limit, it first tries to drop a long series of equal messages, since a stuck run produces thousands of
+/// them. If there is no such series, it drops its older half, because the events just before the failure matter most. A marker event,
+/// called a <i>gap</i>, takes the place of dropped events. The gap for the oldest events is added at the end of the run by
+/// <see cref="FinalTrace"/>, which also repairs references to dropped events.</para>
+/// <para>The list must stay in chronological order, but it is not sorted by event number (<c>Id</c>). Numbers are handed out in the order
+/// of recording, and gaps and <see cref="InsertAsCauseOfTurn"/> put a new number between older ones, as in 1, 2, 9, 3, 4. So to find the
+/// place of a number, search from the end for the first lower one.</para>
+/// <para>A <i>turn</i> is one iteration of the event loop. Code that inserts or removes events must keep <c>_turnStart</c> at the index of
+/// the current turn's first event.</para>
 /// </remarks>
 /// <param name="limit">The number of events at which <see cref="Add"/> makes room. Insertions may exceed it.</param>
 internal sealed class TraceList(int limit)
 {
     // A report shows only this many events of an endless loop.
-    private const int EventsOfLoopMax = 50;
+    private const int LoopEventsKept = 50;
 
-    // Whenever the list reaches a multiple of this size, it looks for a node that floods the others with one request.
+    // A node that floods the others with one request is trimmed even before the limit, whenever the list reaches a multiple of this size.
     private const int EventsBetweenFloodChecks = 40_000;
 
     private readonly List<TraceEvent> _events = [];
@@ -28,7 +28,7 @@ internal sealed class TraceList(int limit)
     /// <summary>The events. Only this class may change the list.</summary>
     public List<TraceEvent> Events => _events;
 
-    /// <summary>What is left of the events that were dropped from the list's beginning. Those from other places are not counted.</summary>
+    /// <summary>A summary of the events that were dropped from the start of the list. It doesn't count events dropped elsewhere.</summary>
     public DroppedEvents Dropped { get; } = new();
 
     public int NextNumber { get; private set; } = 1;
@@ -64,11 +64,12 @@ internal sealed class TraceList(int limit)
             _turnStart++;
     }
 
-    /// <summary>Returns the first thing that a node has done in the current turn; null if there is none.</summary>
+    /// <summary>Returns the event of the node's first action in the current turn; null if the node hasn't acted.</summary>
     public TraceEvent? FirstOfTurn(string node) => _events.ElementAtOrDefault(IndexOfFirstInTurn(node));
 
-    /// <summary>Inserts an event before all that its node did in this turn, as a new link in the chain of causes.</summary>
-    /// <remarks>If the turn's events B and C were caused by A, and the new event is caused by A, it now causes B and C.</remarks>
+    /// <summary>Inserts an event before its node's first action in this turn, and splices it into the chain of causes.</summary>
+    /// <remarks>For example, if A caused the turn's events B and C, and the new event N has the cause A, then N becomes the cause of B and
+    /// C.</remarks>
     public void InsertAsCauseOfTurn(TraceEvent newCause)
     {
         int first = IndexOfFirstInTurn(newCause.Node);
@@ -85,7 +86,7 @@ internal sealed class TraceList(int limit)
     public void CutLoop(int firstEvent)
     {
         int beforeLoop = _events.FindLastIndex(happened => happened.Id < firstEvent) + 1;
-        int kept = beforeLoop + EventsOfLoopMax;
+        int kept = beforeLoop + LoopEventsKept;
         if (kept >= _events.Count)
             return;
         _events.RemoveRange(kept, _events.Count - kept);
@@ -93,7 +94,7 @@ internal sealed class TraceList(int limit)
         _turnStart = Math.Min(_turnStart, kept);
     }
 
-    /// <summary>Creates the note that tells a reader about missing events.</summary>
+    /// <summary>Creates a gap: the marker that tells a reader that events are missing here.</summary>
     public static TraceEvent Gap(TimeSpan at, int number, string text) =>
         TraceEvent.Of(at, "world", EventKind.Note, text) with { Id = number, Variant = EventVariant.Gap };
 
@@ -115,13 +116,14 @@ internal sealed class TraceList(int limit)
 
     private void DropRepetitions()
     {
-        // This keeps the first and the last rounds of the series, so the index is never 0.
+        // RemoveFrom keeps the start of the series, so if it removes anything, an event precedes the index.
         var (index, removed) = Repetitions.RemoveFrom(_events);
         if (removed == 0)
             return;
         string text = $"{removed:N0} events were dropped here, because nearly all of them repeat earlier ones";
         _events.Insert(index, Gap(_events[index - 1].At, TakeNumber(), text));
-        // This assumes that the turn began after the removed events. If not, the index errs early, which only widens the searches from it.
+        // The + 1 is for the gap. This assumes that the turn began after the removed events. If not, _turnStart ends up too early, which
+        // only widens the searches that start there.
         _turnStart = Math.Max(0, _turnStart - removed + 1);
     }
 

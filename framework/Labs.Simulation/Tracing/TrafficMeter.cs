@@ -1,21 +1,24 @@
 namespace Labs.Simulation;
 
-/// <summary>Lists the messages that a broken budget has counted, in a traced run.</summary>
-/// <remarks>A scenario reads a counter before and after the time that it measures, and checks only the resulting amount.
-/// <see cref="MeasurementFinder"/> recovers the readings, and this class adds up the messages between them. It keeps all messages itself,
-/// because a full trace drops those that repeat.</remarks>
+/// <summary>Works out which messages exceeded a budget of calls or bytes, so that a failure report can show which lines sent
+/// them.</summary>
+/// <remarks>A scenario reads a traffic counter before and after an interval, and passes only the resulting amount to the budget check.
+/// <see cref="MeasurementFinder"/> guesses which readings produced the amount, and this class adds up the messages between them. It keeps
+/// its own log of all messages, because a long trace drops those that repeat. Only a run that is traced for a report has a meter.</remarks>
 internal sealed class TrafficMeter(Kernel kernel)
 {
     private readonly List<Message> _messages = [];
     private readonly MeasurementFinder _finder = new(kernel);
 
-    // The time of the last check, and the measurements behind its amount; null if that was within the budget.
+    // The time in ticks of the latest budget check, and the measurements behind its amount; null if that check passed.
     private (long At, List<TrafficMeasurement> Measurements)? _failedCheck;
 
     public void Add(Envelope call, bool isReply, long size, Origin? origin) =>
         _messages.Add(new Message(isReply ? call.Target : call.Source, call.Name, isReply, origin?.Line, origin?.Caller, size));
 
-    /// <summary>Records that a counter is read, and returns its value. The node is null for a counter of the whole network.</summary>
+    /// <summary>Returns a counter's value unchanged, and logs the reading if the scenario (the tester) is the reader.</summary>
+    /// <param name="node">The sender whose traffic the counter counts; null for the whole network.</param>
+    /// <param name="isBytes">Whether the counter counts bytes, as opposed to calls.</param>
     public long Read(SimulatedNode? node, bool isBytes, long value)
     {
         if (kernel.Current is { IsTester: true })
@@ -30,20 +33,22 @@ internal sealed class TrafficMeter(Kernel kernel)
         _finder.CountCheck();
     }
 
-    /// <summary>Returns the messages that explain a failure; null if it is not about messages.</summary>
+    /// <summary>Returns the messages that explain a failure; null if the failure is not about messages.</summary>
     public CountedTraffic? Explain(Failure? failure)
     {
+        // These two topics are limits on the traffic of the whole run, so there is no interval to guess.
         if (failure?.Violation.Topic is ViolationTopic.Calls or ViolationTopic.Bytes)
-            return Sum([OfWholeRun(isBytes: failure.Violation.Topic == ViolationTopic.Bytes)]);
+            return Sum([MeasureWholeRun(isBytes: failure.Violation.Topic == ViolationTopic.Bytes)]);
+        // The failed check explains the failure only if the run ended at that same instant.
         if (failure?.Kind == FailureKind.Budget && _failedCheck is { } check && check.At == kernel.Now)
             return Sum(check.Measurements);
         return null;
     }
 
-    private TrafficMeasurement OfWholeRun(bool isBytes) =>
+    private TrafficMeasurement MeasureWholeRun(bool isBytes) =>
         new(new TrafficCounter(Node: null, isBytes), TrafficReading.AtStart, new() { Messages = _messages.Count, Time = kernel.Now });
 
-    // Adds up the measured messages by sender, type and line; null if there are none.
+    // Adds up the measured messages by sender, type and line; null if there are none. The grouping key is the message without its size.
     private CountedTraffic? Sum(List<TrafficMeasurement> measurements)
     {
         bool isBytes = measurements.TrueForAll(measurement => measurement.Counter.IsBytes);
@@ -65,11 +70,11 @@ internal sealed class TrafficMeter(Kernel kernel)
         return isBetweenReadings && isOfSender && (counter.IsBytes || !message.IsReply);
     }
 
-    private static CountedTraffic.Row RowOf(Message kind, IEnumerable<Message> alike) =>
-        new(kind.Sender.Address, kind.Request, kind.IsReply, kind.Line, kind.Caller)
+    private static CountedTraffic.Row RowOf(Message key, IEnumerable<Message> messages) =>
+        new(key.Sender.Address, key.Request, key.IsReply, key.Line, key.Caller)
         {
-            Count = alike.Count(),
-            Bytes = alike.Sum(message => message.Size),
+            Count = messages.Count(),
+            Bytes = messages.Sum(message => message.Size),
         };
 
     private sealed record Message(SimulatedNode Sender, string Request, bool IsReply, SourceLine? Line, SourceLine? Caller, long Size);

@@ -2,29 +2,34 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>Remembers which line has made each result that a contract's method returns as bytes, such as the answer of a state
-/// machine.</summary>
-/// <remarks>The code that passes these bytes on decides nothing, so its own lines say little.</remarks>
+/// <summary>Remembers which source line produced each result that was returned as bytes, so that a report can point to that line.</summary>
+/// <remarks>For example, a state machine builds an answer and returns it serialized, and a replication layer passes the bytes on. If the
+/// answer is wrong, the forwarding line says little. So whenever a method of a lab's contract (its API) returns bytes, this class stores
+/// their origin by node and content hash, and recognizes the same bytes when they turn up again.</remarks>
 internal sealed class ByteResults(Kernel kernel)
 {
     private readonly Dictionary<(Incarnation Node, ulong Hash), ByteResult> _results = [];
 
-    /// <summary>The line that has made the last serializable object since a contract's method was entered; null if there is none.</summary>
+    /// <summary>The line that most recently created a serializable object since a contract method was entered; null if there is
+    /// none.</summary>
     public Origin? LastMade { get; set; }
 
-    public void Add(ReadOnlyMemory<byte> bytes, string method, Origin? returned)
+    /// <summary>Records that a contract method of the running node returns these bytes.</summary>
+    /// <param name="returnedAt">The line of the return statement, if known. It is the fallback if <see cref="LastMade"/> is null.</param>
+    public void Add(ReadOnlyMemory<byte> bytes, string method, Origin? returnedAt)
     {
         if (kernel.Current is not { } node)
             return;
         var key = (node, MessageCodec.Hash(bytes.Span, 0));
-        var origin = LastMade ?? returned;
-        // If two lines have just made equal bytes, either may be the source.
-        if (_results.TryGetValue(key, out var equal) && equal.At == kernel.Now && equal.Origin != origin)
+        var origin = LastMade ?? returnedAt;
+        // If two different lines produced equal bytes at the same instant, either could be the source, so name neither.
+        if (_results.TryGetValue(key, out var previous) && previous.At == kernel.Now && previous.Origin != origin)
             origin = null;
         _results[key] = new ByteResult(method, origin, kernel.Now);
     }
 
-    /// <summary>Returns the source of a value; null if no known line of the node has made such bytes since a time.</summary>
+    /// <summary>Returns the source of a value; null unless the value is bytes that a known line of the node produced at or after
+    /// <paramref name="since"/>, a virtual time in ticks.</summary>
     public ByteResult? Find(Incarnation node, object? value, long since)
     {
         if (value is not ReadOnlyMemory<byte> bytes)
@@ -34,5 +39,6 @@ internal sealed class ByteResults(Kernel kernel)
     }
 }
 
-/// <summary>The method that has returned some bytes, the line that made them, and the time in ticks.</summary>
+/// <summary>The method that returned some bytes, the line that produced them (null if unknown or ambiguous), and the time in
+/// ticks.</summary>
 internal sealed record ByteResult(string Method, Origin? Origin, long At);
