@@ -1,14 +1,20 @@
 namespace Labs.Simulation;
 
-/// <summary>A call that one class of the submission has made of another class, or of a contract, and whose code is running now.</summary>
-/// <remarks>It lets a report name the line that the student cares about. For example, a lock calls its clerk, and the clerk sends a
-/// request. The request's event has the clerk's line, and also the lock's, as <see cref="TraceEvent.Outer"/>. The running calls form a
-/// stack, which woven code pushes with <see cref="Begin"/> and pops with <see cref="End"/>.</remarks>
-/// <param name="Text">The call with its arguments, if it is a contract's and they are plain values; otherwise null.</param>
-/// <param name="Parent">The call inside which it was made; null if there is none.</param>
+/// <summary>A call in progress from one class of the submission to another, or to a <i>contract</i> (an interface of the lab).</summary>
+/// <remarks>
+/// <para>The line that sends a request is often not the line that the student cares about. For example, a lock class calls a key/value
+/// client, and the client sends the request. This record lets the request's event name the lock's line too, as
+/// <see cref="TraceEvent.Outer"/>.</para>
+/// <para>The calls in progress form a stack. In a traced run, instrumentation in the submission pushes a call with <see cref="Begin"/>, and
+/// pops it with <see cref="End"/> as soon as the callee has returned its task.</para>
+/// </remarks>
+/// <param name="Line">The line that makes the call.</param>
+/// <param name="Text">The method and its arguments, for a call of a contract whose arguments are plain values; otherwise null.</param>
+/// <param name="Parent">The enclosing call; null for the outermost call.</param>
 internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Parent)
 {
-    // The base library carries it across the awaits of the called method, so a resend still knows its caller.
+    // The top of the stack. An AsyncLocal flows across the callee's awaits, so the callee still sees this call after the caller has popped
+    // it. A request that is resent later therefore still knows its caller.
     private static readonly AsyncLocal<ClassCall?> Innermost = new();
 
     private SourceLine OutermostLine { get; } = Parent?.OutermostLine ?? Line;
@@ -17,29 +23,31 @@ internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Par
 
     public static void End() => Innermost.Value = Innermost.Value?.Parent;
 
-    /// <summary>Forgets all running calls, because an exception may leave any of them without its <see cref="End"/>.</summary>
+    /// <summary>Empties the stack when an exception is thrown, because the exception may skip the <see cref="End"/> of any call.</summary>
     public static void Abandon() => Innermost.Value = null;
 
-    /// <summary>Adds the running call to the origin of a request.</summary>
-    /// <param name="acting">The last line of the submission that has acted; null if none has.</param>
+    /// <summary>Returns the origin of a request that is being sent, including what the calls in progress say about it.</summary>
+    /// <param name="acting">The submission's last line that was about to have an effect, such as sending; or null.</param>
     public static Origin? OriginOfRequest(Origin? acting)
     {
         if (Innermost.Value is not { } call)
             return acting;
 
-        // Woven code marks the line of a contract's call as acting, just before the call. So any other line has acted inside the call.
+        // Just before a call of a contract, the instrumentation marks the calling line as acting. If another line is acting by now, that
+        // line belongs to the callee, which is therefore the student's own code.
         bool isSentByCalledCode = acting is not null && acting.Line != call.Line;
         if (isSentByCalledCode)
             return acting! with { Outer = call.OutermostLine };
 
-        // Otherwise the suite sends this request for the call. That can be shown only if the call has a text.
+        // Otherwise the suite implements the callee, and sends the request on the student's behalf. The report can say so only if it has
+        // the text of the call to show.
         if (call.Text is null)
             return acting;
         return new Origin(call.Line, acting?.Caller) { Outer = call.Parent?.OutermostLine, SuiteCall = call.Text };
     }
 }
 
-/// <summary>A call of a contract's method, as the submission has written it.</summary>
+/// <summary>A call of a contract's method with its argument values, which a report prints like source code: <c>GetAsync("a")</c>.</summary>
 internal sealed record CallText(string Method, object?[] Arguments)
 {
     public override string ToString() => $"{Method}({string.Join(", ", Arguments.Select(ValueText.OfData))})";

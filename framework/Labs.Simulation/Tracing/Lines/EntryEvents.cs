@@ -1,42 +1,49 @@
 namespace Labs.Simulation;
 
-/// <summary>Turns the suite's calls of a submission's methods into events.</summary>
-/// <remarks>Woven code begins each method of a contract with <see cref="Begin"/>. If that returns true, it calls <see cref="Add"/> for each
-/// argument that is plain data, and then <see cref="End"/>, which records an event such as <c>Get(key: "a")</c>. A method can't see who
-/// calls it. So a caller in a submission announces its call just before, and a call that nobody has announced is the suite's.</remarks>
+/// <summary>Adds a trace event, such as <c>Get(key: "a")</c>, when the suite calls the submission, so that a report shows what the
+/// student's code was asked to do.</summary>
+/// <remarks>
+/// <para>Instrumentation starts each method that implements one of the lab's interfaces with a call of <see cref="Begin"/>. If that returns
+/// true, it calls <see cref="Add"/> for each argument that is plain data, and then <see cref="End"/>, which records the event.</para>
+/// <para>The submission also calls these methods itself, and such calls should mostly stay out of the trace. But a method can't see who
+/// calls it. So callers in a submission call <see cref="Announce"/> first, and an unannounced call is taken to come from the suite.</para>
+/// </remarks>
 internal sealed class EntryEvents(Kernel kernel)
 {
     private readonly List<string> _arguments = [];
 
-    // The call that has begun last.
+    // The method and the kind of the most recent call. They stay set after End, for IsFromOtherLab.
     private string _methodName = "";
     private CallKind _kind;
 
-    // The argument of Announce, until it is consumed or forgotten.
+    // The pending argument of Announce; null if no call is announced.
     private string? _announced;
 
     private enum CallKind
     {
         FromSuite,
+        // From the student's solution to another lab, as when Raft applies a command to a key/value server.
         FromOtherLab,
         Hidden,
     }
 
-    /// <summary>Whether the last call that has begun is one of this method, and is shown as coming from another lab's solution.</summary>
+    /// <summary>Whether the most recent call was to this method, and came from the solution to another lab.</summary>
     public bool IsFromOtherLab(string methodName) => _kind == CallKind.FromOtherLab && _methodName == methodName;
 
-    /// <summary>Announces a call that the submission makes itself, or that another event already shows.</summary>
-    /// <param name="method">With <c>Apply</c>, the next call is hidden if its method has that name. With <c>Raft:Apply</c>, it is hidden
-    /// only if the method is in the caller's assembly, <c>Raft</c>. In any other assembly, it is shown as a call from another lab.</param>
+    /// <summary>Says that the next call of a method is not from the suite, or is already shown by another event.</summary>
+    /// <param name="method">A plain name, such as <c>Apply</c>, hides the call. A name prefixed with the caller's assembly, such as
+    /// <c>Raft:Apply</c>, hides it only if the callee is in that assembly too. Otherwise it is shown as a call from another lab.</param>
     public void Announce(string method) => _announced = method;
 
-    /// <summary>Drops an announcement that no call has consumed, for example because the called method is the suite's.</summary>
+    /// <summary>Drops a pending announcement, so that it can't hide a later call from the suite. An announcement stays pending if, for
+    /// example, the callee belongs to the suite, and so never calls <see cref="Begin"/>.</summary>
     public void ForgetAnnouncement() => _announced = null;
 
-    /// <summary>Begins a call, and returns whether it is shown. A call that only reads the node's state is not.</summary>
-    /// <param name="method">The method with its assembly, such as <c>Raft:Apply</c>.</param>
+    /// <summary>Starts the event for a call, and returns whether the call should be recorded.</summary>
+    /// <param name="method">The method's name, prefixed with its assembly, such as <c>Raft:Apply</c>.</param>
     public bool Begin(string method)
     {
+        // ActingNode is also null while the suite merely inspects a node's state. Such calls are not recorded.
         if (kernel.IsOver || kernel.ActingNode is null)
             return false;
         _methodName = WithoutAssembly(method);
@@ -48,7 +55,7 @@ internal sealed class EntryEvents(Kernel kernel)
 
     public void Add(string name, object? value)
     {
-        // Texts and bytes look as they do in messages, so that a search finds both.
+        // Format strings and bytes as they appear in messages, so that searching the trace for a value finds both calls and messages.
         string text = value is string or byte[] or ReadOnlyMemory<byte> ? Content.Describe([value]) : ValueText.Of(value);
         _arguments.Add($"{name}: {text}");
     }
@@ -63,6 +70,7 @@ internal sealed class EntryEvents(Kernel kernel)
 
     private CallKind KindOf(string method, string methodName)
     {
+        // "Raft:Apply" matches only within the assembly Raft, whereas "Apply" matches in any assembly.
         if (_announced == method || _announced == methodName)
             return CallKind.Hidden;
         bool isAnnouncedByOtherAssembly = _announced is not null && WithoutAssembly(_announced) == methodName;

@@ -1,8 +1,13 @@
 namespace Labs.Simulation;
 
-/// <summary>Holds the recorders that tie a traced run's events to the lines of a submission.</summary>
-/// <remarks>Woven code feeds them through <see cref="SourceMarks"/>, whose remarks show the order of the calls. An untraced run has no
-/// recorders, so nothing in this folder may change the run or its hash.</remarks>
+/// <summary>Groups the recorders that link trace events to the submission's source lines, so that a report can cite them.</summary>
+/// <remarks>
+/// <para>The submission is instrumented with calls to <see cref="SourceMarks"/>, which feeds these recorders. Many of those calls only
+/// leave a <i>hint</i> for what comes next, such as "line 50 is about to save". The remarks on that class show the order of the
+/// calls.</para>
+/// <para>The recorders exist only when a trial is repeated with tracing. That run must match the untraced one, so nothing in this folder
+/// may change the run or its hash.</para>
+/// </remarks>
 internal sealed class LineRecorders(Kernel kernel)
 {
     public SourceTracker Sources { get; } = new();
@@ -17,7 +22,7 @@ internal sealed class LineRecorders(Kernel kernel)
 
     public ChannelEvents Channels { get; } = new(kernel);
 
-    /// <summary>Drops the hints that woven code has left in the previous turn.</summary>
+    /// <summary>Drops unused hints at the start of a turn of the event loop, so that they aren't attributed to unrelated code.</summary>
     public void BeginTurn()
     {
         Tasks.BeginTurn();
@@ -25,7 +30,8 @@ internal sealed class LineRecorders(Kernel kernel)
         Sources.BeginTurn();
     }
 
-    /// <summary>Records that a line of a method has made a reply, or another object that may be serialized.</summary>
+    /// <summary>Records the line that has created a reply, or another object that may be serialized.</summary>
+    /// <remarks>The object may be sent as a reply or returned as bytes, so the line is remembered for both cases.</remarks>
     public void AddMaker(object made, SourceLine line, string method)
     {
         var maker = Sources.OriginOf(line, method);
@@ -33,7 +39,8 @@ internal sealed class LineRecorders(Kernel kernel)
         Bytes.LastMade = maker;
     }
 
-    /// <summary>Drops the hints for a call of a contract that has returned, and watches its task, if it has one.</summary>
+    /// <summary>Records that the submission's call of one of the lab's interfaces has returned: drops the hints that the callee didn't use,
+    /// and watches the returned task, if any, for its result.</summary>
     public void EndContractCall(string method, Task? answer, SourceLine line)
     {
         Sources.SetActing(null);

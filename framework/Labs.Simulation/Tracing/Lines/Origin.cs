@@ -1,15 +1,17 @@
 namespace Labs.Simulation;
 
-/// <summary>The code that caused an event.</summary>
-/// <param name="Caller">The line that called its method in the same turn; null if there is none.</param>
+/// <summary>The place in the submission's code that caused a trace event, with the context that a report shows for it.</summary>
+/// <param name="Line">The line that caused the event, for example by sending a request or creating a reply.</param>
+/// <param name="Caller">The line that called the method containing <paramref name="Line"/>; null if it is unknown. Callers are remembered
+/// only for the current turn of the event loop.</param>
 internal sealed record Origin(SourceLine Line, SourceLine? Caller)
 {
-    /// <summary>The time at which the line has made a reply, in ticks; null for other lines.</summary>
+    /// <summary>The virtual time in ticks at which the line created a reply, which may be sent later; null for other lines.</summary>
     public long? MadeAt { get; init; }
 
-    /// <inheritdoc cref="TraceEvent.Outer"/>
+    /// <summary>For a request that one class of the submission sends for another, the outermost calling line; otherwise null.</summary>
     public SourceLine? Outer { get; init; }
 
-    /// <summary>The call that made the suite's code send this request; null if the submission sent the request itself.</summary>
+    /// <summary>For a request that the suite sends on behalf of the submission, the call that asked for it; otherwise null.</summary>
     public CallText? SuiteCall { get; init; }
 }

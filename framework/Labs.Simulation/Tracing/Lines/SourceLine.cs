@@ -1,8 +1,8 @@
 namespace Labs.Simulation;
 
-/// <summary>A line of a submission's code.</summary>
-/// <param name="File">The file's path, as the compiler was given it.</param>
-/// <param name="Line">The line's number, from 1.</param>
+/// <summary>A position in the submission's source code, to which a trace event or a report can point.</summary>
+/// <param name="File">The file's path, as it was passed to the compiler.</param>
+/// <param name="Line">The line number, starting at 1.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SourceLine(string File, int Line)
 {

@@ -2,17 +2,24 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>Remembers which line of a submission is acting, so that a report can name the line behind a message or a save.</summary>
-/// <remarks>For example, line 10 calls <c>Persist</c>, whose line 50 saves. Woven code reports line 10 to <see cref="AddCaller"/>, and then
-/// line 50 to <see cref="AboutToAct"/>. The disk records the save, and gets both lines from <see cref="TakeActing"/>. A reply is sent only
-/// after its handler has returned, so its line is kept with the object instead.</remarks>
+/// <summary>Tells the simulator which line of the submission is behind an effect, such as a message or a save, for use in
+/// reports.</summary>
+/// <remarks>
+/// <para>A stack trace would lack inlined methods, so the submission is instrumented to report a line just before its effect. That line is
+/// the <i>acting</i> line. For example, line 10 calls <c>Persist</c>, which saves at line 50. Line 10 is reported to
+/// <see cref="AddCaller"/>, and then line 50 to <see cref="AboutToAct"/>. When the disk records the save, it gets both from
+/// <see cref="TakeActing"/>.</para>
+/// <para>That doesn't work for a reply, which is sent only after its handler has returned. So the line that creates a reply, its
+/// <i>maker</i>, is attached to the reply object instead.</para>
+/// </remarks>
 internal sealed class SourceTracker
 {
-    // For each method, the last line of the current turn that called it.
+    // By method name, the last line that called the method in the current turn of the event loop.
     private readonly Dictionary<string, SourceLine> _callers = new(StringComparer.Ordinal);
-    private readonly ConditionalWeakTable<object, Origin> _makers = [];
+    private readonly ConditionalWeakTable<object, Origin> _replyMakers = [];
     private Origin? _acting;
 
+    /// <summary>Forgets the callers and the acting line, which are valid for only one turn of the event loop.</summary>
     public void BeginTurn()
     {
         _callers.Clear();
@@ -21,15 +28,16 @@ internal sealed class SourceTracker
 
     public void AddCaller(SourceLine line, string calledMethod) => _callers[calledMethod] = line;
 
-    /// <summary>Pairs a line of a method with the line that has called this method in the current turn.</summary>
+    /// <summary>Pairs a line with the last caller, in the current turn, of the method that contains the line.</summary>
     public Origin OriginOf(SourceLine line, string method) => new(line, _callers.GetValueOrDefault(method));
 
     public void AboutToAct(SourceLine line, string method) => _acting = OriginOf(line, method);
 
-    /// <summary>Sets the acting line, for example to one that was taken earlier, if the framework sends a message on its behalf.</summary>
+    /// <summary>Replaces or clears the acting line. Code that sends a message later on the submission's behalf uses this to restore the
+    /// line that it took earlier.</summary>
     public void SetActing(Origin? origin) => _acting = origin;
 
-    /// <summary>Returns the line that is acting now, and forgets it; null if the acting code isn't woven.</summary>
+    /// <summary>Returns the acting line and clears it, so that it explains only one effect; null if none has been set.</summary>
     public Origin? TakeActing()
     {
         var acting = _acting;
@@ -37,8 +45,8 @@ internal sealed class SourceTracker
         return acting;
     }
 
-    public void AddMaker(object reply, Origin maker) => _makers.AddOrUpdate(reply, maker);
+    public void AddMaker(object reply, Origin maker) => _replyMakers.AddOrUpdate(reply, maker);
 
-    /// <summary>Returns the line that made a reply; null if it is unknown.</summary>
-    public Origin? MakerOf(object reply) => _makers.TryGetValue(reply, out var origin) ? origin : null;
+    /// <summary>Returns the line that created a reply; null if it is unknown.</summary>
+    public Origin? MakerOf(object reply) => _replyMakers.TryGetValue(reply, out var origin) ? origin : null;
 }

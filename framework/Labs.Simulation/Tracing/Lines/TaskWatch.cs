@@ -2,24 +2,29 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>Notices when the tasks of a node succeed, and finds the line that has completed each: its <i>completer</i>.</summary>
-/// <remarks>A continuation on a task could change the order of a run, so this class polls. Woven code surrounds each line that completes a
-/// task: <see cref="BeginCompletion"/>, then <c>reply.SetResult(value)</c> or the end of an async method, then <see cref="EndCompletion"/>.
-/// Both methods poll. A task that was open at the first poll, and has ended at the second, was completed by that line.</remarks>
+/// <summary>Notices when a node's tasks succeed, and finds the source line that completed each task (its <i>completer</i>), so that a
+/// report can say where a result came from.</summary>
+/// <remarks>
+/// <para>Only a traced run watches tasks, and it must behave exactly like the untraced run. Adding a continuation to a task could change
+/// the order of execution, so this class polls instead.</para>
+/// <para>Instrumentation brackets each line that completes a task, such as <c>reply.SetResult(value)</c> or the end of an async method,
+/// with <see cref="BeginCompletion"/> and <see cref="EndCompletion"/>. Both methods poll. A task that is unfinished at the first poll and
+/// finished at the second was completed by that line.</para>
+/// </remarks>
 internal sealed class TaskWatch(Kernel kernel)
 {
-    // A stuck server can collect any number of open tasks, and each poll takes time for all of them.
-    private const int OpenMax = 1000;
+    // A stuck server can pile up any number of unfinished tasks, and each poll scans them all. Beyond this limit, the oldest is dropped.
+    private const int WatchedPerNodeMax = 1000;
 
-    // For each node, the tasks that had not ended at the last poll, oldest first.
-    private readonly Dictionary<Incarnation, List<OpenTask>> _open = [];
+    // For each lifetime of a node, the watched tasks that were unfinished at the last poll, oldest first.
+    private readonly Dictionary<Incarnation, List<WatchedTask>> _watched = [];
     private readonly ConditionalWeakTable<Task, Origin> _completers = [];
 
-    // The line between BeginCompletion and EndCompletion.
+    // The line that is running between BeginCompletion and EndCompletion; null outside of them, or if the line is unknown.
     private Origin? _completing;
     private bool _hasResumedInTurn;
 
-    /// <summary>The last line of this turn that has completed a task; null if none is known.</summary>
+    /// <summary>The last line that completed a task in the current turn of the event loop; null if none is known.</summary>
     public Origin? LastCompleter { get; private set; }
 
     public void BeginTurn()
@@ -29,20 +34,21 @@ internal sealed class TaskWatch(Kernel kernel)
         LastCompleter = null;
     }
 
-    /// <summary>Watches an open task.</summary>
-    /// <param name="onSuccess">Runs at the poll that finds the task successful. It gets the completer, or null if that is unknown.</param>
+    /// <summary>Starts watching an unfinished task.</summary>
+    /// <param name="onSuccess">Runs at the poll that finds that the task has succeeded, with the completer, or null if that is unknown. It
+    /// never runs for a task that fails or is canceled.</param>
     public void Watch(Incarnation node, Task task, Action<Origin?> onSuccess)
     {
-        _open.TryAdd(node, []);
-        var tasks = _open[node];
-        if (tasks.Count == OpenMax)
+        _watched.TryAdd(node, []);
+        var tasks = _watched[node];
+        if (tasks.Count == WatchedPerNodeMax)
             tasks.RemoveAt(0);
-        tasks.Add(new OpenTask(task, onSuccess));
+        tasks.Add(new WatchedTask(task, onSuccess));
     }
 
-    public bool IsLastWatched(Incarnation node, Task task) => _open.GetValueOrDefault(node) is [.., var last] && last.Task == task;
+    public bool IsLastWatched(Incarnation node, Task task) => _watched.GetValueOrDefault(node) is [.., var last] && last.Task == task;
 
-    /// <summary>Watches a task for <see cref="CompleterOf"/>, unless it has already ended.</summary>
+    /// <summary>Watches a task, unless it has already finished, so that <see cref="CompleterOf"/> can later return its completer.</summary>
     public void TrackCompleter(Incarnation node, Task? task)
     {
         if (task is not { IsCompleted: false })
@@ -56,6 +62,8 @@ internal sealed class TaskWatch(Kernel kernel)
 
     public Origin? CompleterOf(Task? task) => task is not null && _completers.TryGetValue(task, out var completer) ? completer : null;
 
+    /// <summary>Records that a line is about to complete a task. Polling first keeps earlier completions from being credited to
+    /// it.</summary>
     public void BeginCompletion(Origin? line)
     {
         Poll();
@@ -69,27 +77,27 @@ internal sealed class TaskWatch(Kernel kernel)
         _completing = null;
     }
 
-    /// <summary>Records that code continues after an await, perhaps because the suite has completed a watched task.</summary>
+    /// <summary>Polls when code continues after an await, because the suite, which isn't instrumented, may have completed a task.</summary>
     public void Resume()
     {
-        // This polls only once in a turn, because an endless loop may await a completed task millions of times.
+        // Poll only once per turn, because an endless loop may await a completed task millions of times.
         if (!_hasResumedInTurn)
             Poll();
         _hasResumedInTurn = true;
     }
 
-    /// <summary>Stops watching the running node's tasks that have ended, and reports those that have succeeded.</summary>
+    /// <summary>Stops watching the running node's finished tasks, and runs the callbacks of those that have succeeded.</summary>
     public void Poll()
     {
-        if (kernel.IsOver || kernel.ActingNode is not { } node || !_open.TryGetValue(node, out var tasks))
+        if (kernel.IsOver || kernel.ActingNode is not { } node || !_watched.TryGetValue(node, out var tasks))
             return;
-        foreach (var ended in tasks.FindAll(open => open.Task.IsCompleted))
+        foreach (var finished in tasks.FindAll(watched => watched.Task.IsCompleted))
         {
-            tasks.Remove(ended);
-            if (ended.Task.IsCompletedSuccessfully)
-                ended.OnSuccess(_completing);
+            tasks.Remove(finished);
+            if (finished.Task.IsCompletedSuccessfully)
+                finished.OnSuccess(_completing);
         }
     }
 
-    private sealed record OpenTask(Task Task, Action<Origin?> OnSuccess);
+    private sealed record WatchedTask(Task Task, Action<Origin?> OnSuccess);
 }

@@ -1,4 +1,5 @@
 namespace Labs.Simulation;
 
-/// <summary>The last value that the suite has shown of a node under one name. Unlike those in events, it is whole.</summary>
+/// <summary>The latest value of one part of a node's state, in full, so that the report of a stalled run can compare the servers.</summary>
+/// <remarks>The copies in trace events lack <see cref="StateValue.Whole"/> and <see cref="StateValue.Elements"/>, to save memory.</remarks>
 internal sealed record FinalValue(string Node, StateValue Value);

@@ -1,15 +1,16 @@
 namespace Labs.Simulation;
 
-/// <summary>The values that a student's server wants to see in reports, which it has registered with <c>INode.Show</c>.</summary>
-/// <remarks>They are read only in the run that is repeated for a report. So reading them must not change the run, even if the student's
-/// function throws an exception or tries to send a message.</remarks>
+/// <summary>Holds the functions that a student's server has registered with <c>INode.Show</c> to see its own values in reports.</summary>
+/// <remarks>The functions are called only when a trial is repeated with tracing, and that run must match the original. So calling them must
+/// not change the run. If a function throws, or attempts an effect such as sending a message, a placeholder is shown as its
+/// value.</remarks>
 internal sealed class ShownValues(Incarnation owner)
 {
     private readonly OrderedDictionary<string, Func<object?>> _readers = new(StringComparer.Ordinal);
 
     public void Set(string name, Func<object?> read) => _readers[name] = read;
 
-    // The readers are copied first, because one of them could call Show.
+    // Iterate over a copy, because a student's function could itself call Show, and so modify the dictionary.
     public IEnumerable<StateValue> Read() =>
         [.. _readers.ToArray().Select(reader => new StateValue(reader.Key, TextOf(reader.Value), StateRole.Own))];
 
@@ -17,6 +18,7 @@ internal sealed class ShownValues(Incarnation owner)
     {
         try
         {
+            // During an inspection, the guard refuses any effect of the node by throwing a FailureException.
             return owner.Guard.Inspect(read, static read => ValueText.Of(read()))!;
         }
         catch (FailureException)

@@ -1,36 +1,38 @@
 namespace Labs.Simulation;
 
-/// <summary>The meaning of a part of a node's state in a picture of the run.</summary>
+/// <summary>Says what a <see cref="StateValue"/> means, so that reports and the picture of a run can interpret the state of any protocol,
+/// for example to find its leader.</summary>
 public enum StateRole
 {
-    /// <summary>The state is shown as text.</summary>
+    /// <summary>A value without a special meaning, which is shown as text.</summary>
     Plain,
 
-    /// <summary>The node's role, such as <c>follower</c> or <c>backup</c>: it waits for others.</summary>
+    /// <summary>The value names a role in which the node follows another node, such as <c>follower</c> or <c>backup</c>.</summary>
     Follows,
 
-    /// <summary>The node's role, such as <c>candidate</c>: it may be the next to lead.</summary>
+    /// <summary>The value names a role in which the node may be the next to lead, such as <c>candidate</c>.</summary>
     Stands,
 
-    /// <summary>The node's role, such as <c>leader</c> or <c>primary</c>: others wait for it.</summary>
+    /// <summary>The value names a role in which the node leads other nodes, such as <c>leader</c> or <c>primary</c>.</summary>
     Leads,
 
-    /// <summary>The number of the current term, view or ballot: it gives the node's column its color.</summary>
+    /// <summary>The number of the current term, view or ballot. It determines the color of the node's column in the picture.</summary>
     Epoch,
 
-    /// <summary>A log: entries with blanks between them, each its epoch, a colon and its text.</summary>
-    /// <remarks>An entry without a colon describes the part of the log before the first entry.</remarks>
+    /// <summary>A log, as entries of the form <c>EPOCH:TEXT</c> that are separated by spaces, such as <c>1:a 1:b 2:c</c>.</summary>
+    /// <remarks>A leading item without a colon stands for the omitted start of the log. In <c>40 2:c</c>, 40 entries are omitted.</remarks>
     Log,
 
     /// <summary>The index up to which the log is committed.</summary>
     Commit,
 
-    /// <summary>The nodes that the node is cut off from.</summary>
+    /// <summary>The nodes from which network faults have cut this node off. The simulator records this value itself.</summary>
     Cut,
 
-    /// <summary>State that the node's own code shows, as text.</summary>
+    /// <summary>A value that the student's own code has registered with <c>INode.Show</c>, which is shown as text.</summary>
     Own,
 
-    /// <summary>An optional probe that the student has not written. The state's name is that of the interface.</summary>
+    /// <summary>A placeholder for state that can't be read, because the student hasn't implemented the optional interface (the
+    /// <i>probe</i>) that exposes it. The value's name is the name of that interface.</summary>
     MissingProbe,
 }

@@ -3,38 +3,45 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Turns the awaits of the nodes' code into <see cref="CodeWaits"/>.</summary>
-/// <remarks>Woven code calls <see cref="Await(Task, SourceLine)"/> before an await, which opens a wait at that line. After the await, it
-/// calls <see cref="Resume"/>, which ends the wait.</remarks>
+/// <summary>Tracks the awaits at which the nodes' code is suspended, so that the report of a stalled run can say which lines are waiting,
+/// and for what.</summary>
+/// <remarks>
+/// <para>The submission is instrumented. Before an await it calls <see cref="Await(Task, SourceLine)"/>, which opens a
+/// <see cref="CodeWait"/>. After the await it calls <see cref="Resume"/>, which ends the wait. In a chain of async methods, only the
+/// innermost await opens a wait.</para>
+/// <para><see cref="Resume"/> isn't told which task has finished. So open waits are grouped by <i>place</i>: the node, the activity (the
+/// chain of awaits, such as the handling of one request) and the line. Within a place, the wait that has ended is guessed.</para>
+/// </remarks>
 internal sealed class AwaitTracker(Kernel kernel)
 {
-    // A flood can leave any number of waits at one line, and each continuation looks through all of them.
+    // Runaway code can leave any number of waits open at one place, and each Resume scans them all.
     private const int OpenPerPlaceMax = 100;
 
-    // The open waits, oldest first.
+    // The open waits of each place, oldest first.
     private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<CodeWait>> _open = [];
 
-    // The numbers of all lines that have ever awaited, in any file. They let Resume return early, without an allocation.
+    // The numbers of all lines, in any file, that have ever begun a wait. They let Resume return early without allocating.
     private readonly HashSet<int> _awaitingLineNumbers = [];
 
     private CodeWait? _lastOpened;
 
-    // The last open task that was passed to Promise; null if any line has awaited since.
+    // The last unfinished task that was passed to Promise; null if any line has begun a wait since.
     private (Task Task, SourceLine Line, int Segment)? _unawaitedPromise;
 
     private CodeWaits Waits => kernel.Waits!.Code;
 
     private WaitTargets Targets => kernel.Waits!.Targets;
 
-    // A segment is a turn, or a part of one. Two calls in the same segment come from the same stretch of running code.
+    // Identifies the current stretch of uninterrupted code: a turn of the event loop, or a part of one. If two calls see the same segment,
+    // the event loop has not moved on between them.
     private int Segment => kernel.Trace.Causes.Segment;
 
     public void Await(Task task, SourceLine line) => BeginAwait(task, Targets.Of(task), line);
 
-    /// <summary>Records an await whose task is unknown, such as that of a channel.</summary>
+    /// <summary>Records an await for which no task is available, such as a read from a channel.</summary>
     public void Await(WaitTarget target, SourceLine line) => BeginAwait(task: null, target, line);
 
-    /// <summary>Records the line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
+    /// <summary>Remembers the line that reads the task of a <see cref="TaskCompletionSource"/>, for <see cref="Return"/>.</summary>
     public void Promise(Task task, SourceLine line)
     {
         if (!task.IsCompleted)
@@ -42,17 +49,19 @@ internal sealed class AwaitTracker(Kernel kernel)
     }
 
     /// <summary>Records that a node's code has returned a task to the framework.</summary>
-    /// <remarks>A method that ends with <c>return reply.Task;</c> has no await, so the line of <see cref="Promise"/> counts as waiting.
-    /// The two tasks aren't compared, because the suite may have wrapped the node's task.</remarks>
+    /// <remarks>A method that ends with <c>return reply.Task;</c> leaves its caller waiting without any await. So the line that was just
+    /// passed to <see cref="Promise"/> counts as waiting. The two tasks aren't compared, because the suite may have wrapped the node's
+    /// task.</remarks>
     public void Return(Task? task)
     {
         if (task is { IsCompleted: false } && _unawaitedPromise is { } promise && promise.Segment == Segment)
             Await(promise.Task, promise.Line);
     }
 
+    /// <summary>Ends the wait at a line that continues after an await, if the line has an open wait.</summary>
     public void Resume(string file, int lineNumber)
     {
-        // An endless loop may await a completed task millions of times.
+        // This path must be cheap, because an endless loop may await a completed task millions of times.
         if (!_awaitingLineNumbers.Contains(lineNumber) || Waits.RecordedNode is not { } node)
             return;
         var line = new SourceLine(file, lineNumber);
@@ -74,7 +83,8 @@ internal sealed class AwaitTracker(Kernel kernel)
         _unawaitedPromise = null;
         if (Waits.RecordedNode is not { } node)
             return;
-        // An awaited async method has just stopped at an inner await, which says more. This line is only the caller of that one.
+        // If the task belongs to an async method, that method has just been suspended at an await of its own, which says more about what is
+        // being waited for. So this line is only recorded as the caller of that inner await.
         if (task is not null && IsOfAsyncMethod(task))
             SetCallerOfInnerAwait(line);
         else
@@ -90,7 +100,7 @@ internal sealed class AwaitTracker(Kernel kernel)
     private void Open(Incarnation node, Task? task, WaitTarget target, SourceLine line)
     {
         int activity = Activities.Current;
-        // A delay that is awaited directly can't end a wait for something else.
+        // An alarm is a running delay or timeout that may cut short a wait for something else. A delay that is awaited directly is not one.
         if (target.Variant == EventVariant.ForDelay)
             Targets.ForgetAlarm(node, activity);
         _lastOpened = new CodeWait(node, target, Waits.Reserve(node, line, EventKind.Waits))
@@ -108,24 +118,26 @@ internal sealed class AwaitTracker(Kernel kernel)
         Waits.Add(_lastOpened);
     }
 
-    // A report needs only the oldest few waits and the newest one.
+    // Makes room by dropping a wait from the middle, because a report needs only the oldest few waits and the newest one.
     private void ForgetMiddle(List<CodeWait> waits)
     {
         Waits.Forget(waits[waits.Count / 2]);
         waits.RemoveAt(waits.Count / 2);
     }
 
-    // Woven code tells only the line, so this guesses which of its waits has ended: usually the newest that can have ended.
+    // Usually the wait that has ended is the newest one that can have ended: its task is finished, or it has no task to check. Returns null
+    // if no wait qualifies.
     private CodeWait? GuessResumed(List<CodeWait> waits)
     {
         var newest = waits.FindLast(wait => wait.Task is null || wait.Task.IsCompleted);
-        // A channel serves its oldest wait first, unless this await didn't have to wait at all.
+        // A channel serves its oldest waiter first. But if the newest wait began in this segment, its await finished without suspending.
         bool hasWaitedForChannel = newest is { Task: null } && newest.Segment != Segment;
         return hasWaitedForChannel ? waits.Find(wait => wait.Task is null) : newest;
     }
 
-    // The task of an async method has its state machine as a type argument. The framework's methods aren't woven, and don't count.
+    // The task of a suspended async method has the runtime type AsyncStateMachineBox<TResult, TStateMachine>. The framework's own async
+    // methods don't count, because they aren't instrumented, and so have no inner wait to report.
     private static bool IsOfAsyncMethod(Task task) =>
-        task.GetType().GenericTypeArguments is [_, var machine] && machine.Assembly != typeof(AwaitTracker).Assembly
-        && machine.Assembly != typeof(INode).Assembly && typeof(IAsyncStateMachine).IsAssignableFrom(machine);
+        task.GetType().GenericTypeArguments is [_, var stateMachine] && stateMachine.Assembly != typeof(AwaitTracker).Assembly
+        && stateMachine.Assembly != typeof(INode).Assembly && typeof(IAsyncStateMachine).IsAssignableFrom(stateMachine);
 }

@@ -1,40 +1,43 @@
 namespace Labs.Simulation;
 
-/// <summary>One wait of a node's code, at an await or for a timer.</summary>
+/// <summary>One wait of a node's code, at an await or for a timer, with the facts that the report of a stalled run needs.</summary>
+/// <remarks>Few waits are ever reported. So a wait only reserves a trace event when it begins, and <see cref="Events"/> fills in the
+/// details if the wait is chosen for the report.</remarks>
 internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent begin)
 {
-    // For a lock, the caller that held it when the wait began. An ended wait names this one, not the current holder.
+    // For a lock, the request that held it when the wait began. Once the wait has ended, the current holder no longer explains it.
     private readonly LockRequest? _holderAtBegin = target.Holder;
 
     public Incarnation Node => node;
 
     public WaitTarget For => target;
 
-    /// <summary>The event that is reserved for the wait. It has no text yet.</summary>
+    /// <summary>The reserved event for the start of the wait. It has a number, a time and a source line, but no text yet.</summary>
     public TraceEvent Begin { get; set; } = begin;
 
-    /// <summary>The awaited task; null for a channel or a timer.</summary>
+    /// <summary>The awaited task; null if the wait is for a channel or a timer.</summary>
     public Task? Task { get; init; }
 
-    /// <summary>For an await, the <see cref="CauseTracker.Segment"/> in which it began.</summary>
+    /// <summary>For an await, the stretch of uninterrupted code (<see cref="CauseTracker.Segment"/>) in which it began.</summary>
     public int Segment { get; init; }
 
-    /// <summary>The delay or timeout that the activity had started, and not awaited, when the wait began.</summary>
+    /// <summary>The last delay or timeout that the waiting code had started but not awaited, which may end this wait; or null.</summary>
     public WaitAlarm? Alarm { get; init; }
 
-    /// <summary>The length of the wait; null while it is open.</summary>
+    /// <summary>The duration of the wait; null while it is still open.</summary>
     public TimeSpan? Lasted { get; set; }
 
-    /// <summary>For a delay that has ended, the result of <see cref="NodeClock.RemarkOnDelay"/>.</summary>
+    /// <summary>For a delay that has ended, a clause saying that a change of the clock's speed may have ended it early; null or empty if
+    /// there is nothing to say.</summary>
     public string? ClockRemark { get; set; }
 
     public bool IsForDelay => For.Variant == EventVariant.ForDelay;
 
-    /// <summary>Returns the wait's event. For a lock, the event in which its holder asked for it comes first.</summary>
+    /// <summary>Builds the wait's trace event. For a lock, the event in which the holder asked for that lock comes first.</summary>
     public IEnumerable<TraceEvent> Events(TimeSpan now)
     {
         bool isOpen = Lasted is null;
-        bool hasAlarmAhead = isOpen && Alarm is { Event.IsCancelled: false } && Alarm.Due > now;
+        bool isAlarmPending = isOpen && Alarm is { Event.IsCancelled: false } && Alarm.Due > now;
         var holder = isOpen ? For.Holder : _holderAtBegin;
         if (holder is not null)
             yield return holder.Asked;
@@ -46,7 +49,7 @@ internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent b
             {
                 What = For.What + ClockRemark,
                 Lasted = Lasted,
-                Timeout = hasAlarmAhead ? Alarm!.Due - Begin.At : null,
+                Timeout = isAlarmPending ? Alarm!.Due - Begin.At : null,
                 Event = holder?.Asked.Id ?? For.Sent,
                 Held = holder?.HeldBetween(Begin.At, now),
             },
@@ -54,7 +57,7 @@ internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent b
     }
 }
 
-/// <summary>The thing that code waits for, with a description such as <c>a delay of 3 s</c>.</summary>
+/// <summary>What a node's code is waiting for: its kind, and a description such as <c>a delay of 3 s</c>.</summary>
 internal sealed record WaitTarget(EventVariant Variant, string What)
 {
     public static readonly WaitTarget Unknown = new(EventVariant.None, "a task");
@@ -62,16 +65,17 @@ internal sealed record WaitTarget(EventVariant Variant, string What)
     public static readonly WaitTarget Room = new(EventVariant.ForRoom, "room in a full channel");
     public static readonly WaitTarget Tick = new(EventVariant.ForDelay, "the next tick of a timer");
 
-    /// <summary>For a call, the event that sent the request.</summary>
+    /// <summary>For a remote call, the number of the trace event that sent the request; otherwise 0.</summary>
     public int Sent { get; init; }
 
+    /// <summary>For a lock, its holder and its waiters; otherwise null.</summary>
     public LockQueue? Queue { get; init; }
 
-    /// <summary>For a lock, the waiting code's place in the queue.</summary>
+    /// <summary>For a lock, the waiting code's own entry in <see cref="Queue"/>; otherwise null.</summary>
     public LockRequest? Request { get; init; }
 
     public LockRequest? Holder => Queue?.Holder;
 }
 
-/// <summary>A delay or timeout that may end a wait for something else, with the virtual time at which it is due.</summary>
+/// <summary>A delay or timeout that may cut short a wait for something else, and the virtual time at which it is due.</summary>
 internal sealed record WaitAlarm(CancelableEvent Event, TimeSpan Due);

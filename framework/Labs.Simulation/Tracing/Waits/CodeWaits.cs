@@ -1,19 +1,21 @@
 namespace Labs.Simulation;
 
-/// <summary>Keeps the waits of the nodes' code, so that the report of a stall can say which lines are waiting, and for what.</summary>
-/// <remarks><see cref="AwaitTracker"/> adds a wait for an await, and <see cref="TimerTracker"/> one for a timer. No wait is in the trace
-/// unless the run stalls and <see cref="ReportedWaits"/> chooses it.</remarks>
+/// <summary>Keeps the waits of the nodes' code, so that a report can say which lines are waiting, and for what.</summary>
+/// <remarks><see cref="AwaitTracker"/> adds the waits at awaits, and <see cref="TimerTracker"/> the waits for timers. Recording them all
+/// would flood the trace. So a wait enters the trace only if the run fails for lack of progress and <see cref="ReportedWaits"/> selects
+/// it.</remarks>
 internal sealed class CodeWaits(Kernel kernel)
 {
     private readonly HashSet<CodeWait> _open = [];
     private readonly ReportedWaits _reported = new();
 
-    /// <summary>The running node; null if there is none, or if its code runs only because the suite reads a probe.</summary>
+    /// <summary>The node whose waits should be recorded at this moment; null if no node's code is running, or if it runs only because its
+    /// state is being read for the report.</summary>
     public Incarnation? RecordedNode => kernel.Checks.IsObserving ? null : kernel.RunningNode;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
 
-    /// <summary>Reserves an event of a line, which enters the trace only with a reported wait.</summary>
+    /// <summary>Creates an event for a source line, with its number and its cause, but doesn't add it to the trace.</summary>
     public TraceEvent Reserve(Incarnation node, SourceLine line, EventKind kind, string text = "") =>
         kernel.Trace.Reserve(TraceEvent.Of(Now, node.Node.Address, kind, text) with { Incarnation = node.Node.Incarnation, Source = line });
 
@@ -27,13 +29,16 @@ internal sealed class CodeWaits(Kernel kernel)
     {
         _open.Remove(wait);
         wait.Lasted = Now - wait.Begin.At;
+        // Only a wait for a lock has a request. Its end marks the moment at which the lock changed hands.
         wait.For.Request?.Resumed = Now;
         if (wait.IsForDelay)
             wait.ClockRemark = kernel.Current?.Node.Clock.RemarkOnDelay(wait.Begin.At);
         _reported.AddEnded(wait);
     }
 
-    /// <inheritdoc cref="ReportedWaits.Events"/>
+    /// <summary>Returns the events of the waits that may explain a stall. The open waits of crashed nodes are left out.</summary>
+    /// <param name="since">The time at which the stall began.</param>
+    /// <param name="activities">The chains of awaits whose open waits must not be crowded out by other waits at the same line.</param>
     public IEnumerable<TraceEvent> Events(TimeSpan since, IEnumerable<int> activities) =>
         _reported.Events(_open.Where(wait => wait.Node.IsAlive), since, Now, activities);
 }

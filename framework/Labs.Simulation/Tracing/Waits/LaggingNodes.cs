@@ -1,16 +1,20 @@
 namespace Labs.Simulation;
 
-/// <summary>Keeps the suite's latest hint about which nodes lack what the scenario waits for.</summary>
-/// <remarks>A hint counts only for a wait that runs out at the same instant.</remarks>
+/// <summary>Remembers which nodes are holding up the scenario's wait, so that the report of a timeout can start from those nodes.</summary>
+/// <remarks>For example, a scenario waits for all servers to reach a term. Each time the suite checks that condition, it leaves a
+/// <i>hint</i> here that names the servers that are behind. The nodes may catch up later, so a hint is valid only at the virtual time at
+/// which it was given: it counts only if the wait times out at that instant.</remarks>
 internal sealed class LaggingNodes(Kernel kernel)
 {
+    // The latest hint, and its virtual time in ticks.
     private (long At, WaitDetail? Detail) _hint;
 
-    /// <summary>The hint of this instant; null if there is none.</summary>
+    /// <summary>The hint that was given at the current virtual time; null if there is none.</summary>
     public WaitDetail? Now => _hint.At == kernel.Now ? _hint.Detail : null;
 
-    /// <summary>Names the nodes, and the shown values that they lack, such as <c>term</c>.</summary>
-    /// <param name="state">The names of the values. If it is null, the nodes are only a guess, as in <see cref="NoteNeeded"/>.</param>
+    /// <summary>Names the nodes that don't yet satisfy the condition that the scenario is waiting for.</summary>
+    /// <param name="state">The names of the state values that the condition is about, such as <c>term</c>. If it is null, the nodes count
+    /// only as a guess, as in <see cref="NoteNeeded"/>.</param>
     public void NoteLacking(IEnumerable<SimulatedNode> nodes, IReadOnlyList<string>? state)
     {
         if (state is null)
@@ -19,14 +23,16 @@ internal sealed class LaggingNodes(Kernel kernel)
             SetHint(nodes, state);
     }
 
-    /// <summary>Names the nodes that are needed. This is only a guess, so it doesn't replace a hint that names nodes.</summary>
+    /// <summary>Names the nodes that the wait depends on, without knowing which of them lag. This is only a guess, so it doesn't replace a
+    /// current hint that names any nodes.</summary>
     public void NoteNeeded(IEnumerable<SimulatedNode> nodes)
     {
         if (Now?.Nodes is null or [])
             SetHint(nodes, Now?.State);
     }
 
-    /// <summary>Names a node, and the event that has created the demand on it; <see cref="Trace.NoEvent"/> if none is known.</summary>
+    /// <summary>Names a node that has failed to do what a liveness property demands of it after some event.</summary>
+    /// <param name="demand">The number of that trace event; <see cref="Trace.NoEvent"/> if it is unknown.</param>
     public void NoteDemand(SimulatedNode node, int demand) => _hint = (kernel.Now, new() { Nodes = [node.Address], Event = demand });
 
     public void Forget() => _hint = default;

@@ -1,39 +1,48 @@
 namespace Labs.Simulation;
 
-/// <summary>Decides which of the scenario's open calls a stall is about.</summary>
-/// <remarks>A check may name them in a <i>hint</i>, just before it fails. A hint counts only for a failure at the same instant, except
-/// in <see cref="NoteStuck"/>. Without a hint, the late calls are those for which the scenario's overdue wait is waiting.</remarks>
+/// <summary>Decides which of the scenario's unfinished calls of nodes are to blame for a stall, so that the report follows those
+/// <i>late</i> calls and not the others.</summary>
+/// <remarks>
+/// <para>Usually the scenario has timed out waiting for a task. The late calls are then those that this task awaits, directly or
+/// not.</para>
+/// <para>Other checks, such as a polled condition, have no such task. They name the late calls in a <i>hint</i> just before they fail, and
+/// the hint takes precedence. A hint expires when virtual time advances, except that <see cref="NoteStuck"/> can renew it.</para>
+/// </remarks>
 internal sealed class LateCalls(Kernel kernel)
 {
-    // The latest hint: its time in ticks, and a test of a call's task.
+    // The latest hint: its virtual time in ticks, and a predicate that says whether a call's task is late.
     private (long At, Predicate<Task>? IsLate) _hint;
 
     public TaskWaiters Waiters { get; } = new();
 
     public bool HasHint => _hint.At == kernel.Now && _hint.IsLate is not null;
 
+    /// <summary>Whether a call is late: according to the current hint, or else because the overdue task awaits it.</summary>
+    /// <param name="overdueTask">The task for which the scenario timed out waiting; null if there is none.</param>
     public bool IsLate(Task call, Task? overdueTask) => HasHint ? _hint.IsLate!(call) : WaitsFor(overdueTask, call);
 
-    /// <summary>Marks as late the calls for which a task waits.</summary>
+    /// <summary>Marks as late the calls that a task awaits, directly or indirectly.</summary>
     public void NoteAwaitedBy(Task task) => SetHint(call => Waiters.WaitsFor(task, call));
 
-    /// <summary>Marks as late the call of the operation that an event has begun.</summary>
+    /// <summary>Marks as late the call of a client's operation, given the number of the trace event that began the operation.</summary>
     public void NoteOperation(int begin) => SetHint(call => kernel.Waits!.Calls.OperationOf(call) == begin);
 
-    /// <summary>Marks all open calls as late, unless this instant already has a hint.</summary>
+    /// <summary>Marks all unfinished calls as late, unless a hint was already given at this instant.</summary>
     public void NoteAll()
     {
         if (!HasHint)
             SetHint(_ => true);
     }
 
-    /// <summary>Marks as late the calls for which a stuck scenario waits.</summary>
-    /// <param name="waitBegan">The time at which its overdue wait began; null if it has none.</param>
+    /// <summary>Marks as late the calls that the scenario is waiting for when a deadlock or a limit of the whole run ends it.</summary>
+    /// <param name="waitBegan">The time at which the scenario's interrupted wait began; null if there is no such wait.</param>
+    /// <param name="waiter">The task that this wait is for, or else the scenario's own task.</param>
     public void NoteStuck(TimeSpan? waitBegan, Task? waiter)
     {
-        // A wait for a condition has named its call when it last looked, so a hint that was given during the wait still counts.
-        var hintOfWait = _hint.At >= waitBegan?.Ticks ? _hint.IsLate : null;
-        SetHint(call => hintOfWait?.Invoke(call) == true || WaitsFor(waiter, call));
+        // A polled condition names its call at each poll, but the run may end between two polls. So any hint that was given during the wait
+        // still counts. If waitBegan is null, the comparison is false.
+        var hintDuringWait = _hint.At >= waitBegan?.Ticks ? _hint.IsLate : null;
+        SetHint(call => hintDuringWait?.Invoke(call) == true || WaitsFor(waiter, call));
     }
 
     private bool WaitsFor(Task? waiter, Task call) => waiter is not null && Waiters.WaitsFor(waiter, call);

@@ -1,9 +1,13 @@
 namespace Labs.Simulation;
 
-/// <summary>Holds the recorders of what the scenario and the nodes' code are waiting for, and adds their events to a stalled run.</summary>
-/// <remarks>Nearly all waits end soon, and would only fill the trace. So a wait only reserves its event, which is inserted if the run fails
-/// for lack of progress. For example, the scenario waits 10 s for a put, in vain. The trace then gets that wait, the put's open call,
-/// marked as late, and the lines at which the nodes' code is waiting.</remarks>
+/// <summary>Groups the recorders of what the scenario and the nodes' code are waiting for, and adds their findings to the trace if the run
+/// <i>stalls</i>, that is, fails for lack of progress.</summary>
+/// <remarks>
+/// <para>Nearly all waits end soon, and recording them would flood the trace. So a wait only reserves an event, which
+/// <see cref="InsertAtStall"/> may insert later. For example, the scenario times out after waiting 10 s for a put. The trace then gets that
+/// wait, the put's unfinished call, marked as late, and the lines at which the nodes' code is waiting.</para>
+/// <para>These recorders exist only in a traced run, which must match the untraced one. So they must never affect the run.</para>
+/// </remarks>
 internal sealed class OpenWaits(Kernel kernel)
 {
     private const int InsertedCallsMax = 100;
@@ -27,15 +31,18 @@ internal sealed class OpenWaits(Kernel kernel)
 
     public TimerEnds Ends { get; } = new(kernel);
 
-    /// <summary>Records that a limit of the run ends it, and not a check. The late calls are those for which the scenario waits.</summary>
+    /// <summary>Records that a deadlock or a limit of the whole run is ending it, rather than a check of the suite.</summary>
+    /// <remarks>No check has said what is late. So the scenario's current wait counts as timed out, and the calls that it awaits as
+    /// late.</remarks>
     public void NoteStuck()
     {
         Scenario.TimeOutCurrent();
         Late.NoteStuck(waitBegan: Scenario.Overdue?.At, waiter: Scenario.OverdueTask ?? Scenario.MainTask);
     }
 
-    /// <summary>Adds the scenario's wait to the trace, with its calls that have not returned, and the waits of the nodes' code.</summary>
-    /// <remarks>Only the first call does so. A final check may fail for lack of progress, too, but the run keeps its first end.</remarks>
+    /// <summary>Adds to the trace the scenario's failed wait, its unfinished calls, the waits of the nodes' code, and the last timers of
+    /// nodes that have gone idle.</summary>
+    /// <remarks>Only the first call has an effect. A final check may report a second stall, but the run keeps its first failure.</remarks>
     public void InsertAtStall()
     {
         if (_hasInserted)
@@ -49,6 +56,7 @@ internal sealed class OpenWaits(Kernel kernel)
         kernel.Trace.Insert([.. calls, .. codeWaits.Take(InsertedCodeWaitsMax), .. Ends.Events(), .. scenarioWaits]);
     }
 
-    // The wait that has run out, or else the current one. But a check that names its late calls has nothing to do with the current wait.
+    // Returns the wait that timed out, or else the current wait, or null. If a check has failed and named the late calls itself, then the
+    // current wait is unrelated to the failure, and is left out.
     private TraceEvent? FailedWait() => Scenario.Overdue ?? (Late.HasHint ? null : Scenario.CurrentWithLagging());
 }

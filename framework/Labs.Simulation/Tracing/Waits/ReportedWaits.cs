@@ -1,50 +1,56 @@
 namespace Labs.Simulation;
 
-/// <summary>Chooses the waits of the nodes' code that may explain a stall.</summary>
-/// <remarks>Of each line of a node, these are the oldest few open waits, the newest one, and the longest one that has ended during the
-/// stall. For example, if 30 handlers wait at one line, the trace gets the first eight and the last.</remarks>
+/// <summary>Selects the waits of the nodes' code that may explain why a run has stalled, since there are too many to report.</summary>
+/// <remarks>For each source line of each node, it selects the oldest few waits that are still open, the newest open wait, and the longest
+/// wait that ended during the stall. For example, if 30 handlers are waiting at one line, the trace gets the first eight and the
+/// last.</remarks>
 internal sealed class ReportedWaits
 {
     private const int OldestPerLine = 8;
 
-    // An ended wait is reported only if it has lasted for more than a fiftieth of the stall.
-    private const int PartsOfStall = 50;
+    // A wait that has ended is reported only if it lasted longer than the stall's duration divided by this number.
+    private const int StallDivisor = 50;
 
-    // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
+    // When the stall began is known only once the run fails, so this must yield the longest wait that ended after any given time. Each line
+    // has a monotonic stack for that: a wait is dropped as soon as a later one lasts at least as long, so the top is the newest and
+    // shortest.
     private readonly Dictionary<(string Node, SourceLine Line), Stack<CodeWait>> _ended = [];
 
     public void AddEnded(CodeWait wait)
     {
         var place = (wait.Begin.Node, wait.Begin.Source!);
         _ended.TryAdd(place, []);
-        var longer = _ended[place];
-        while (longer.TryPeek(out var earlier) && earlier.Lasted <= wait.Lasted)
-            longer.Pop();
-        longer.Push(wait);
+        var stack = _ended[place];
+        while (stack.TryPeek(out var earlier) && earlier.Lasted <= wait.Lasted)
+            stack.Pop();
+        stack.Push(wait);
     }
 
-    /// <summary>Returns the events of the waits that may explain a stall, and those that took the locks for which they wait.</summary>
-    /// <param name="since">The time from which progress was due.</param>
-    /// <param name="activities">The activities whose open waits are always needed, like those of a lock's holder.</param>
+    /// <summary>Returns the events of the selected waits, in the order of the trace. For a wait for a lock, they include the event in which
+    /// the holder asked for that lock.</summary>
+    /// <param name="since">The time at which the stall began.</param>
+    /// <param name="activities">The activities (chains of awaits) whose open waits must not be crowded out by other waits at the same line.
+    /// The holders of awaited locks get the same treatment.</param>
     public IEnumerable<TraceEvent> Events(IEnumerable<CodeWait> open, TimeSpan since, TimeSpan now, IEnumerable<int> activities) =>
         ChooseOpen(open, activities).Concat(ChooseEnded(since, now)).SelectMany(wait => wait.Events(now))
-            .DistinctBy(happened => happened.Id).OrderBy(happened => happened.Id);
+            .DistinctBy(traceEvent => traceEvent.Id).OrderBy(traceEvent => traceEvent.Id);
 
     private static IEnumerable<CodeWait> ChooseOpen(IEnumerable<CodeWait> open, IEnumerable<int> activities)
     {
-        // A run can end in the instant in which a delay is over, but before its code has gone on.
+        // A wait whose task is finished no longer blocks anything. Delays are kept even so, because a run can end at the very instant at
+        // which a delay expires, before the code has continued.
         var waiting = open.Where(wait => wait.Task?.IsCompleted != true || wait.IsForDelay).OrderBy(wait => wait.Begin.Id).ToList();
         var lockHolders = waiting.Select(wait => wait.For.Holder?.Asked.Activity ?? 0);
         var needed = lockHolders.Concat(activities).ToHashSet();
         return waiting.GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, GroupOf(wait.Begin.Activity)))
-            .SelectMany(alike => alike.Take(OldestPerLine).Union(alike.TakeLast(1)));
+            .SelectMany(sameLine => sameLine.Take(OldestPerLine).Union(sameLine.TakeLast(1)));
 
-        // Each needed activity is a separate group, so that no other waits at its line displace it.
+        // Each needed activity gets its own group, so that other waits at its line can't displace its waits. All others share group 0.
         int GroupOf(int activity) => needed.Contains(activity) ? activity : 0;
     }
 
-    // A stack lists its newest wait first, so the last one that ended during the stall is the longest of those.
+    // A stack enumerates from the newest and shortest wait, so the last wait in it that ended during the stall is the longest of those.
     private IEnumerable<CodeWait> ChooseEnded(TimeSpan since, TimeSpan now) =>
-        _ended.Values.Select(longer => longer.LastOrDefault(wait => wait.Begin.At + wait.Lasted > since)).OfType<CodeWait>()
-            .Where(wait => wait.Lasted * PartsOfStall > now - since);
+        _ended.Values.Select(stack => stack.LastOrDefault(wait => wait.Begin.At + wait.Lasted > since)).OfType<CodeWait>()
+            .Where(wait => wait.Lasted * StallDivisor > now - since);
 }

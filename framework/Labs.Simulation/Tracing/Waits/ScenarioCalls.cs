@@ -1,30 +1,38 @@
 namespace Labs.Simulation;
 
-/// <summary>Remembers the scenario's calls of nodes, in a traced run.</summary>
-/// <remarks>Each call reserves its events, but they enter the trace only if a failure needs them: <see cref="EventKind.Pending"/> if the
-/// run stalls while the call is open, or <see cref="EventKind.Called"/> and <see cref="EventKind.Returned"/> if its result is wrong. The
-/// call of a client's operation needs neither of the last two, because the suite records the operation's begin and end itself.</remarks>
+/// <summary>Remembers the calls that the scenario makes directly to nodes, so that a failure report can show the call that never returned,
+/// or that returned a wrong result.</summary>
+/// <remarks>
+/// <para>Most calls are irrelevant to a failure. So a call only reserves its events, and they enter the trace when a failure needs them:
+/// <see cref="EventKind.Pending"/> if the run stalls while the call is unfinished, or <see cref="EventKind.Called"/> and
+/// <see cref="EventKind.Returned"/> if its result is wrong. A call is identified by its task.</para>
+/// <para>Some calls carry out a client's <i>operation</i>, such as a put. The suite records the start and end of an operation itself, so
+/// such a call needs only the pending event.</para>
+/// </remarks>
 internal sealed class ScenarioCalls(Kernel kernel)
 {
     private readonly Dictionary<Task, (Incarnation Node, TraceEvent Pending)> _open = [];
     private readonly Dictionary<Task, (TraceEvent Called, TraceEvent Returned)> _ended = [];
 
-    // An operation is known by the number of the event that began it. It moves from the first table to the second when it makes its call.
+    // An operation is identified by the number of the trace event that began it. It stays in the first table until it makes its call, and
+    // then in the second until that call ends.
     private readonly Dictionary<int, string> _nodeOfOperation = [];
     private readonly Dictionary<Task, int> _operationOfCall = [];
 
-    /// <summary>Records that an event begins a client's operation, whose call of the node will follow.</summary>
+    /// <summary>Records that a trace event begins a client's operation, which will go on to call the node with this address.</summary>
     public void BeginOperation(int operation, string node) => _nodeOfOperation[operation] = node;
 
-    /// <summary>Returns the event that began the operation of an open call; <see cref="Trace.NoEvent"/> if there is none.</summary>
+    /// <summary>Returns the event that began an unfinished call's operation; <see cref="Trace.NoEvent"/> if it has none.</summary>
     public int OperationOf(Task call) => _operationOfCall.GetValueOrDefault(call);
 
     /// <summary>Records that the scenario calls a node, and makes the call the cause of what the node does next.</summary>
     public void Begin(Task call, Incarnation node)
     {
         const string Text = "the scenario calls this node, and never gets a result";
+        // Each call starts a new activity (a chain of awaits), by which a report finds the code that is working on the call.
         kernel.Trace.Activities.Begin();
         int cause = kernel.Trace.Causes.Current;
+        // The call carries out an operation if the operation's first event is its direct cause, and names the same node.
         bool isCallOfOperation = _nodeOfOperation.GetValueOrDefault(cause) == node.Node.Address;
         if (isCallOfOperation)
         {
@@ -38,8 +46,9 @@ internal sealed class ScenarioCalls(Kernel kernel)
         kernel.Trace.UseAsCause(_open[call].Pending);
     }
 
-    /// <summary>Records that a call ends. If it has waited, its end becomes the cause of what follows; otherwise the call is already
-    /// among the causes.</summary>
+    /// <summary>Records that a call has ended, and reserves the events that would show its result.</summary>
+    /// <param name="hasWaited">Whether the call finished asynchronously. Its return then becomes the cause of what follows. Otherwise the
+    /// call itself is still among the causes.</param>
     public void End(Task call, bool hasWaited)
     {
         bool isCallOfOperation = _operationOfCall.Remove(call);
@@ -49,6 +58,7 @@ internal sealed class ScenarioCalls(Kernel kernel)
         var pending = open.Pending;
         var now = TimeSpan.FromTicks(kernel.Now);
         var returned = kernel.Trace.Reserve(TraceEvent.Of(now, pending.Node, EventKind.Returned, "the scenario's call returns"));
+        // The Called event takes over the number of the Pending event, which the node's events already give as their cause.
         var called = TraceEvent.Of(pending.At, pending.Node, EventKind.Called, "the scenario calls this node") with
         {
             Id = pending.Id,
@@ -62,7 +72,8 @@ internal sealed class ScenarioCalls(Kernel kernel)
             kernel.Trace.UseAsCause(returned);
     }
 
-    /// <summary>Adds the call whose result the scenario is checking to the trace, if there is one.</summary>
+    /// <summary>After a failed check, adds the call whose result was being checked to the trace, if there is one.</summary>
+    /// <remarks>That is the call that returned at this instant, and whose return is the cause of the running code.</remarks>
     public void InsertCheckedCall()
     {
         var (call, events) = _ended.FirstOrDefault(ended => ended.Value.Returned.Id == kernel.Trace.Causes.Current);
@@ -77,7 +88,8 @@ internal sealed class ScenarioCalls(Kernel kernel)
             kernel.Trace.Insert([events.Called, events.Returned]);
     }
 
-    /// <summary>Lists the open calls of nodes that are alive: first the late ones, marked as awaited, and then the others.</summary>
+    /// <summary>Lists the unfinished calls to nodes that haven't crashed since, with the late calls first and marked as awaited.</summary>
+    /// <param name="isLate">Says whether a call is among those that the stall is blamed on.</param>
     public IEnumerable<TraceEvent> PendingEvents(Predicate<Task> isLate) =>
         _open.Where(call => call.Value.Node.IsAlive)
             .Select(call => isLate(call.Key) ? call.Value.Pending with { Variant = EventVariant.Awaited } : call.Value.Pending)

@@ -1,29 +1,33 @@
 namespace Labs.Simulation;
 
-/// <summary>Remembers the waits of the scenario, such as one for a leader, and knows which of them has run out and ends the run.</summary>
-/// <remarks>Each wait is represented by its reserved event. The suite names the <see cref="Overdue"/> one either by its text, or by the
-/// exception that it then throws.</remarks>
+/// <summary>Remembers what the scenario waits for, such as a leader, so that a report can show the wait that timed out.</summary>
+/// <remarks>
+/// <para>Each wait is represented by a reserved trace event, which enters the trace only if the run stalls.</para>
+/// <para>A scenario can have several waits at once, so the wait that fails the run (<see cref="Overdue"/>) need not be the latest. The
+/// suite identifies it either by its description, with <see cref="TimeOut"/>, or by the exception that it throws, with
+/// <see cref="AddTimeout"/> and then <see cref="EndBy"/>.</para>
+/// </remarks>
 internal sealed class ScenarioWaits(Kernel kernel)
 {
     private readonly Dictionary<string, TraceEvent> _lastWaitByText = new(StringComparer.Ordinal);
     private readonly Dictionary<Exception, TraceEvent> _waitByTimeout = [];
     private readonly Dictionary<int, Task> _taskByWaitId = [];
 
-    /// <summary>The wait that the scenario has begun last; null if it has ended.</summary>
+    /// <summary>The wait that the scenario began most recently; null once a wait has ended.</summary>
     public TraceEvent? Current { get; private set; }
 
-    /// <summary>The wait that has run out, with the nodes that were lagging then; null while there is none.</summary>
+    /// <summary>The wait whose timeout fails the run, with the nodes that were holding it up then; null while there is none.</summary>
     public TraceEvent? Overdue { get; private set; }
 
-    /// <summary>The task that the overdue wait is for; null if it is for a condition, or if no wait is overdue.</summary>
+    /// <summary>The task that the overdue wait was waiting for; null if it was polling a condition, or if no wait is overdue.</summary>
     public Task? OverdueTask => Overdue is null ? null : _taskByWaitId.GetValueOrDefault(Overdue.Id);
 
-    /// <summary>The task of the scenario itself; null until it first waits.</summary>
+    /// <summary>The task of the scenario's own method; null until that method first awaits.</summary>
     public Task? MainTask { get; set; }
 
     private LaggingNodes Lagging => kernel.Waits!.Lagging;
 
-    /// <summary>Records what the scenario begins to wait for; null if its wait has ended.</summary>
+    /// <summary>Records that the scenario begins a wait with this description or, if it is null, that the wait has ended.</summary>
     public void Expect(string? what)
     {
         Lagging.Forget();
@@ -36,19 +40,22 @@ internal sealed class ScenarioWaits(Kernel kernel)
 
     public void SetTaskOfCurrent(Task task) => _taskByWaitId[Current!.Id] = task;
 
-    /// <summary>Makes the last wait with this text the overdue one.</summary>
+    /// <summary>Marks the latest wait with this description as overdue. If there is no such wait, none is overdue.</summary>
     public void TimeOut(string what) => Overdue = _lastWaitByText.TryGetValue(what, out var wait) ? WithLagging(wait) : null;
 
-    /// <summary>Makes the current wait the overdue one, unless there already is one.</summary>
+    /// <summary>Marks the current wait as overdue, unless a wait is already overdue.</summary>
     public void TimeOutCurrent() => Overdue ??= CurrentWithLagging();
 
-    /// <summary>Records the exception of a wait that has run out. Several can run out at once, so <see cref="EndBy"/> picks one.</summary>
+    /// <summary>Associates a wait that has timed out with the exception that it throws. The wait isn't overdue yet, because several waits
+    /// can time out at once, and only one of their exceptions ends the run.</summary>
     public void AddTimeout(TraceEvent wait, Exception error) => _waitByTimeout[error] = WithLagging(wait);
 
-    /// <summary>Records the exception that ends the run. If it is that of a wait, this wait becomes the overdue one.</summary>
+    /// <summary>Records the exception that ends the run. If it came from a wait's timeout, that wait becomes overdue.</summary>
     public void EndBy(FailureException error) => Overdue = _waitByTimeout.GetValueOrDefault(error) ?? Overdue;
 
     public TraceEvent? CurrentWithLagging() => Current is null ? null : WithLagging(Current);
 
+    // Attaches the suite's hint about which nodes are holding up the wait. The hint expires when virtual time advances, so it must be
+    // copied at the moment of the timeout.
     private TraceEvent WithLagging(TraceEvent wait) => wait with { Wait = Lagging.Now };
 }

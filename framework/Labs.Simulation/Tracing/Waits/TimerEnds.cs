@@ -1,41 +1,48 @@
 namespace Labs.Simulation;
 
-/// <summary>Remembers how the last timer or delay of each line has ended, in a traced run.</summary>
-/// <remarks>Timers end all the time. So an end becomes an event only after a timeout, on a node that has nothing left to wake it.</remarks>
+/// <summary>Remembers how each source line's last timer or delay ended, to explain a stall in which a node has gone idle.</summary>
+/// <remarks>For example, a server stops its election timer and never sets it again. Timers end all the time, and that is normally harmless.
+/// So an end only reserves a trace event, which is inserted if the run stalls and the node has nothing left to wake it. That is why the
+/// texts can say "never again".</remarks>
 internal sealed class TimerEnds(Kernel kernel)
 {
-    private const int EndsOfNodeMax = 4;
+    private const int EndsPerNodeMax = 4;
 
-    // The line is the one that has created the timer, or that awaits the delay.
+    // A timer is identified by the line that created it, and a delay by the line that awaits it.
     private readonly Dictionary<(Incarnation Node, SourceLine Line), TraceEvent> _ends = [];
 
-    /// <summary>Records that the running node has set a timer that a line has created.</summary>
+    /// <summary>Forgets a timer's last end, because the running node has set the timer again.</summary>
     public void Set(SourceLine created)
     {
         if (kernel.Current is { } node)
             _ends.Remove((node, created));
     }
 
-    /// <summary>Records that the running node has stopped such a timer, at a line that may be unknown.</summary>
+    /// <summary>Records that the running node has stopped a timer.</summary>
+    /// <param name="line">The line that stopped it; null if it is unknown.</param>
     public void Stop(SourceLine created, SourceLine? line) =>
         Add(created, line, EventVariant.StoppedTimer, "stops a timer, and never sets it again");
 
-    /// <summary>Records that such a timer has fired, and the line that had set it.</summary>
+    /// <summary>Records that a timer has fired.</summary>
+    /// <param name="line">The line that had set it; null if it is unknown.</param>
+    /// <param name="begin">The virtual time at which it was set.</param>
     public void Fire(SourceLine created, SourceLine? line, TimeSpan begin) =>
         Add(created, line, EventVariant.LastTimer, "a timer fires, and is never set again" + ClockRemark(begin));
 
     public void EndDelay(SourceLine line, TimeSpan begin) =>
         Add(line, line, EventVariant.LastTimer, "continues after a delay, and never waits at that line again" + ClockRemark(begin));
 
-    /// <summary>Returns the last ends on the nodes that have no timer or delay running.</summary>
+    /// <summary>Returns the last few ends on each idle node. Stopped timers take priority, because a stop is deliberate.</summary>
     public IEnumerable<TraceEvent> Events() => _ends.GroupBy(end => end.Key.Node, end => end.Value)
         .Where(ends => IsIdle(ends.Key))
-        .SelectMany(ends => ends.OrderBy(end => end.Variant == EventVariant.StoppedTimer).ThenBy(end => end.Id).TakeLast(EndsOfNodeMax))
+        .SelectMany(ends => ends.OrderBy(end => end.Variant == EventVariant.StoppedTimer).ThenBy(end => end.Id).TakeLast(EndsPerNodeMax))
         .OrderBy(end => end.Id);
 
+    // Returns a clause saying that a change of the clock's speed may have ended the timer early; null or empty if there is no such change.
     private string? ClockRemark(TimeSpan begin) => kernel.Current?.Node.Clock.RemarkOnDelay(begin);
 
-    // Only the queue knows all timers, such as those of a cancellation or of a call. A pause and a stopped clock keep them elsewhere.
+    // Ask the event queue, because only it knows all timers, including those of cancellations and of remote calls. A node that is paused,
+    // or whose clock is stopped, doesn't count as idle, because its timers are then held outside the queue.
     private bool IsIdle(Incarnation node) =>
         node is { IsAlive: true, Node: { IsHalted: false, Clock.Stopped: null } } && !kernel.EventLoop.HasWorkOf(node);
 

@@ -1,43 +1,53 @@
 namespace Labs.Simulation;
 
-/// <summary>Shows a student's timer in the trace like a delay: the line that has set it waits, and the callback continues it.</summary>
+/// <summary>Follows one timer of a student's code, so that reports can treat it like an awaited delay: the line that sets the timer begins
+/// a wait, and the callback ends that wait.</summary>
+/// <remarks>The simulated timer reports each change here. <see cref="TakeLine"/> must come before the <see cref="Set"/> or
+/// <see cref="Stop"/> that the line causes. A periodic timer calls <see cref="Set"/> again after each <see cref="Fire"/>, and keeps its
+/// line.</remarks>
 internal sealed class TimerTracker(Kernel kernel)
 {
-    // All callbacks of a timer are one activity, like the rounds of a loop.
+    // All callbacks of a timer belong to one activity (a chain of awaits), like the iterations of a loop. That is the activity that created
+    // the timer, or a new one if there was none, as in a constructor.
     private readonly int _activity = Activities.Current > 0 ? Activities.Current : kernel.Trace.Activities.NewNumber();
-    private SourceLine? _created;
-    private SourceLine? _line;
+
+    // The first known line, which identifies the timer, and the line that changed the timer last. Each is null if it is unknown.
+    private SourceLine? _creationLine;
+    private SourceLine? _lastChangeLine;
+
+    // The wait for the next callback; null if the timer isn't set, or if the wait isn't recorded.
     private CodeWait? _wait;
     private TimeSpan _setAt;
     private bool _isRunning;
 
     private CodeWaits Waits => kernel.Waits!.Code;
 
-    /// <summary>Returns a timer's tracker; null in an untraced run, or if the base library has made the timer for an await.</summary>
+    /// <summary>Creates a tracker; null in an untraced run, and for a timer that .NET creates itself, as for <c>Task.Delay</c>.</summary>
     public static TimerTracker? For(Kernel kernel, TimerCallback callback) =>
         kernel.IsTraced && callback.Method.Module != typeof(Task).Module ? new TimerTracker(kernel) : null;
 
-    /// <summary>Remembers the line that is creating or changing the timer, or disposing of it.</summary>
+    /// <summary>Picks up the submission's line that is creating, changing or disposing of the timer right now.</summary>
     public void TakeLine()
     {
-        _line = kernel.Lines!.Sources.TakeActing()?.Line;
-        _created ??= _line;
+        _lastChangeLine = kernel.Lines!.Sources.TakeActing()?.Line;
+        _creationLine ??= _lastChangeLine;
     }
 
+    /// <summary>Records that the timer is set to fire after this much time on the node's clock.</summary>
     public void Set(TimeSpan time)
     {
         _isRunning = true;
         _setAt = TimeSpan.FromTicks(kernel.Now);
-        if (_created is not null)
-            kernel.Waits!.Ends.Set(_created);
-        if (_line is null || Waits.RecordedNode is not { } node)
+        if (_creationLine is not null)
+            kernel.Waits!.Ends.Set(_creationLine);
+        if (_lastChangeLine is null || Waits.RecordedNode is not { } node)
             return;
         var target = new WaitTarget(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
-        _wait = new CodeWait(node, target, Waits.Reserve(node, _line, EventKind.Waits) with { Activity = _activity });
+        _wait = new CodeWait(node, target, Waits.Reserve(node, _lastChangeLine, EventKind.Waits) with { Activity = _activity });
         Waits.Add(_wait);
     }
 
-    /// <summary>Forgets the wait for the timer, which may be set again at once.</summary>
+    /// <summary>Drops the wait for the pending callback. This is not yet a stop, because the timer may be set again at once.</summary>
     public void Cancel()
     {
         if (_wait is not null)
@@ -45,14 +55,15 @@ internal sealed class TimerTracker(Kernel kernel)
         _wait = null;
     }
 
-    /// <summary>Records that the timer was canceled without a new time.</summary>
+    /// <summary>Records that the timer was disabled or disposed of, which may explain a later stall.</summary>
     public void Stop()
     {
-        if (_isRunning && _created is not null)
-            kernel.Waits!.Ends.Stop(_created, _line);
+        if (_isRunning && _creationLine is not null)
+            kernel.Waits!.Ends.Stop(_creationLine, _lastChangeLine);
         _isRunning = false;
     }
 
+    /// <summary>Records that the timer's callback is about to run.</summary>
     public void Fire()
     {
         _isRunning = false;
@@ -60,9 +71,10 @@ internal sealed class TimerTracker(Kernel kernel)
         if (_wait is not null)
             Waits.End(_wait);
         _wait = null;
-        if (_created is not null)
-            kernel.Waits!.Ends.Fire(_created, _line, _setAt);
-        if (_line is not null)
-            kernel.Fields?.Resume(_line.File, _line.Line);
+        if (_creationLine is not null)
+            kernel.Waits!.Ends.Fire(_creationLine, _lastChangeLine, _setAt);
+        // For the record of field changes too, the callback continues the line that set the timer.
+        if (_lastChangeLine is not null)
+            kernel.Fields?.Resume(_lastChangeLine.File, _lastChangeLine.Line);
     }
 }

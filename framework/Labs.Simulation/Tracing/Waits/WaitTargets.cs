@@ -3,10 +3,14 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Knows what the tasks of the nodes stand for, such as a delay, a reply or a lock, so that a wait for one can be
-/// described.</summary>
-/// <remarks>It also knows each activity's <i>alarm</i>: a delay or a timeout that is running, but that no line awaits directly. For
-/// example, in <c>await reply.WaitAsync(timeout)</c>, the timeout is the alarm that may end the wait.</remarks>
+/// <summary>Remembers what the nodes' tasks stand for, so that a report can say that a line waits for a delay, a reply or a lock, instead
+/// of just "a task".</summary>
+/// <remarks>
+/// <para>The code that creates a task describes it here, and the description is looked up when the task is awaited.</para>
+/// <para>This class also keeps an <i>alarm</i> for each activity (a chain of awaits, such as the handling of one request). The alarm is the
+/// activity's latest delay or timeout, unless a line awaits that directly. In <c>await reply.WaitAsync(timeout)</c>, for example, the
+/// timeout is the alarm, and a report can say when it would have ended the wait.</para>
+/// </remarks>
 internal sealed class WaitTargets(Kernel kernel)
 {
     private readonly ConditionalWeakTable<Task, WaitTarget> _targets = [];
@@ -17,19 +21,21 @@ internal sealed class WaitTargets(Kernel kernel)
 
     public WaitTarget Of(Task task) => _targets.TryGetValue(task, out var known) ? known : WaitTarget.Unknown;
 
-    /// <summary>Describes a task that a node's code may await, for example as <c>a delay of 3 s</c>.</summary>
-    /// <param name="sent">For a call, the event that sent the request.</param>
+    /// <summary>Describes an unfinished task that a node's code may await, for example as <c>a delay of 3 s</c>. Later descriptions of the
+    /// same task are ignored.</summary>
+    /// <param name="sent">For a remote call, the number of the trace event that sent the request.</param>
     public void Describe(Task task, EventVariant variant, string what, int sent = Trace.NoEvent)
     {
         if (!task.IsCompleted)
             _targets.TryAdd(task, new WaitTarget(variant, what) { Sent = sent });
     }
 
-    /// <summary>Records that a line asks for a lock, which it holds as soon as the task is completed.</summary>
+    /// <summary>Records that a line asks for a lock, which it holds once <paramref name="entered"/> completes.</summary>
     public void AddLockRequest(AsyncLock gate, Task entered, SourceLine line)
     {
         if (Waits.RecordedNode is not { } node)
             return;
+        // The event is only reserved. It enters the trace if a reported wait names this request as the holder, and its text assumes that.
         var asked = Waits.Reserve(node, line, EventKind.Note, "asks for a lock, which other code then waits for");
         var request = new LockRequest(entered, asked);
         var queue = _locks.GetOrCreateValue(gate);
@@ -39,6 +45,7 @@ internal sealed class WaitTargets(Kernel kernel)
     }
 
     /// <summary>Records that the running activity starts a delay or a timeout, which replaces its earlier alarm.</summary>
+    /// <param name="localTicks">The time until the alarm is due, measured on the node's own clock, which may run fast or slow.</param>
     public void SetAlarm(CancelableEvent alarm, long localTicks)
     {
         if (Waits.RecordedNode is { } node)
