@@ -1,9 +1,19 @@
 namespace Labs.Testing;
 
-/// <summary>Draws the plan of a declared service or protocol: its start, one strategy, and its end.</summary>
+/// <summary>Generates the random steps of one trial, its <i>plan</i>, for a lab whose scenarios come from a declaration of its service or
+/// protocol (see <see cref="DeclaredSystem"/>).</summary>
+/// <remarks>
+/// <para>A plan has three phases: a start, a main part that one randomly chosen <see cref="IStrategy"/> generates, and an end that tests
+/// whether the data survives failovers and restarts. A few trials are <i>large</i>: they repeat steps many times, let a long time pass,
+/// lose many messages in a row, or use long texts (see <see cref="SearchScale"/>).</para>
+/// <para>To <i>draw</i> is to choose steps at random and run them at once. Adding, removing or reordering a random choice changes the plan
+/// that a seed produces; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
 internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
 {
-    /// <summary>Defines the large steps, if the scenario has any. Call it at the end of the search's constructor.</summary>
+    /// <summary>Defines the steps that make a trial large, if the scenario needs them. Call it at the end of the search's
+    /// constructor.</summary>
+    /// <remarks>The <see cref="Pairs"/> strategy uses these steps too, but only the final search picks trials to be large.</remarks>
     public void AllowLargeSteps()
     {
         if (!Rung.HasPairs)
@@ -12,31 +22,34 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
         Scale.Allow(dimensions, Rung.IsSearch ? DeclaredOdds.Large : 0);
     }
 
-    /// <summary>Notes the pairs of stresses that have met, for a soak. Call it when the plan has ended.</summary>
+    /// <summary>Records which combinations of faults and loads the trial has covered. Call it when the plan has ended.</summary>
     public void NotePairs() => new PairLog(Context).Note();
 
+    /// <summary>Draws the whole plan.</summary>
     public void Draw()
     {
         Calls.DrawStyle();
         if (Dice.Chance(DeclaredOdds.WaitForFirstAnswer))
             Write(Declared.ProgressLimit);
 
-        bool isLong = Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions;
-        bool hasBacklog = isLong || (Rung.IsSearch && HasClients && Dice.Chance(DeclaredOdds.Crowd));
-        bool isFilled = !hasBacklog && Rung.IsSearch && Calls.HasCalls && Dice.Chance(DeclaredOdds.Filled);
+        // Some trials begin by putting one node far behind the others.
+        bool hasLongStep = Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions;
+        bool hasBacklog = hasLongStep || (Rung.IsSearch && HasClients && Dice.Chance(DeclaredOdds.Crowd));
+        bool hasCatchUp = !hasBacklog && Rung.IsSearch && Calls.HasCalls && Dice.Chance(DeclaredOdds.Filled);
         if (hasBacklog)
             DrawBacklog();
-        else if (isFilled)
+        else if (hasCatchUp)
             new RoleMoves(Context).CatchUpOnMuch();
 
-        // A large trial has no room for the hundreds of steps of a dense strategy.
-        bool isLarge = hasBacklog || isFilled || Scale.Drawn != Dimensions.None;
+        // A large trial has no room for the hundreds of steps that a dense strategy draws (see ChooseStrategy).
+        bool isLarge = hasBacklog || hasCatchUp || Scale.Drawn != Dimensions.None;
         var strategy = isLarge ? new Rounds(Context) : ChooseStrategy();
         strategy.Draw();
         Calm();
         DrawEnd();
     }
 
+    /// <summary>Draws what happens at a moment in the middle of a step, such as just before a message arrives.</summary>
     public void DrawAt(SearchPoint point)
     {
         Hooks.Run(point);
@@ -44,38 +57,40 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
         ClientMoves.DrawAt(point);
     }
 
+    // Rounds is the usual strategy. Pairs combines two faults or loads at a time, and the "dense" strategies inject faults all the time.
     private IStrategy ChooseStrategy()
     {
-        // This choice has its own dice, so that its odds don't change the plans of the other trials.
+        // This choice has its own random sequence, so that changing its odds doesn't alter the plans of trials that use other strategies.
         var pairDice = new Dice(Context.Search.World.RandomFor("pairs"));
         int pairPercent = HasClients ? DeclaredOdds.PairsOfService : DeclaredOdds.PairsOfProtocol;
         if (Rung.HasPairs && pairDice.Chance(pairPercent))
             return new Pairs(Context);
 
-        // If no server makes calls, there is no leader that could change. Then the order of the clients' messages matters most.
-        bool haveRoles = Messages.All.Any(message => !message.Caller.IsClient);
+        // If no server has made a call so far, assume that there are no roles, such as a leader, that could change. The order of the
+        // clients' messages then matters most, which is what Storm varies.
+        bool hasRoles = Messages.All.Any(message => !message.Caller.IsClient);
         bool canFailOver = HasClients && Servers.Count > 1;
 
-        // A strategy draws its rates when it is created, so only the chosen one is.
-        List<Func<IStrategy>> dense = [];
+        // The list holds factories because a constructor may consume random numbers, so only the chosen strategy may be created.
+        List<Func<IStrategy>> denseStrategies = [];
         if ((Faults.Allowed & (Harm.Hold | Harm.Lose)) != Harm.None)
-            Add(() => new Storm(Context), weight: haveRoles ? 2 : 7);
+            Add(() => new Storm(Context), weight: hasRoles ? 2 : 7);
         if (Can(DeclaredSystem.Absences))
-            Add(() => new Churn(Context), weight: haveRoles ? 5 : 1);
+            Add(() => new Churn(Context), weight: hasRoles ? 5 : 1);
         if (canFailOver && Can(DeclaredSystem.Absences))
             Add(() => new PartialWrites(Context), weight: 2);
-        if (canFailOver && haveRoles && Can(Harm.Cut | Harm.Pause))
+        if (canFailOver && hasRoles && Can(Harm.Cut | Harm.Pause))
             Add(() => new Takeovers(Context), weight: 1);
 
         int densePercent = HasClients && Rung.Faults == Declared.Faults ? DeclaredOdds.DenseWithAllFaults : DeclaredOdds.Dense;
-        if (dense.Count > 0 && Dice.Chance(densePercent))
-            return Dice.Pick(dense).Invoke();
+        if (denseStrategies.Count > 0 && Dice.Chance(densePercent))
+            return Dice.Pick(denseStrategies).Invoke();
         return new Rounds(Context);
 
-        void Add(Func<IStrategy> create, int weight) => dense.AddRange(Enumerable.Repeat(create, weight));
+        void Add(Func<IStrategy> create, int weight) => denseStrategies.AddRange(Enumerable.Repeat(create, weight));
     }
 
-    // Much happens while one node waits.
+    // Keeps one node waiting while many requests or a long time go by: a client that is about to retry or, in a protocol, a server.
     private void DrawBacklog()
     {
         if (HasClients)
@@ -84,7 +99,7 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
             new PeerMoves(Context).MissMuch();
     }
 
-    // What the clients were told must survive on the other servers, and on the disks.
+    // Whatever was acknowledged to the clients must survive on the other servers (tested by failovers) and on the disks (by restarts).
     private void DrawEnd()
     {
         if (Can(DeclaredSystem.Absences) && Declared.MayBeAway(Declared.Size) > 0)

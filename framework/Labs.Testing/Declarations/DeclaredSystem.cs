@@ -3,24 +3,30 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The nodes, faults and settings that declared services and protocols have in common, in one trial.</summary>
+/// <summary>Holds what a lab's author has declared about the system under test, as far as services and protocols have it in common: the
+/// nodes, the faults that they can suffer, and the settings.</summary>
 /// <remarks>
-/// <para>A <i>declaration</i> is a class in which a lab's author describes a service or a protocol, and from which Labs generates the lab's
-/// scenarios. <see cref="Ladder"/> lists these scenarios, from no faults to all. Each is a search with a different set of faults. So
-/// every failure is a readable list of steps that can be shrunk, and no scenario is written twice.</para>
-/// <para><see cref="DeclaredMoves"/> chooses the steps. It picks one of the <c>Strategies</c>, which are made of <c>Moves</c>. They know
-/// nothing about the protocol, and aim most faults at the server that seems busiest.</para>
+/// <para>A <i>declaration</i> is a class in which the author describes a service (servers with clients) or a protocol (only servers), and
+/// from which Labs generates the lab's scenarios. Each trial has its own instance. <see cref="Ladder"/> lists the scenarios, from no faults
+/// to all. Each is a <i>search</i>, a scenario with random steps, and they differ mainly in the faults that they allow. So no scenario is
+/// written twice, and every failure is a readable list of steps, its <i>plan</i>, that can be shrunk.</para>
+/// <para><see cref="DeclaredMoves"/> chooses the steps. It picks an <see cref="IStrategy"/>, which combines the patterns of steps in
+/// <see cref="Moves"/>. These know nothing about the solution's protocol, and aim most faults at the server that seems to be the
+/// leader.</para>
 /// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
-/// points. So add a new pattern of faults to the existing scenarios. If a seed then gives other steps, raise
+/// points. So add a new pattern of faults to the existing scenarios, and not as a new scenario. If a seed then gives other steps, raise
 /// <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. A new kind of fault, or a new way to make a trial
 /// large, also needs a <see cref="Stress"/>, so that it is tried together with the others.</para>
 /// </remarks>
-/// <param name="cluster">The service or protocol.</param>
+/// <param name="cluster">The instance of the author's class, which is also the trial's cluster.</param>
+/// <param name="size">The number of servers in this trial.</param>
+/// <param name="path">The source file of the author's class.</param>
 internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 {
-    /// <summary>The faults that keep a node away.</summary>
+    /// <summary>The faults that make a node unavailable for a while. Such a node is said to be <i>away</i>.</summary>
     public const Harm Absences = Harm.Crash | Harm.Pause | Harm.Cut;
 
+    // The built-in commands of the interactive prompt of 'labs run', where the names of declared operations are commands too.
     private static readonly string[] PromptCommands =
         ["kill", "start", "pause", "resume", "cut", "heal", "status", "scenarios", "wait", "help", "quit", "exit"];
 
@@ -32,31 +38,39 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 
     public string Path => path;
 
-    /// <summary>The word for the system in messages and in the names of scenarios.</summary>
+    /// <summary>"service" or "protocol", for use in messages and in the names of scenarios.</summary>
     public abstract string Noun { get; }
 
     public IReadOnlyList<NodeKind> Kinds => _kinds;
 
     public NodeKind Servers => _kinds.First(kind => kind.Name == "server");
 
+    /// <summary>The extra nodes that are neither servers nor clients, such as a master whose code the lab provides.</summary>
     public IEnumerable<NodeKind> Given => _kinds.Where(kind => kind.Name is not ("server" or "client"));
 
-    /// <summary>The faults of the clients; null if the system has no clients, so that its servers get the calls.</summary>
+    /// <summary>The faults that clients can suffer; null if the system has no clients, so that the tests call the servers
+    /// directly.</summary>
     public Harm? ClientFaults => _kinds.Find(kind => kind.Name == "client")?.Faults;
 
-    /// <summary>The faults that any node can suffer.</summary>
+    /// <summary>The union of the faults of all kinds of node.</summary>
     public Harm Faults => _kinds.Aggregate(Harm.None, (all, kind) => all | kind.Faults);
 
+    /// <summary>The numbers of servers to test with. The final search picks any of them, and the other scenarios use the first.</summary>
     public IReadOnlyList<int> GroupSizes { get; set; } = [3];
 
+    /// <summary>Given the number of servers, returns how many may be away while the system must still answer.</summary>
     public Func<int, int> MayBeAway { get; set; } = _ => 0;
 
+    /// <summary>The time within which a call must return once all faults have ended.</summary>
     public TimeSpan ProgressLimit { get; set; } = 15.Seconds();
 
+    /// <summary>The time after which a typical solution gives up on another node. Most generated durations are derived from it.</summary>
     public TimeSpan Timeout { get; set; } = 500.Milliseconds();
 
+    /// <summary>The fault-free time that must pass before a server may crash, for servers without disks; null for no such limit.</summary>
     public TimeSpan? Recovery { get; set; }
 
+    /// <summary>The letters of the lab's parts to which the generated scenarios belong.</summary>
     public (string WithoutFaults, string OneFault, string AllFaults) Parts { get; set; } = ("A", "B", "C");
 
     protected virtual int ServersMax => 9;
@@ -64,7 +78,8 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     public IReadOnlyList<NodeHandle> AddServers(Harm faults, Func<INode, object> start) =>
         HandlesOf(Add("server", faults, start, () => cluster.World.AddGroup("server", size, (node, _) => start(node))));
 
-    /// <summary>Gives a search the fault model of one scenario.</summary>
+    /// <summary>Configures a search for one scenario: each node may suffer the faults that both its declaration and the scenario
+    /// allow.</summary>
     /// <exception cref="InconclusiveException">The system doesn't run on this number of servers.</exception>
     public void Prepare(SearchParts search, Rung rung)
     {
@@ -76,7 +91,8 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
             search.Faults.Allow(kind.Faults & rung.Faults, kind.Nodes);
     }
 
-    /// <summary>Refuses a name that can't be a word of a plan, or a command of the prompt.</summary>
+    /// <summary>Rejects a name that is not a single word, as plans require, or that is a built-in command of <c>labs run</c>.</summary>
+    /// <param name="what">Describes the named thing for the error message.</param>
     protected static void CheckCommand(string what, string name)
     {
         Demand(
@@ -86,7 +102,7 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
         Demand(!PromptCommands.Contains(name), $"'{name}' is a command of the prompt of 'labs run'; choose another name");
     }
 
-    /// <summary>Checks the servers and the settings, when the declaration is complete.</summary>
+    /// <summary>Validates the servers and the settings. Call it once the declaration is complete.</summary>
     protected void CheckSettings()
     {
         Demand(_kinds.Exists(kind => kind.Name == "server"), $"the {Noun} has no servers; call AddServers");
@@ -101,17 +117,19 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
             $"Parts is {Parts}; write one capital letter for each of the three parts");
     }
 
-    /// <summary>Refuses the declaration unless a condition holds.</summary>
+    /// <summary>Rejects the declaration, with a message for its author, unless a condition holds.</summary>
     /// <exception cref="DeclarationException">The condition doesn't hold.</exception>
-    public static void Demand(bool holds, string otherwise)
+    public static void Demand(bool holds, string message)
     {
         if (!holds)
-            throw new DeclarationException(otherwise);
+            throw new DeclarationException(message);
     }
 
     protected static NodeHandle[] HandlesOf(NodeKind kind) =>
         [.. kind.Nodes.Select(node => new Handle(node, $"{kind.Name} {node.Id}"))];
 
+    /// <summary>Declares a kind of node, and calls <paramref name="create"/> to add its nodes to the world.</summary>
+    /// <remarks>Faults that generated scenarios don't support are silently dropped.</remarks>
     protected NodeKind Add(string name, Harm faults, Func<INode, object> start, Func<IReadOnlyList<SimulatedNode>> create)
     {
         Demand(!_kinds.Exists(kind => kind.Name == name), $"the nodes named '{name}' are declared twice; keep one declaration");
@@ -122,7 +140,7 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     private sealed class Handle(SimulatedNode node, string name) : NodeHandle(node, name);
 }
 
-/// <summary>The servers, the clients, or a given node.</summary>
-/// <param name="Name">The name of their group.</param>
-/// <param name="Start">Creates the program of a node.</param>
+/// <summary>A group of nodes with the same program and the same possible faults: the servers, the clients, or one extra node.</summary>
+/// <param name="Name">"server", "client", or the name of the extra node.</param>
+/// <param name="Start">Creates the program of a node, at the start and after each crash.</param>
 internal sealed record NodeKind(string Name, Harm Faults, Func<INode, object> Start, IReadOnlyList<SimulatedNode> Nodes);

@@ -1,46 +1,50 @@
 namespace Labs.Testing;
 
-/// <summary>States the fault model of a declaration for the handout.</summary>
+/// <summary>Describes in English the faults that a lab's declaration allows, for the rules in the lab's README.</summary>
+/// <remarks>For example: "A server can crash or be paused. The messages of its calls can be lost or late." Kinds of node with the same
+/// faults share their sentences. <see cref="Harm.Stop"/> is left to <see cref="ProtocolDeclaration"/>.</remarks>
 internal static class FaultText
 {
-    private static readonly (Harm Harm, string Text)[] OfNodes =
+    private static readonly (Harm Harm, string Text)[] NodeFaultPhrases =
     [
         (Harm.Crash, "crash"), (Harm.Pause, "be paused"), (Harm.Cut, "be cut off"),
         (Harm.Drift, "have a clock that is up to 10 % fast or slow"), (Harm.Jump, "have its time of day changed"),
     ];
 
-    private static readonly (Harm Harm, string Text)[] OfCalls = [(Harm.Lose, "lost"), (Harm.Hold, "late"), (Harm.Duplicate, "duplicated")];
+    private static readonly (Harm Harm, string Text)[] MessageFaultPhrases = [(Harm.Lose, "lost"), (Harm.Hold, "late"), (Harm.Duplicate, "duplicated")];
 
-    /// <summary>Returns the sentences, each followed by a space.</summary>
+    /// <summary>Returns the description. Every sentence ends with a space, so that the caller can append more text.</summary>
     public static string Of(DeclaredSystem system)
     {
         string faults = string.Concat(system.Kinds.GroupBy(kind => kind.Faults).SelectMany(Sentences));
-        return system.Recovery is { } time ? faults + CalmBeforeCrash(system, time) : faults;
+        return system.Recovery is { } time ? faults + DescribeCrashLimit(system, time) : faults;
     }
 
-    private static string CalmBeforeCrash(DeclaredSystem system, TimeSpan time)
+    // Servers without disks need a fault-free time before each crash. The exceptions must match the faults that CrashLimit ignores.
+    private static string DescribeCrashLimit(DeclaredSystem system, TimeSpan time)
     {
-        List<string> ignored = [];
+        List<string> exceptions = [];
         if ((system.Faults & (Harm.Drift | Harm.Jump)) != Harm.None)
-            ignored.Add("wrong clocks");
+            exceptions.Add("wrong clocks");
         if ((system.ClientFaults.GetValueOrDefault() & CrashLimit.HarmlessInClients) != Harm.None)
-            ignored.Add("crashed or paused clients");
-        string except = ignored.Count == 0 ? "" : $", apart from {string.Join(" and ", ignored)}";
+            exceptions.Add("crashed or paused clients");
+        string except = exceptions.Count == 0 ? "" : $", apart from {string.Join(" and ", exceptions)}";
         return $"A server crashes only after {TraceText.Seconds(time)} without any fault{except}. ";
     }
 
+    // Yields up to two sentences: one for the faults of these nodes, and one for the faults of their messages.
     private static IEnumerable<string> Sentences(IGrouping<Harm, NodeKind> kinds)
     {
         string[] names = [.. kinds.Select(kind => kind.Name is "server" or "client" ? $"a {kind.Name}" : $"the {kind.Name}")];
         string who = TraceText.List(names, "or");
-        string own = Allowed(OfNodes, kinds.Key);
-        string calls = Allowed(OfCalls, kinds.Key);
-        if (own.Length > 0)
-            yield return $"{char.ToUpperInvariant(who[0])}{who[1..]} can {own}. ";
+        string nodeFaults = JoinPhrases(NodeFaultPhrases, kinds.Key);
+        string calls = JoinPhrases(MessageFaultPhrases, kinds.Key);
+        if (nodeFaults.Length > 0)
+            yield return $"{char.ToUpperInvariant(who[0])}{who[1..]} can {nodeFaults}. ";
         if (calls.Length > 0)
-            yield return $"The messages of {(own.Length == 0 ? $"calls by {who}" : "its calls")} can be {calls}. ";
+            yield return $"The messages of {(nodeFaults.Length == 0 ? $"calls by {who}" : "its calls")} can be {calls}. ";
     }
 
-    private static string Allowed((Harm Harm, string Text)[] faults, Harm allowed) =>
+    private static string JoinPhrases((Harm Harm, string Text)[] faults, Harm allowed) =>
         TraceText.List([.. faults.Where(one => allowed.HasFlag(one.Harm)).Select(one => one.Text)], "or");
 }

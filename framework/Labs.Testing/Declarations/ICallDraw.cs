@@ -2,16 +2,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Draws the work between the faults: the operations of a service, or the requests of a protocol.</summary>
+/// <summary>Generates the workload of a random scenario, so that the code which injects faults need not know whether it is testing a
+/// service (whose clients call operations) or a protocol (whose servers get requests directly).</summary>
+/// <remarks>Both are <i>calls</i> here. To <i>draw</i> a call is to choose it at random and begin it at once, as a replayable step of the
+/// trial. A client is <i>ready</i> if it is up, not paused, and free to begin another call.</remarks>
 internal interface ICallDraw
 {
     /// <summary>The nodes at which calls begin. In a protocol, these are the servers.</summary>
     IReadOnlyList<NodeHandle> Clients { get; }
 
-    /// <summary>The clients that get only the calls that are drawn for them by name.</summary>
+    /// <summary>The clients that <see cref="AnyReady"/> skips, so that they stay idle unless they are passed to
+    /// <see cref="Draw"/>.</summary>
     List<NodeHandle> Reserved { get; }
 
-    /// <summary>The step that lets time pass until a client is ready, or the time is over.</summary>
+    /// <summary>The step that waits until a client is ready, for at most the given time.</summary>
     Action<NodeHandle, TimeSpan> Await { get; }
 
     /// <summary>A client whose call has not returned; null if there is none.</summary>
@@ -20,27 +24,31 @@ internal interface ICallDraw
     /// <summary>Whether the declaration has any operation or request.</summary>
     bool HasCalls { get; }
 
+    /// <summary>Whether any call takes a text, such as a key or a value, that a test could make long.</summary>
     bool HasTexts { get; }
 
-    /// <summary>The number of calls that have been drawn. It stays 0 in a protocol without requests.</summary>
+    /// <summary>The number of calls drawn so far. It stays 0 in a protocol without requests.</summary>
     int Drawn { get; }
 
     bool IsWaiting(NodeHandle client);
 
-    /// <summary>Lets the calls in a scope use a key of the last change, so that they show its effect.</summary>
+    /// <summary>Until the scope is disposed, makes new calls use a key of the latest write, so that they show its effect.</summary>
     Scope FollowKey();
 
-    /// <summary>Draws the kinds of call of the next steps.</summary>
+    /// <summary>Chooses a new random mix of calls for the next steps (swarm testing).</summary>
     void DrawStyle();
 
-    /// <summary>Draws a client that is ready and not reserved; returns null if there is none.</summary>
+    /// <summary>Picks a random client that is ready and not reserved; returns null if there is none.</summary>
     NodeHandle? AnyReady();
 
-    /// <summary>Draws a call of a client, if it is ready.</summary>
-    /// <param name="isWrite">Whether the call changes the state or observes it; by default, any.</param>
-    /// <param name="within">The time for which the plan waits for the call's effect.</param>
+    /// <summary>Lets a client begin a random call. No call begins if the client is null or not ready, or if the trial has reached its limit
+    /// of calls.</summary>
+    /// <param name="isWrite">True for a call that changes the state, false for one that inspects it, and null for either. A protocol
+    /// ignores it.</param>
+    /// <param name="within">How long to wait for the call to return; by default, it goes on in the background. A protocol takes this only
+    /// as a hint to wait for a random time.</param>
     void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default);
 
-    /// <summary>Returns the server that seems most important now, such as a leader; null if none does.</summary>
+    /// <summary>Guesses which server is the most important now, such as the leader; returns null if there is no guess.</summary>
     SimulatedNode? Busiest();
 }

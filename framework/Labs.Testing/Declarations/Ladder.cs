@@ -10,13 +10,19 @@ namespace Labs.Testing;
 // 4. In Strategies/Rounds.cs, add a row for the fault to the table of moves.
 // 5. To try the fault together with others, add it to Pairs/Stress.cs, and inject it in Pairs/StressMoves.cs.
 // 6. Add a case to ServiceTests, and describe the fault in LAB-AUTHORS.md, under "Declare the service".
-/// <summary>The scenarios of a declared service or protocol, from the simplest to the search.</summary>
-/// <param name="run">Runs a trial, on a new object of the declaration's class.</param>
+/// <summary>Builds the list of scenarios that Labs generates from a lab's declaration of a service or protocol.</summary>
+/// <remarks>The scenarios get harder like the rungs of a ladder, so that a student meets one problem at a time: no faults, each kind of
+/// fault alone, all faults together, and a final search with more trials and more variety. All of them run the same generator of random
+/// steps, configured by a <see cref="Rung"/>. Each lab's <c>lab.json</c> lists the scenarios by name, so renaming or adding a scenario
+/// breaks existing labs.</remarks>
+/// <param name="run">Runs one trial, given a new instance of the declaration's class.</param>
 internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Rung, Task> run)
 {
-    // The end of a trial has many waits, each of which may take nearly the limit for progress.
+    // The checks at the end of a trial wait many times, and each wait may take nearly the whole ProgressLimit. So a scenario's limit on
+    // virtual time allows for this many waits.
     private const int WaitsAtEnd = 100;
 
+    // The end of the name of each scenario with a single kind of fault, in the order of the ladder.
     private static readonly (Harm Fault, string Name)[] Faults =
     [
         (Harm.Lose, "lost_messages"), (Harm.Hold, "late_messages"), (Harm.Duplicate, "duplicated_requests"), (Harm.Crash, "crashes"),
@@ -30,20 +36,21 @@ internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Run
     public static string NameOf(DeclaredSystem system, Harm fault) =>
         $"The_{system.Noun}_works_with_{Faults.First(one => one.Fault == fault).Name}";
 
-    /// <summary>Adds one of the first scenarios.</summary>
+    /// <summary>Adds a scenario without faults. Call it before <see cref="Complete"/>.</summary>
     public void AddWithoutFaults(string name, int clients = int.MaxValue) =>
         Add(name, system.Parts.WithoutFaults, new(Harm.None, clients), DeclaredOdds.TrialsWithoutFaults);
 
-    /// <summary>Adds the scenarios with faults and the search, and returns all scenarios.</summary>
+    /// <summary>Adds the scenarios with faults and the final search, and returns all scenarios.</summary>
+    /// <remarks>For each scenario that doesn't apply to this declaration, the result gives the reason.</remarks>
     public OwnScenarios Complete(IReadOnlyList<Rule> rules)
     {
-        Dictionary<string, string> absent = [];
+        Dictionary<string, string> reasonsForAbsence = [];
         foreach (var (fault, _) in Faults)
         {
             if (system.Faults.HasFlag(fault))
                 Add(NameOf(system, fault), system.Parts.OneFault, new(fault), DeclaredOdds.TrialsOfOneFault);
             else
-                absent.Add(NameOf(system, fault), $"no node may suffer {nameof(Harm)}.{fault}");
+                reasonsForAbsence.Add(NameOf(system, fault), $"no node may suffer {nameof(Harm)}.{fault}");
         }
 
         string name = $"The_{system.Noun}_works_with_all_faults";
@@ -51,9 +58,9 @@ internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Run
         if (BitOperations.PopCount((uint)system.Faults) > 1)
             Add(name, system.Parts.AllFaults, all, DeclaredOdds.TrialsOfAllFaults);
         else
-            absent.Add(name, $"the {system.Noun} has fewer than two kinds of fault");
+            reasonsForAbsence.Add(name, $"the {system.Noun} has fewer than two kinds of fault");
         Add("Search_in_all_situations", system.Parts.AllFaults, all with { IsSearch = true }, DeclaredOdds.TrialsOfSearch);
-        return new OwnScenarios(_scenarios, absent, rules) { GroupSizes = system.GroupSizes };
+        return new OwnScenarios(_scenarios, reasonsForAbsence, rules) { GroupSizes = system.GroupSizes };
     }
 
     private void Add(string name, string part, Rung rung, int trials)
@@ -63,6 +70,7 @@ internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Run
         {
             Part = part,
             Trials = trials,
+            // Only the final search varies the number of servers.
             ServersFrom = [.. system.GroupSizes.Take(rung.IsSearch ? int.MaxValue : 1)],
             LimitSeconds = TimeLimits.ScenarioSeconds + (int)(WaitsAtEnd * longestWait.TotalSeconds),
             Declared = async trial => await run(DeclaredSuite.Create(system.Cluster.GetType(), trial), rung),
@@ -71,17 +79,18 @@ internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Run
     }
 }
 
-/// <summary>The faults and clients of one scenario of the ladder.</summary>
-/// <param name="Faults">The faults, as far as the nodes can suffer them.</param>
-/// <param name="Clients">The largest number of clients that call operations at once.</param>
+/// <summary>The settings that distinguish one generated scenario from the others.</summary>
+/// <param name="Faults">The faults of the scenario. A node suffers only those that are also declared for it.</param>
 internal sealed record Rung(Harm Faults, int Clients = int.MaxValue)
 {
-    /// <summary>Whether the steps that the lab has added are drawn.</summary>
+    /// <summary>Whether the scenario also uses the custom steps that the lab's author has defined.</summary>
     public bool HasOwnSteps { get; init; }
 
-    /// <summary>Whether trials can be large, and can have any ending.</summary>
+    /// <summary>Whether this is the final search. Only its trials can be large (see <see cref="SearchScale"/>), and can get any of the
+    /// extra checks for progress at their end (see <see cref="SearchEndings"/>).</summary>
     public bool IsSearch { get; init; }
 
-    /// <summary>Whether some trials let two stresses meet. The scenarios with one kind of fault stay simple.</summary>
+    /// <summary>Whether some trials use the <see cref="Pairs"/> strategy, which combines two faults or loads. The scenarios with one kind
+    /// of fault don't, so that they stay simple.</summary>
     public bool HasPairs => IsSearch || BitOperations.PopCount((uint)Faults) > 1;
 }

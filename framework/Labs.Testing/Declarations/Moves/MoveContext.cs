@@ -1,7 +1,11 @@
 namespace Labs.Testing;
 
-/// <summary>The objects that all moves and strategies of one trial share.</summary>
-/// <param name="Dice">The random choices. They are one stream, so another order of the draws gives other plans.</param>
+/// <summary>Bundles the objects that the generators of one trial's random steps (the subclasses of <see cref="Moves"/>) share.</summary>
+/// <param name="Search">The simulated world, and the steps that inject faults and let time pass.</param>
+/// <param name="Dice">The source of random choices. It is a single sequence, so reordering its uses changes the steps of a seed.</param>
+/// <param name="Rung">The settings of the scenario, such as its faults.</param>
+/// <param name="Calls">Generates the workload.</param>
+/// <param name="Scale">Has the steps that make a trial large, such as many repetitions or a long wait.</param>
 internal sealed record MoveContext(SearchParts Search, Dice Dice, DeclaredSystem Declared, Rung Rung, ICallDraw Calls, SearchScale Scale)
 {
     public PointHooks Hooks { get; } = new();
@@ -9,7 +13,7 @@ internal sealed record MoveContext(SearchParts Search, Dice Dice, DeclaredSystem
     public ClientMoves<NodeHandle> ClientMoves { get; } =
         new(Search, Dice, Declared.Servers.Nodes, Calls.Clients, new OperationDraw<NodeHandle>(Calls.AnyReady, Calls.Draw, Calls.Await));
 
-    /// <summary>The moves that draw the steps which the lab has added.</summary>
+    /// <summary>One action for each custom step that the lab's author has defined. It runs the step with random arguments.</summary>
     public IReadOnlyList<Action> OwnMoves { get; init; } = [];
 
     /// <summary>Returns the time without faults that must pass before a server may crash.</summary>

@@ -3,9 +3,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The small moves from which the larger moves and the strategies are made. This class has no state.</summary>
+/// <summary>The base class and toolbox for the code that generates random steps from a lab's declaration (see
+/// <see cref="DeclaredSystem"/>).</summary>
+/// <remarks>
+/// <para>A <i>move</i> is a method that <i>draws</i> steps: it chooses them at random and runs them at once. The steps are recorded as the
+/// trial's <i>plan</i>. A replay runs only the plan, so a move must change the world only through steps, such as those of
+/// <see cref="Faults"/>, <see cref="Messages"/> and <see cref="Time"/>. A step does nothing if the scenario forbids its fault. To act in
+/// the middle of a step, a move installs a hook, which is called at each <i>point</i> (<see cref="SearchPoint"/>).</para>
+/// <para>This class has no state of its own, so subclasses can create each other freely. They all share one random sequence: adding,
+/// removing or reordering a use of <see cref="Dice"/> changes the plan of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
 internal abstract class Moves(MoveContext context)
 {
+    /// <summary>The duration of a fault that lasts until a later step, such as <c>Faults.Recover</c>, ends it.</summary>
     protected static TimeSpan Forever => SearchFaults.Forever;
 
     protected MoveContext Context => context;
@@ -36,14 +46,16 @@ internal abstract class Moves(MoveContext context)
 
     protected IReadOnlyList<SimulatedNode> Servers => Declared.Servers.Nodes;
 
+    /// <summary>The time after which a typical solution gives up on another node.</summary>
     protected TimeSpan Timeout => Declared.Timeout;
 
-    /// <summary>The time in which a usual solution notices a fault and works around it.</summary>
+    /// <summary>The time that a typical solution needs to notice a fault and work around it.</summary>
     protected TimeSpan Reaction => 4 * Timeout;
 
+    /// <summary>True for a service, and false for a protocol, whose servers get their requests directly from the test.</summary>
     protected bool HasClients => Declared.ClientFaults is not null;
 
-    /// <summary>Whether all servers may crash at once, because they have disks.</summary>
+    /// <summary>Whether all servers may crash at once. Servers without disks rule that out by declaring a recovery time.</summary>
     protected bool CanRestartAll => Can(Harm.Crash) && Declared.Recovery is null;
 
     protected static void Times(int count, Action move)
@@ -55,49 +67,56 @@ internal abstract class Moves(MoveContext context)
     /// <summary>Whether the servers can suffer any of these faults in this scenario.</summary>
     protected bool Can(Harm faults) => (Declared.Servers.Faults & Rung.Faults & faults) != Harm.None;
 
-    /// <summary>Draws whether a fault hits a node. It never does if the fault model forbids it.</summary>
+    /// <summary>Decides, with the given chance, whether to inject a fault. It returns false if the node may not suffer that fault
+    /// now.</summary>
     protected bool Hits(int percent, Harm harm, SimulatedNode node) => Faults.Allows(harm, node) && Dice.Chance(percent);
 
+    /// <summary>Picks the server at which to aim a fault: usually the presumed leader, and otherwise any.</summary>
     protected SimulatedNode Target() => Dice.Chance(DeclaredOdds.HitsBusiest) ? Busiest() : Dice.Pick(Servers);
 
+    /// <summary>Returns the presumed leader, or a random server if there is no guess.</summary>
     protected SimulatedNode Busiest() => Calls.Busiest() ?? Dice.Pick(Servers);
 
+    /// <summary>Lists all other nodes except clients. This includes extra nodes, such as a master.</summary>
     protected List<SimulatedNode> PeersOf(SimulatedNode server) => [.. Nodes.Where(node => node != server && !node.IsClient)];
 
-    /// <summary>Draws the length of a fault that the other nodes notice.</summary>
+    /// <summary>Draws a duration for a fault that is long enough for other nodes to time out.</summary>
     protected TimeSpan Outage() => Dice.Between(Timeout, 3 * Timeout);
 
     /// <summary>Draws a time for which each order of magnitude is equally likely.</summary>
     protected TimeSpan AnyTime(TimeSpan min, TimeSpan max) =>
         Dice.Magnitude(Math.Max(1, (int)min.TotalMilliseconds), (int)max.TotalMilliseconds).Milliseconds();
 
+    /// <summary>Lets any ready client begin a random call, without awaiting it.</summary>
     protected void Work() => Calls.Draw(Calls.AnyReady());
 
+    /// <summary>Lets any ready client begin a write, and waits for its answer for at most the given time.</summary>
     protected void Write(TimeSpan within) => Calls.Draw(Calls.AnyReady(), isWrite: true, within);
 
     protected void Observe(TimeSpan within) => Observe(Calls.AnyReady(), within);
 
-    /// <summary>Draws an operation that shows the effect of the last change.</summary>
+    /// <summary>Lets a client read a key of the latest write, to show that write's effect, and waits for at most the given time.</summary>
     protected void Observe(NodeHandle? client, TimeSpan within)
     {
         using var sameKey = Calls.FollowKey();
         Calls.Draw(client, isWrite: false, within);
     }
 
-    /// <summary>Draws a call, usually a write, whose points go to a hook.</summary>
+    /// <summary>Begins a call, usually a write, and invokes the hook at each point until the step that begins the call is over.</summary>
     protected void WorkWith(Action<SearchPoint> hook)
     {
         using var hooked = Hooks.OnPoint(hook);
         Calls.Draw(Calls.AnyReady(), isWrite: Dice.Chance(75));
     }
 
-    /// <summary>Aims a fault at one of the first points of a call.</summary>
+    /// <summary>Prepares a fault for one of the next few points. The caller must still install <see cref="Strike.At"/> as a hook.</summary>
     protected Strike StrikeSoon(Action<SearchPoint> fault)
     {
         int pointsMax = Dice.Pick(DeclaredOdds.StrikePointsMax);
         return new Strike(Dice.Between(1, pointsMax), _ => true, fault);
     }
 
+    /// <summary>Waits a limited time for one of the pending calls, if there is any.</summary>
     protected void AwaitAnswer()
     {
         if (Calls.Waiting is { } client)
@@ -106,14 +125,14 @@ internal abstract class Moves(MoveContext context)
 
     protected void RecoverAll() => ClientMoves.DrawRecovery(100);
 
-    /// <summary>Ends all faults, and lets no random ones happen at points.</summary>
+    /// <summary>Ends the faults of nodes, links and messages, and switches off random faults at points.</summary>
     protected void Calm()
     {
         ClientMoves.DrawNothingAtPoints();
         RecoverAll();
     }
 
-    /// <summary>Waits until a server without a disk may crash.</summary>
+    /// <summary>If servers may crash only after a fault-free time, ends the faults and waits for that long.</summary>
     protected void AwaitRecoveryTime()
     {
         if (Declared.Recovery is null || !Can(Harm.Crash))
@@ -122,21 +141,21 @@ internal abstract class Moves(MoveContext context)
         Time.Wait(context.RecoveryTime() + 1.Milliseconds());
     }
 
-    /// <summary>Cuts a server off, crashes it or pauses it, as far as the fault model allows.</summary>
+    /// <summary>Makes a server unavailable by a partition, a crash or, half as often, a pause. Does nothing if none is allowed.</summary>
     protected void SendAway(SimulatedNode server, TimeSpan time)
     {
-        List<Action<SimulatedNode, TimeSpan>> ways = [];
+        List<Action<SimulatedNode, TimeSpan>> faults = [];
         if (Faults.Allows(Harm.Cut, server, time))
-            ways.AddRange([Faults.CutOff, Faults.CutOff]);
+            faults.AddRange([Faults.CutOff, Faults.CutOff]);
         if (Faults.Allows(Harm.Crash, server, time))
-            ways.AddRange([Faults.Crash, Faults.Crash]);
+            faults.AddRange([Faults.Crash, Faults.Crash]);
         if (Faults.Allows(Harm.Pause, server, time))
-            ways.Add(Faults.Pause);
-        if (ways.Count > 0)
-            Dice.Pick(ways).Invoke(server, time);
+            faults.Add(Faults.Pause);
+        if (faults.Count > 0)
+            Dice.Pick(faults).Invoke(server, time);
     }
 
-    /// <summary>Keeps a server away until the others have taken over its work.</summary>
+    /// <summary>Makes a server unavailable for a while, and waits so that the others can take over its work.</summary>
     protected void Replace(SimulatedNode server)
     {
         SendAway(server, Dice.Between(Timeout, Reaction));
@@ -151,6 +170,7 @@ internal abstract class Moves(MoveContext context)
             Restart(server);
     }
 
+    /// <summary>Cuts one direction of the link between a server and a random peer. If it picks the server itself, nothing is cut.</summary>
     protected void CutAnyLink(SimulatedNode server)
     {
         var other = Dice.Pick([server, .. PeersOf(server)]);
@@ -162,21 +182,22 @@ internal abstract class Moves(MoveContext context)
 
     protected void CutLink(SimulatedNode from, SimulatedNode to)
     {
-        // A client that stays away for longer repeats its request after several changes of roles.
-        int factor = from.IsClient || to.IsClient ? Dice.OneOf(1, 4) : 1;
+        // A client is sometimes cut off for longer, so that its retry arrives only after several changes of leader.
+        int durationFactor = from.IsClient || to.IsClient ? Dice.OneOf(1, 4) : 1;
         bool isAllowed = Faults.Allows(Harm.Cut, from) || Faults.Allows(Harm.Cut, to);
         if (from != to && isAllowed)
-            Faults.CutLink(from, to, factor * Outage());
+            Faults.CutLink(from, to, durationFactor * Outage());
     }
 
-    /// <summary>Makes the message of the current point late.</summary>
+    /// <summary>Delays the message of the current point by a random time, unless a step has already lost or held it.</summary>
     protected void Delay(SearchMessage message)
     {
         if (!message.IsTaken && Faults.Allows(Harm.Hold, message.Caller))
             Messages.Hold(AnyTime(Timeout / 4, 8 * Timeout));
     }
 
-    /// <summary>Holds the requests of a node, or the replies to them, that arrive during the scope.</summary>
+    /// <summary>Until the scope is disposed, holds back a node's requests, or else the replies to them.</summary>
+    /// <remarks>The messages stay held afterwards. Release them with <see cref="DeliverHeld"/>, or by recovering the caller.</remarks>
     protected Scope HoldMessages(SimulatedNode caller, bool areReplies) => Hooks.OnMessage((message, _) =>
     {
         if (message.Caller == caller && message.IsReply == areReplies && Faults.Allows(Harm.Hold, caller))

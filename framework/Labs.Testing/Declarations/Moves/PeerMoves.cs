@@ -2,45 +2,50 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The moves for servers without clients, and for servers that stop for good.</summary>
+/// <summary>Generates random patterns of faults for protocols that have only servers and no clients, such as broadcast or membership, and
+/// for servers that stop for good (crash-stop).</summary>
+/// <remarks>Each public method runs one pattern as steps of the trial, using the helpers of <see cref="Moves"/>. In a protocol, the test
+/// gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers.</remarks>
 internal sealed class PeerMoves(MoveContext context) : Moves(context)
 {
     private const int AbsenceTimeoutsMax = 40;
 
     private int StoppedCount => Servers.Count(server => server.HasStopped);
 
-    /// <summary>A server stops, between two requests or in the middle of its work.</summary>
+    /// <summary>Stops a server for good, usually in the middle of its work, unless the limit of stopped servers has been reached.</summary>
     public void Stop()
     {
-        int before = StoppedCount;
-        if (before >= Faults.StopsMax)
+        int stoppedBefore = StoppedCount;
+        if (stoppedBefore >= Faults.StopsMax)
             return;
 
-        // A request may have too few points for the strike, so there are several attempts.
+        // A request may finish before the moment chosen for the stop, so try several requests. Otherwise, stop a server between requests.
         int attempts = Dice.OneOf(0, 4, 4, 4);
-        for (int i = 0; i < attempts && StoppedCount == before; i++)
+        for (int i = 0; i < attempts && StoppedCount == stoppedBefore; i++)
             StopDuringWork();
-        if (StoppedCount == before)
+        if (StoppedCount == stoppedBefore)
             RandomFaults.Stop(Target());
     }
 
-    /// <summary>A few servers work on their own. Then they come back, or stop with what only they know.</summary>
+    /// <summary>Partitions off at most half of the servers, and gives one of them a request. After a long time they rejoin, or they stop
+    /// for good and take with them what only they know.</summary>
     public void Split()
     {
         var servers = Dice.Shuffled(Calls.Clients);
         int half = Servers.Count / 2;
-        var few = servers[..Dice.OneOf(1, half, half)];
-        SimulatedNode[] nodes = [.. few.Select(server => server.Node)];
+        var minority = servers[..Dice.OneOf(1, half, half)];
+        SimulatedNode[] nodes = [.. minority.Select(server => server.Node)];
         Faults.Separate(nodes, [.. Servers.Except(nodes)], Forever);
-        Calls.Draw(Dice.Pick(few));
+        Calls.Draw(Dice.Pick(minority));
         Times(Dice.Between(0, 3), Work);
         WaitLong();
         if (Can(Harm.Stop) && Dice.Chance(50))
             Array.ForEach(nodes, RandomFaults.Stop);
+        // A partition belongs to the first node of its first group, so this heals all of it.
         Faults.Recover(nodes[0]);
     }
 
-    /// <summary>A server is away for so long that the others may give up on it, or forget what it has missed.</summary>
+    /// <summary>Makes a server unavailable for so long that the others may give up on it, or discard what it has missed.</summary>
     public void StayAway()
     {
         var server = Target();
@@ -50,7 +55,7 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         Faults.Recover(server);
     }
 
-    /// <summary>A server is away during the large step of the trial.</summary>
+    /// <summary>Makes a server unavailable during the trial's large step, which is many repeated requests or a very long wait.</summary>
     public void MissMuch()
     {
         var server = Target();
@@ -62,21 +67,23 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
 
     private void StopDuringWork()
     {
-        Strike strike = Aim(StopAt);
+        Strike strike = PrepareStrike(StopAt);
+        // This must be a lambda and not the method group strike.At, because StopAt can replace the strike.
         using var hooked = Hooks.OnPoint(point => strike.At(point));
         Work();
 
         void StopAt(SearchPoint point)
         {
             RandomFaults.Stop(point.Message?.From ?? point.Node);
-            // The next server often stops while it reacts.
+            // Often prepare another stop, so that a second server fails while it reacts to the first one's work.
             if (Dice.Chance(70))
-                strike = Aim(StopAt);
+                strike = PrepareStrike(StopAt);
         }
     }
 
-    // A server stops after an upcall, when only some of its requests have arrived, or anywhere.
-    private Strike Aim(Action<SearchPoint> stop)
+    // Chooses the moment of a stop: just after a server has called its application (as when it delivers a value), when only some requests
+    // of a broadcast have arrived, or at any early point.
+    private Strike PrepareStrike(Action<SearchPoint> stop)
     {
         if (Dice.Chance(30))
             return new Strike(1, point => point.What == SearchInterceptor.Effects[(int)EffectKind.Callback], stop);

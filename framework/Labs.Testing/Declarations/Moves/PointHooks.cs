@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 
 namespace Labs.Testing;
 
-/// <summary>The callbacks with which the running moves draw steps at points. Each lasts as long as its scope, and none hides
-/// another.</summary>
+/// <summary>The callbacks through which a generator of random steps can inject faults in the middle of a step, at a
+/// <see cref="SearchPoint"/>.</summary>
+/// <remarks>A hook stays installed until its scope is disposed. Scopes can nest, and an inner hook doesn't hide an outer one. The array is
+/// immutable, so hooks can be added or removed while <see cref="Run"/> is iterating.</remarks>
 internal sealed class PointHooks
 {
     private ImmutableArray<Action<SearchPoint>> _hooks = [];
@@ -14,7 +16,9 @@ internal sealed class PointHooks
         return new Scope(() => _hooks = _hooks.Remove(hook));
     }
 
-    /// <summary>Adds a hook that gets each message that no step has taken, and whether it is new. A heartbeat is not new.</summary>
+    /// <summary>Adds a hook for each message that is about to arrive, and that no step has lost or held yet.</summary>
+    /// <param name="hook">Gets the message and whether it is new. A message that repeats an earlier one, as a heartbeat does, is
+    /// not.</param>
     public Scope OnMessage(Action<SearchMessage, bool> hook) => OnPoint(point =>
     {
         if (point.Message is { IsTaken: false } message)

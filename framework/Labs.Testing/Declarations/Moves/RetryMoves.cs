@@ -1,40 +1,47 @@
 namespace Labs.Testing;
 
-/// <summary>The moves in which a client's request arrives again, or late.</summary>
+/// <summary>Generates random situations in which a client's request arrives twice or late, to test that a service executes each operation
+/// only once.</summary>
+/// <remarks>Each public method runs one situation as steps of the trial, using the helpers of <see cref="Moves"/>. The test can't make a
+/// client retry. It loses or holds messages, and the submission's own client code then retries.</remarks>
 internal sealed class RetryMoves(MoveContext context) : Moves(context)
 {
-    /// <summary>An answer is lost, and the servers change before its client asks again.</summary>
+    /// <summary>Loses a reply, and lets the servers fail over or restart before the client can retry.</summary>
     public void Retry() => ClientMoves.DrawRetry(meanwhile: ChangeServers);
 
-    /// <summary>The answer to a write is lost. Its client repeats it only after a long time, or after many operations of others.</summary>
+    /// <summary>Loses the reply to a write, and delays the client's retry for a long time, or until others have done many
+    /// operations.</summary>
+    /// <remarks>This finds servers that forget too early which requests they have executed.</remarks>
     public void RetryMuchLater()
     {
         if (Calls.AnyReady() is not { } client)
             return;
+        // The client loses its next reply and is cut off. It stays cut off and paused until DrawEndOfRetry.
         ClientMoves.NextToBeCutOff = client;
         Calls.Draw(client, isWrite: true);
         Faults.Pause(client.Node, Forever);
         Observe(Reaction);
         Write(Reaction);
 
-        // A write may need the read before it, so both are repeated.
-        int before = Calls.Drawn;
+        // Draw one more write, for Scale to repeat many times. The write may take several steps, such as a read that fetches a version
+        // first, and all of them must be repeated. Scale can repeat at most the last three steps.
+        int drawnBefore = Calls.Drawn;
         Write(TimeSpan.Zero);
-        int steps = Calls.Drawn - before;
+        int stepsOfWrite = Calls.Drawn - drawnBefore;
         if (Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
             Scale.DrawNow();
-        else if (steps is > 0 and <= 3)
-            Scale.DrawCrowd(DeclaredOdds.CrowdMax, steps);
+        else if (stepsOfWrite is > 0 and <= 3)
+            Scale.DrawCrowd(DeclaredOdds.CrowdMax, stepsOfWrite);
         ClientMoves.DrawEndOfRetry(client);
     }
 
-    /// <summary>A client's first request arrives only after its retry, or its next operation, has had an effect of which the client knows
-    /// nothing.</summary>
+    /// <summary>Delays a client's request until its retry, or its next operation, has taken effect without the client knowing it.</summary>
     public void OvertakeRequest()
     {
         if (Calls.AnyReady() is not { } client)
             return;
         Observe(client, Reaction);
+        // Hold back the first request of a write. Half of the time, give a retry the time to complete that write.
         using (HoldMessages(client.Node, areReplies: false))
             Calls.Draw(client, isWrite: true);
         if (Dice.Chance(50))
@@ -43,12 +50,14 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
             Observe(client, Reaction);
         }
 
+        // Let the retry or, if the client is free again, a new write reach the servers, but hold back the replies.
         using (HoldMessages(client.Node, areReplies: true))
         {
             Calls.Draw(client, isWrite: true);
             Calls.Await(client, Reaction);
         }
 
+        // Only now does the first request arrive.
         DeliverHeld(client.Node, areReplies: false);
         Calls.Await(client, Reaction);
         Observe(Reaction);

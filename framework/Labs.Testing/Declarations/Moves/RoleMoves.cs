@@ -2,51 +2,62 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The moves that make servers take over each other's work.</summary>
+/// <summary>Generates random patterns of faults that make servers take over each other's roles, to find bugs such as stale reads from an
+/// old leader, or writes that a failover loses.</summary>
+/// <remarks>
+/// <para>Each public method runs one pattern as steps of the trial, using the helpers of <see cref="Moves"/>. The patterns must suit any
+/// solution, so they never know who really leads: <c>Busiest</c> guesses the leader, and <c>Target</c> usually returns that guess.
+/// <c>SendAway</c> partitions, crashes or pauses a server, and <c>Observe</c> reads a key of the latest write.</para>
+/// <para>A fault that lasts <c>Forever</c> ends when <c>Faults.Recover</c> is called for its node. For a partition, that is the first node
+/// of the first group. Some patterns leave faults in force for the following steps.</para>
+/// </remarks>
 internal sealed class RoleMoves(MoveContext context) : Moves(context)
 {
-    /// <summary>A server loses its peers, but keeps its clients. The others go on, and then those clients ask it.</summary>
+    /// <summary>Cuts a server off from its peers but not from its clients. The other servers move on, and then clients that still believe
+    /// in the old server call it.</summary>
     public void Depose()
     {
-        var sleepers = Acquaint();
+        var staleClients = ReserveStaleClients();
         var server = Target();
-        Separate(server);
+        Isolate(server);
         if (Dice.Chance(50))
             Work();
-        GoOnWithout(server, sleepers);
+        ContinueWithout(server, staleClients);
     }
 
-    /// <summary>A server is deposed in the middle of an operation.</summary>
+    /// <summary>Like <see cref="Depose"/>, but cuts the server off in the middle of an operation.</summary>
     public void DeposeDuringWork()
     {
-        var sleepers = Acquaint();
+        var staleClients = ReserveStaleClients();
         var server = Target();
         bool isDeposed = false;
 
-        // A server that waits for its peers' replies is about to decide something.
+        // Often choose the first reply to the server, because a server that awaits its peers' replies is about to decide something.
         var strike = Dice.Chance(50) ? new Strike(1, IsReplyToServer, DeposeAt) : StrikeSoon(DeposeAt);
         WorkWith(point =>
         {
             strike.At(point);
-            // The last replies to a deposed server may still arrive, much later.
+            // Hold back replies that were already under way, so that they reach the server long after it has been replaced.
             if (isDeposed && IsReplyToServer(point) && Hits(DeclaredOdds.HoldLastReply, Harm.Hold, server))
                 Messages.Hold(Forever);
         });
-        GoOnWithout(server, sleepers);
+        ContinueWithout(server, staleClients);
 
         bool IsReplyToServer(SearchPoint point) => point.Message is { IsReply: true } reply && reply.To == server;
 
         void DeposeAt(SearchPoint point)
         {
             isDeposed = true;
-            Separate(server);
+            Isolate(server);
         }
     }
 
-    /// <summary>Other servers are away for each operation, so that roles move, and quorums overlap in one server.</summary>
+    /// <summary>Runs a few operations, each with a new random set of servers unavailable, so that roles move and successive quorums may
+    /// overlap in only one server.</summary>
     public void Shift() => Times(Dice.Between(2, 4), ShiftOnce);
 
-    /// <summary>A change reaches only some servers, and others must decide whether it has happened.</summary>
+    /// <summary>Lets a writer reach only a few servers. Then reads with each server unavailable in turn, so that different quorums must
+    /// agree on whether the write has happened.</summary>
     public void WriteToSome()
     {
         if (Calls.AnyReady() is not { } client)
@@ -54,8 +65,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         if (Faults.Allows(Harm.Cut, client.Node) && Servers.Count > 1)
         {
             var servers = Dice.Shuffled(Servers);
-            int reached = Dice.Between(1, Servers.Count / 2);
-            Faults.Separate([client.Node], servers[reached..], Forever);
+            int reachableCount = Dice.Between(1, Servers.Count / 2);
+            Faults.Separate([client.Node], servers[reachableCount..], Forever);
         }
 
         Calls.Draw(client, isWrite: true);
@@ -69,7 +80,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         Faults.Recover(client.Node);
     }
 
-    /// <summary>Messages between servers are lost, in one direction or both, while the other nodes notice nothing.</summary>
+    /// <summary>Cuts links between servers, in one direction or both, while all other nodes stay connected. Then runs some calls, and reads
+    /// after further waits or faults.</summary>
     public void Hinder()
     {
         var server = Target();
@@ -90,13 +102,13 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
                 ClientMoves.DrawWait,
                 () => Replace(server),
                 () => Replace(Dice.Pick(Servers)),
-                () => Separate(Dice.Pick(Servers)));
+                () => Isolate(Dice.Pick(Servers)));
             change();
             Observe(Timeout);
         });
     }
 
-    /// <summary>The busiest server goes away while all is well, and the others must have all data.</summary>
+    /// <summary>Makes the presumed leader unavailable and reads from the others, which must have all the data.</summary>
     public void FailOver()
     {
         AwaitRecoveryTime();
@@ -108,19 +120,20 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         Faults.Recover(server);
     }
 
-    /// <summary>The busiest server goes away in the middle of a change, and all others try to take over at the same instant.</summary>
+    /// <summary>Makes the presumed leader unavailable in the middle of a write, and lets all other servers try to take over at the same
+    /// instant.</summary>
     public void Contest()
     {
         var server = Busiest();
         var rivals = Servers.Where(other => other != server).ToList();
 
-        // The rivals differ in what they know of the last change.
+        // Sometimes keep the write from one rival, so that the rivals differ in what they know.
         if (Hits(50, Harm.Cut, server))
             Faults.Separate([server], [Dice.Pick(rivals)], Forever);
         Write(TimeSpan.Zero);
         SendAway(server, Forever);
 
-        // All their timers expire during the pause.
+        // The rivals' timers all expire during the pause, and so fire together when it ends.
         rivals.ForEach(rival => Faults.Pause(rival, Reaction));
         Time.Wait(Reaction);
         Times(Dice.Between(1, 3), Work);
@@ -128,24 +141,27 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         Faults.Recover(server);
     }
 
-    /// <summary>A server misses many changes, and faults hit it while it catches up.</summary>
+    /// <summary>Lets a server miss many writes, and injects faults while it catches up.</summary>
     public void CatchUpOnMuch()
     {
         var server = Dice.Pick(Servers);
+        // A service that needs all its servers could not complete the writes, so its server stays.
         if (!HasClients || Declared.MayBeAway(Declared.Size) > 0)
             SendAway(server, Forever);
         Write(Reaction);
         int before = Calls.Drawn;
         Write(TimeSpan.Zero);
+        // DrawFill repeats the last step many times with new keys, which is useful only if that step was the write.
         if (Calls.Drawn > before)
             Scale.DrawFill(DeclaredOdds.FillMax);
+        // Switch on random faults, and make them more likely at the returning server.
         RandomFaults.DrawStyle();
         RandomFaults.Pivot = server;
         Faults.Recover(server);
         Time.Wait(Reaction);
     }
 
-    /// <summary>A server crashes in the middle of an operation.</summary>
+    /// <summary>Crashes a server in the middle of an operation, and then reads.</summary>
     public void CrashDuringWork()
     {
         AwaitRecoveryTime();
@@ -172,22 +188,25 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         Array.ForEach(away, Faults.Recover);
     }
 
-    // Some clients learn which server answers now, and then sleep through what follows.
-    private List<NodeHandle> Acquaint()
+    // Lets one or two clients make a call, so that they learn which server answers now. Reserving them keeps them out of the following
+    // calls, so that their knowledge becomes stale. ContinueWithout releases them.
+    private List<NodeHandle> ReserveStaleClients()
     {
-        List<NodeHandle> sleepers = [];
+        List<NodeHandle> staleClients = [];
         int count = Dice.Between(1, 2);
-        while (sleepers.Count < count && Calls.AnyReady() is { } client)
+        while (staleClients.Count < count && Calls.AnyReady() is { } client)
         {
             Calls.Draw(client, within: Timeout);
-            sleepers.Add(client);
+            staleClients.Add(client);
             Calls.Reserved.Add(client);
         }
 
-        return sleepers;
+        return staleClients;
     }
 
-    private void Separate(SimulatedNode server)
+    // Cuts a server off from its peers, but not from the clients: from only the extra nodes (such as a master), from some peers, or from
+    // all. Occasionally, or if no cut is possible, it makes the server unavailable altogether.
+    private void Isolate(SimulatedNode server)
     {
         var peers = PeersOf(server);
         bool canCut = peers.Count > 0 && Faults.Allows(Harm.Cut, server);
@@ -201,7 +220,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
             Faults.Separate([server], peers, Forever);
     }
 
-    private void GoOnWithout(SimulatedNode server, List<NodeHandle> sleepers)
+    // Lets the other servers accept writes without the isolated server, and then sends the stale clients to it.
+    private void ContinueWithout(SimulatedNode server, List<NodeHandle> staleClients)
     {
         if (Dice.Chance(50))
             Time.Wait(Dice.Between(Timeout, Reaction));
@@ -212,20 +232,20 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
             Times(Dice.OneOf(1, 1, 2, 3), () => Calls.Draw(writer, isWrite: true, Reaction));
         }
 
-        // The next change of roles may give the old server its role back, or leave it two steps behind.
+        // A second failover may give the old server its role back, or leave it two leaders behind.
         if (Dice.Chance(25))
             Replace(Dice.Pick(Servers));
 
-        // The sleepers ask the old server before its late replies arrive, after them, and when it is back.
+        // The stale clients call the old server before its held replies arrive, after they arrive, and (usually) once it has rejoined.
         Calls.Reserved.Clear();
-        if (sleepers.Count > 0)
-            Ask(sleepers[0]);
+        if (staleClients.Count > 0)
+            Ask(staleClients[0]);
         DeliverHeld(server, areReplies: true);
-        if (sleepers.Count > 1 && Dice.Chance(50))
-            Ask(sleepers[1]);
+        if (staleClients.Count > 1 && Dice.Chance(50))
+            Ask(staleClients[1]);
         if (Dice.Chance(80))
             Faults.Recover(server);
-        sleepers.ForEach(Ask);
+        staleClients.ForEach(Ask);
 
         if (Dice.Chance(50))
             AwaitAnswer();

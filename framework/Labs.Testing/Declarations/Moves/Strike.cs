@@ -1,15 +1,16 @@
 namespace Labs.Testing;
 
-/// <summary>A fault that happens once, at one of the next points.</summary>
-/// <param name="points">The number of that point, from 1.</param>
-/// <param name="counts">Whether a point is counted. The points of heartbeats never are.</param>
-internal sealed class Strike(int points, Func<SearchPoint, bool> counts, Action<SearchPoint> fault)
+/// <summary>A countdown that injects a fault once, in the middle of a step, at the n-th matching <see cref="SearchPoint"/>.</summary>
+/// <remarks>Install <see cref="At"/> with <see cref="PointHooks.OnPoint"/>. If too few points follow, the fault never happens.</remarks>
+/// <param name="points">Which matching point gets the fault; 1 is the next.</param>
+/// <param name="isCounted">Whether a point matches. Points of repeated messages, such as heartbeats, never do.</param>
+internal sealed class Strike(int points, Func<SearchPoint, bool> isCounted, Action<SearchPoint> fault)
 {
     private int _pointsLeft = points;
 
     public void At(SearchPoint point)
     {
-        if (_pointsLeft == 0 || point.IsIdle || !counts(point))
+        if (_pointsLeft == 0 || point.IsIdle || !isCounted(point))
             return;
         _pointsLeft--;
         if (_pointsLeft == 0)

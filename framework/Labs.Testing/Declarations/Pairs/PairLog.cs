@@ -2,35 +2,39 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the pairs of stresses that have met in a trial, whichever strategy has drawn it.</summary>
+/// <summary>Measures which ordered pairs of <see cref="Stress"/>es (kinds of fault or load) a trial has covered, so that <c>labs soak</c>
+/// can show a lab's author the combinations that were never tested.</summary>
+/// <remarks>The pair (A, B) is covered if B begins during A or shortly after it, on any node. This class works from the timeline of the
+/// faults and calls that really happened, so it also finds pairs that arose by chance, outside the <see cref="Pairs"/> strategy.</remarks>
 internal sealed class PairLog(MoveContext context)
 {
-    // A stress that begins within this many timeouts after the end of another comes just after it.
+    // "Shortly after" means within this many of the lab's timeouts.
     private const int GapTimeouts = 4;
 
     private readonly World _world = context.Search.World;
 
     private TimeSpan LongTime => Stress.LongTimeouts * context.Declared.Timeout;
 
-    /// <summary>Adds the pairs to the notes of a run that keeps its timeline. Call it at the end of the plan.</summary>
+    /// <summary>Adds the covered pairs to the run's notes, unless the run keeps no timeline. Call it after the last random step.</summary>
     public void Note()
     {
         if (context.Search.Faults.Timeline is not { } timeline)
             return;
+        // For each stress, the names of those that followed it. Every allowed stress gets a key, which tells the report what was possible.
         var followers = Stress.AllowedIn(context).ToDictionary(stress => stress.Name, _ => new HashSet<string>());
         var episodes = Episodes(timeline).Where(one => followers.ContainsKey(one.Stress.Name)).OrderBy(one => one.Start).ToList();
         foreach (var (index, first) in episodes.Index())
         {
-            var latest = first.End + (GapTimeouts * context.Declared.Timeout);
-            var seconds = episodes.Skip(index + 1).TakeWhile(second => second.Start <= latest);
-            followers[first.Stress.Name].UnionWith(seconds.Select(second => second.Stress.Name));
+            var latestStart = first.End + (GapTimeouts * context.Declared.Timeout);
+            var followingEpisodes = episodes.Skip(index + 1).TakeWhile(second => second.Start <= latestStart);
+            followers[first.Stress.Name].UnionWith(followingEpisodes.Select(second => second.Stress.Name));
         }
 
         var pairs = followers.ToDictionary(first => first.Key, IReadOnlyList<string> (first) => [.. first.Value]);
         _world.UpdateSearch(notes => notes with { Pairs = pairs });
     }
 
-    // A burst is many calls in a row at one node.
+    // Finds the long runs of consecutive calls at the same node.
     private static IEnumerable<Episode> Bursts(List<TimelineEntry> entries)
     {
         int start = 0;
@@ -46,6 +50,7 @@ internal sealed class PairLog(MoveContext context)
 
     private List<Episode> Episodes(List<TimelineEntry> timeline)
     {
+        // An entry without a fault is a call, and its Amount is the length of its longest string.
         var calls = timeline.FindAll(entry => entry.Harm == Harm.None);
         var longTexts = calls.Where(call => call.Amount >= Stress.LongLetters);
         return
@@ -57,6 +62,7 @@ internal sealed class PairLog(MoveContext context)
         ];
     }
 
+    // Classifies a fault. For a loss, Amount is the number of further losses in a row. For a clock jump, it is the signed seconds.
     private Episode OfFault(TimelineEntry fault)
     {
         var end = fault.End ?? _world.Now;
@@ -71,7 +77,7 @@ internal sealed class PairLog(MoveContext context)
         return new Episode(stress, fault.Start, end);
     }
 
-    // In an idle time, no call and no fault begins.
+    // Finds the long gaps in which no call and no fault begins.
     private IEnumerable<Episode> IdleTimes(List<TimelineEntry> timeline)
     {
         TimeSpan[] times = [TimeSpan.Zero, .. timeline.Select(entry => entry.Start), _world.Now];
@@ -79,5 +85,6 @@ internal sealed class PairLog(MoveContext context)
         return gaps.Where(gap => gap.End - gap.Start >= LongTime);
     }
 
+    // One occurrence of a stress.
     private sealed record Episode(Stress Stress, TimeSpan Start, TimeSpan End);
 }

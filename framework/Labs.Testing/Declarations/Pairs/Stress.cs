@@ -1,17 +1,23 @@
 namespace Labs.Testing;
 
-/// <summary>One half of a pair: a kind of fault with its length, or a kind of size.</summary>
-/// <param name="Name">Its name in the table of a soak.</param>
-/// <param name="Fault">The fault; none for a kind of size.</param>
-/// <param name="Weight">How often it is drawn, compared with the others. The other strategies already mix the short faults well.</param>
+/// <summary>A kind of fault, such as a long crash, or a kind of load, such as many requests, that generated tests combine in
+/// pairs.</summary>
+/// <remarks>Some bugs appear only when two things go wrong together. The <see cref="Pairs"/> strategy picks two stresses,
+/// <see cref="StressMoves"/> applies them, and <see cref="PairLog"/> recognizes them afterwards, so a new stress must be handled by the
+/// last two. Changing a weight or the order of <see cref="All"/> changes the steps that a seed produces.</remarks>
+/// <param name="Name">The name in the coverage table of <c>labs soak</c>. It must be unique.</param>
+/// <param name="Fault">The kind of fault, or <see cref="Harm.None"/> for a load.</param>
+/// <param name="Weight">How often it is picked, relative to the others. Most short faults have low weights, because the other strategies
+/// already mix them well.</param>
 internal sealed record Stress(string Name, Harm Fault, int Weight)
 {
-    /// <summary>The least length of a long stress, in timeouts.</summary>
+    /// <summary>The minimum duration of a long stress, as a multiple of the lab's timeout.</summary>
     public const int LongTimeouts = 20;
 
-    /// <summary>The least number of losses or requests that counts as many.</summary>
+    /// <summary>The smallest number of losses or requests in a row that counts as many.</summary>
     public const int Many = 16;
 
+    /// <summary>The minimum length of a long text, in characters.</summary>
     public const int LongLetters = 1000;
 
     public static Stress Loss { get; } = new("lost message", Harm.Lose, 1);
@@ -51,17 +57,18 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
         Idleness,
     ];
 
-    /// <summary>Whether it lasts for at least <see cref="LongTimeouts"/>.</summary>
+    /// <summary>Whether the stress lasts for at least <see cref="LongTimeouts"/> timeouts.</summary>
     public bool IsLong { get; private init; }
 
-    /// <summary>Lists the stresses that a scenario of a declaration allows.</summary>
+    /// <summary>Lists the stresses that the current scenario allows.</summary>
     public static List<Stress> AllowedIn(MoveContext context)
     {
+        // HasFlag(Harm.None) is always true, so this keeps all loads.
         var allowed = All.Where(stress => context.Search.Faults.Allowed.HasFlag(stress.Fault)).ToList();
         if (!context.Calls.HasCalls)
             allowed.Remove(ManyRequests);
 
-        // A solution that can't handle long texts loses only the points of the last search.
+        // Only the lab's final search uses long texts, so that a solution that can't handle them loses only that scenario's points.
         if (!context.Calls.HasTexts || !context.Rung.IsSearch)
             allowed.Remove(LongText);
         return allowed;

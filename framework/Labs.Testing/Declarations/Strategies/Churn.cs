@@ -3,16 +3,28 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The dense strategy in which links and servers fail for a timeout or more, again and again, often just when they have news. So
-/// roles change many times.</summary>
+/// <summary>A strategy for random tests that makes roles, such as the leader, change many times in one trial: links and servers fail again
+/// and again, for long enough that the others time out.</summary>
+/// <remarks>
+/// <para>Faults come from two sources. <see cref="DrawStep"/> injects them between the clients' calls. <see cref="Disturb"/> injects them
+/// just before a message arrives, so that a server often fails exactly when it has something new to tell.</para>
+/// <para>Each trial picks its own rates, some of them 0, and its own subset of faults (swarm testing). Adding or reordering a random
+/// choice, even in the constructor, changes the steps that a seed produces.</para>
+/// </remarks>
 internal sealed class Churn : Moves, IStrategy
 {
-    private readonly int _percentAtUsualMessage;
+    // The chance that a message triggers one of _faultsAtMessages, depending on how frequent its type is.
+    private readonly int _percentAtCommonMessage;
     private readonly int _percentAtRareMessage;
+
+    // The chances, before each call, to restart a server, to cut a link, and to make a server unavailable.
     private readonly int _restartPercent;
     private readonly int _cutPercent;
     private readonly int _absencePercent;
+
+    // The chance to delay any message, even a heartbeat, by up to a timeout.
     private readonly int _jitterPercent;
+
     private readonly IReadOnlyList<Action<SearchMessage>> _faultsAtMessages;
     private readonly Dictionary<string, int> _countsByType = [];
     private int _faultsLeft = DeclaredOdds.ChurnFaultsMax;
@@ -21,13 +33,14 @@ internal sealed class Churn : Moves, IStrategy
     public Churn(MoveContext context)
         : base(context)
     {
-        _percentAtUsualMessage = Dice.OneOf(2, 5, 15, 30);
-        _percentAtRareMessage = Dice.OneOf(_percentAtUsualMessage, 50, 50);
+        _percentAtCommonMessage = Dice.OneOf(2, 5, 15, 30);
+        _percentAtRareMessage = Dice.OneOf(_percentAtCommonMessage, 50, 50);
         _restartPercent = Dice.OneOf(0, 10, 30);
         _cutPercent = Dice.OneOf(10, 25);
         _absencePercent = Dice.OneOf(0, 10, 25);
         _jitterPercent = Dice.OneOf(0, 0, 10, 25);
-        _faultsAtMessages = Dice.SomeOf<Action<SearchMessage>>(CutWayBack, CutWayBack, Delay, Delay, Strand, RemoveEnd, RestartSender);
+        _faultsAtMessages = Dice.SomeOf<Action<SearchMessage>>(
+            CutReverseLink, CutReverseLink, Delay, Delay, IsolateSender, SendEndpointAway, RestartSender);
     }
 
     public void Draw()
@@ -52,6 +65,7 @@ internal sealed class Churn : Moves, IStrategy
         Time.Wait(Dice.Between(1.Milliseconds(), Timeout));
     }
 
+    // Called just before each message arrives. isNew is false if the message repeats an earlier one, as a heartbeat does.
     private void Disturb(SearchMessage message, bool isNew)
     {
         if (_jittersLeft > 0 && Hits(_jitterPercent, Harm.Hold, message.Caller))
@@ -63,11 +77,12 @@ internal sealed class Churn : Moves, IStrategy
         if (!isNew || _faultsLeft == 0)
             return;
 
-        // Elections, transfers and changes of the group have the rare types of message.
+        // Elections, state transfers and membership changes are the interesting moments. The test doesn't know the solution's protocol, so
+        // it recognizes them by their rare types of message: those seen less than a quarter as often as the most frequent type.
         int count = _countsByType.GetValueOrDefault(message.Type) + 1;
         _countsByType[message.Type] = count;
         bool isRare = !message.Caller.IsClient && 4 * count < _countsByType.Values.Max();
-        if (!Dice.Chance(isRare ? _percentAtRareMessage : _percentAtUsualMessage))
+        if (!Dice.Chance(isRare ? _percentAtRareMessage : _percentAtCommonMessage))
             return;
 
         _faultsLeft--;
@@ -78,9 +93,9 @@ internal sealed class Churn : Moves, IStrategy
             Work();
     }
 
-    private void CutWayBack(SearchMessage message) => CutLink(message.To, message.From);
+    private void CutReverseLink(SearchMessage message) => CutLink(message.To, message.From);
 
-    private void RemoveEnd(SearchMessage message) => SendAway(ServerOf(message), Outage());
+    private void SendEndpointAway(SearchMessage message) => SendAway(ServerOf(message), Outage());
 
     private void RestartSender(SearchMessage message)
     {
@@ -88,8 +103,8 @@ internal sealed class Churn : Moves, IStrategy
             Restart(message.From);
     }
 
-    // A server loses its peers before they get its news, but keeps its clients.
-    private void Strand(SearchMessage message)
+    // Delays a message between servers, and cuts its sender off from its peers, but not from its clients.
+    private void IsolateSender(SearchMessage message)
     {
         if (message.From.IsClient || message.To.IsClient || !Faults.Allows(Harm.Cut, message.From))
             return;
@@ -97,6 +112,7 @@ internal sealed class Churn : Moves, IStrategy
         Faults.Separate([message.From], PeersOf(message.From), Outage());
     }
 
+    // Picks an end of the message that is a server or, if neither is, some other server.
     private SimulatedNode ServerOf(SearchMessage message) =>
         Dice.Shuffled([message.From, message.To]).FirstOrDefault(Servers.Contains) ?? Target();
 }

@@ -2,12 +2,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The strategy that lets two stresses meet in an otherwise calm run: the second begins during the first, or just after it, on
-/// the same node or on another.</summary>
-/// <remarks>A trial knows only its seed, so it draws a few of the ordered pairs. <see cref="PairLog"/> tells which ones have met.</remarks>
+/// <summary>The strategy for bugs that appear only when two things go wrong together, such as a crash during a long partition.</summary>
+/// <remarks>
+/// <para>It draws (chooses at random, and runs) two <see cref="Stress"/>es, which are kinds of fault or load, in an otherwise calm run. The
+/// second begins during the first or just after it, on the same node or on another. Calls run throughout, to expose any damage.</para>
+/// <para>A trial knows only its seed, so trials can't divide the ordered pairs among themselves. Each samples a few, and
+/// <see cref="PairLog"/> measures which ones were covered.</para>
+/// </remarks>
 internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 {
-    // Each further part of a long time makes it at most this many times as long.
+    // Each round of WaitLong multiplies the total time by at most this factor.
     private const int GrowthMax = 16;
 
     private static readonly TimeSpan LongTimeMax = TimeSpan.FromHours(1);
@@ -16,8 +20,8 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 
     private long Events => Context.Search.World.Kernel.Events;
 
-    // A stop never ends, so the run would not be calm for a further pair.
-    private bool HasRoom =>
+    // A stopped server never comes back, so after a stop, the run would not be calm for another pair.
+    private bool MayBeginAnotherPair =>
         Events < DeclaredOdds.EventsOfPairs
         && Calls.Drawn < DeclaredOdds.DenseCallsMax
         && !Servers.Any(server => server.HasStopped);
@@ -25,21 +29,21 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     public void Draw()
     {
         var weighted = Stress.AllowedIn(Context).SelectMany(stress => Enumerable.Repeat(stress, stress.Weight)).ToList();
-        int left = Dice.Pick(DeclaredOdds.PairsInTrial);
+        int pairsLeft = Dice.Pick(DeclaredOdds.PairsInTrial);
         do
         {
             var first = Dice.Pick(weighted);
-            // The other strategies often stop one server after the other.
-            var seconds = first.Fault == Harm.Stop ? weighted.FindAll(stress => stress != first) : weighted;
-            DrawPair(first, Dice.Pick(seconds));
-            left--;
+            // Skip the pair of two stops, because the other strategies often stop one server after another.
+            var secondCandidates = first.Fault == Harm.Stop ? weighted.FindAll(stress => stress != first) : weighted;
+            DrawPair(first, Dice.Pick(secondCandidates));
+            pairsLeft--;
         }
-        while (left > 0 && HasRoom);
+        while (pairsLeft > 0 && MayBeginAnotherPair);
     }
 
     private void DrawPair(Stress first, Stress second)
     {
-        // The servers recover from the last pair, and get something to lose.
+        // Let the servers recover from the previous pair, and give them some data that they could lose.
         AwaitRecoveryTime();
         Calls.DrawStyle();
         Times(Dice.Between(0, 2), () => Write(Reaction));
@@ -53,7 +57,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         else
             DrawSequence(first, second, node);
 
-        // A client may see the damage only for a short time.
+        // Read at once, because the damage may be visible to clients only for a short time.
         if (HasClients)
             Observe(Reaction);
         if (Dice.Chance(50))
@@ -64,20 +68,20 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     private void DrawOverlap(Stress first, Stress second, SimulatedNode node)
     {
         var endFirst = _stresses.Begin(first, node);
-        var other = ChooseSecond(second, node);
+        var other = ChooseSecondVictim(second, node);
         WorkNear(other);
 
-        // The second stress comes early or late in a long first one.
-        bool isLate = first.IsLong && Dice.Chance(40);
-        if (isLate)
+        // If the first stress is long, its long wait comes either before the second stress begins, or afterwards.
+        bool isSecondLate = first.IsLong && Dice.Chance(40);
+        if (isSecondLate)
             WaitLong();
         else
             WaitAtMost(Timeout);
 
         var endSecond = _stresses.Begin(second, other);
         WorkNear(node);
-        bool needsLongTime = second.IsLong || (first.IsLong && !isLate);
-        LetLast(needsLongTime);
+        bool needsLongTime = second.IsLong || (first.IsLong && !isSecondLate);
+        WaitDuringStress(needsLongTime);
 
         var ends = Dice.Shuffled([endFirst, endSecond]);
         ends[0].Invoke();
@@ -89,19 +93,20 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     {
         DrawAlone(first, node);
         WaitAtMost(Timeout);
-        DrawAlone(second, ChooseSecond(second, node));
+        DrawAlone(second, ChooseSecondVictim(second, node));
     }
 
     private void DrawAlone(Stress stress, SimulatedNode node)
     {
         var end = _stresses.Begin(stress, node);
         WorkNear(node);
-        LetLast(stress.IsLong);
+        WaitDuringStress(stress.IsLong);
         end();
     }
 
-    // If no node can suffer the stress now, its step does nothing.
-    private SimulatedNode ChooseSecond(Stress second, SimulatedNode first)
+    // Chooses the node for the second stress, given the node of the first. If no node can suffer the stress now, this returns the first
+    // node anyway, and the step that injects the fault does nothing.
+    private SimulatedNode ChooseSecondVictim(Stress second, SimulatedNode first)
     {
         var victims = _stresses.VictimsOf(second);
         if (victims.Contains(first) && Dice.Chance(DeclaredOdds.SecondOnSameNode))
@@ -110,6 +115,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         return Choose(victims) ?? first;
     }
 
+    // Prefers the presumed leader. Returns null if there is no candidate.
     private SimulatedNode? Choose(List<SimulatedNode> victims)
     {
         var server = Target();
@@ -118,7 +124,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         return victims.Count > 0 ? Dice.Pick(victims) : null;
     }
 
-    // A pair meets only a few times in a grade, so there should nearly always be work that it can harm.
+    // A given pair occurs only a few times in all the trials of a grade, so there should nearly always be a call that it can harm.
     private void WorkNear(SimulatedNode node)
     {
         if (Dice.Chance(90))
@@ -129,7 +135,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
             Dice.Pick(Context.OwnMoves).Invoke();
     }
 
-    private void LetLast(bool isLong)
+    private void WaitDuringStress(bool isLong)
     {
         if (isLong)
             WaitLong();
@@ -143,22 +149,24 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
             Time.Wait(AnyTime(time / 16, time));
     }
 
-    // Lets as much time pass as a number of events pays for. So quiet servers get an hour, and those that retry get hundreds of attempts.
+    // Waits for as long as a budget of simulator events allows, so that quiet servers get up to an hour, and servers that keep retrying get
+    // hundreds of attempts. The cost is unknown in advance. So this waits for the minimum time of a long stress, and then extrapolates from
+    // the events used so far, for as long as it can afford to at least double the total.
     private void WaitLong()
     {
-        int budget = Dice.Pick(DeclaredOdds.EventsOfLongTime);
+        int eventBudget = Dice.Pick(DeclaredOdds.EventsOfLongTime);
         long start = Events;
         var passed = TimeSpan.Zero;
-        var total = Stress.LongTimeouts * Timeout;
-        while (total >= 2 * passed)
+        var targetTime = Stress.LongTimeouts * Timeout;
+        while (targetTime >= 2 * passed)
         {
-            Scale.Steps.LetTimePass(WholeSeconds(total - passed), []);
-            passed = total;
-            long affordable = budget / Math.Max(1, Events - start);
-            total = TimeSpan.FromTicks(Math.Min(passed.Ticks * Math.Min(affordable, GrowthMax), LongTimeMax.Ticks));
+            Scale.Steps.LetTimePass(RoundUpToSeconds(targetTime - passed), []);
+            passed = targetTime;
+            long affordableFactor = eventBudget / Math.Max(1, Events - start);
+            targetTime = TimeSpan.FromTicks(Math.Min(passed.Ticks * Math.Min(affordableFactor, GrowthMax), LongTimeMax.Ticks));
         }
     }
 
-    private static TimeSpan WholeSeconds(TimeSpan time) =>
+    private static TimeSpan RoundUpToSeconds(TimeSpan time) =>
         TimeSpan.FromSeconds((time.Ticks + TimeSpan.TicksPerSecond - 1) / TimeSpan.TicksPerSecond);
 }

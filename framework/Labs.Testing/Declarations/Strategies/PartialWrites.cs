@@ -2,27 +2,34 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The dense strategy in which each change reaches only some servers, and the server that has taken it goes away at once. So the
-/// copies differ in many ways.</summary>
+/// <summary>A strategy for random tests that makes the replicas diverge in many ways: each write reaches only some servers, and the server
+/// that accepted it fails at once.</summary>
+/// <remarks>The test doesn't know the solution's protocol, so it first watches one write to guess which type of message replicates it. It
+/// then blocks (loses or delays) only that type, on a random set of links, so that other traffic, such as elections, can go on. Now and
+/// then it lifts all faults, so that the servers must reconcile their copies.</remarks>
 internal sealed class PartialWrites(MoveContext context) : Moves(context), IStrategy
 {
+    // Whether each directed link is blocked. This is decided, with a chance of _blockedPercent, at the link's first message after a reset.
     private readonly Dictionary<(SimulatedNode From, SimulatedNode To), bool> _isBlocked = [];
     private int _blockedPercent;
-    private SimulatedNode? _away;
+
+    // The server that was made unavailable after the previous write, if any. It comes back after the next write has begun.
+    private SimulatedNode? _absentServer;
 
     public void Draw()
     {
         using var sameKey = Calls.FollowKey();
-        string? type = FindTypeOfChanges();
+        string? type = GuessReplicationType();
         int calmPercent = Dice.OneOf(10, 30);
         int restartPercent = Dice.OneOf(0, 0, 30);
-        bool areLate = !Faults.Allowed.HasFlag(Harm.Lose) || Dice.Chance(50);
-        using var blocking = Hooks.OnMessage((message, _) => Block(message, type, areLate));
+        bool delaysMessages = !Faults.Allowed.HasFlag(Harm.Lose) || Dice.Chance(50);
+        using var blocking = Hooks.OnMessage((message, _) => Block(message, type, delaysMessages));
         Times(DeclaredOdds.PartialWrites, () => DrawChange(calmPercent, restartPercent));
     }
 
-    // Returns a type of message that a change causes, if possible one between servers.
-    private string? FindTypeOfChanges()
+    // Runs a write, and returns the type of a message that it causes, preferably one between servers. Heartbeats are ignored. Returns null
+    // if there was no message, and then nothing is ever blocked.
+    private string? GuessReplicationType()
     {
         List<SearchMessage> seen = [];
         using var watching = Hooks.OnMessage((message, isNew) =>
@@ -38,19 +45,19 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         return Dice.OneOf(messages[^1], Dice.Pick(messages)).Type;
     }
 
-    private void Block(SearchMessage message, string? type, bool isLate)
+    private void Block(SearchMessage message, string? type, bool delaysMessages)
     {
         var link = (message.From, message.To);
         _isBlocked.TryAdd(link, Dice.Chance(_blockedPercent));
         if (message.Type != type || !_isBlocked[link])
             return;
-        if (isLate)
+        if (delaysMessages)
             Delay(message);
         else if (Faults.Allows(Harm.Lose, message.Caller))
             Messages.Lose();
     }
 
-    private void BlockOtherLinks(int percent)
+    private void ResetBlockedLinks(int percent)
     {
         _isBlocked.Clear();
         _blockedPercent = percent;
@@ -58,38 +65,39 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
 
     private void DrawChange(int calmPercent, int restartPercent)
     {
-        // Sometimes the same links stay blocked, because a server that misses several changes may be left out of the group.
+        // Sometimes keep the same links blocked, because a server that misses several writes in a row may be dropped from the group.
         if (_blockedPercent == 0 || Dice.Chance(70))
-            BlockOtherLinks(Dice.OneOf(30, 30, 50, 100));
-        var taker = Dice.Chance(calmPercent) ? null : Offer();
-        if (_away is not null)
-            Faults.Recover(_away);
-        _away = null;
+            ResetBlockedLinks(Dice.OneOf(30, 30, 50, 100));
+        // Null means that no server fails this time: the round is a calm one, or no server has accepted the operation.
+        var acceptor = Dice.Chance(calmPercent) ? null : Offer();
+        if (_absentServer is not null)
+            Faults.Recover(_absentServer);
+        _absentServer = null;
 
-        if (taker is null)
+        if (acceptor is null)
         {
             LetServersAgree();
         }
-        else if (Hits(restartPercent, Harm.Crash, taker))
+        else if (Hits(restartPercent, Harm.Crash, acceptor))
         {
-            Restart(taker);
+            Restart(acceptor);
         }
         else
         {
-            _away = taker;
-            SendAway(taker, Dice.OneOf(Forever, Outage()));
+            _absentServer = acceptor;
+            SendAway(acceptor, Dice.OneOf(Forever, Outage()));
         }
     }
 
     private void LetServersAgree()
     {
-        BlockOtherLinks(0);
+        ResetBlockedLinks(0);
         RecoverAll();
         Calls.Draw(Calls.AnyReady(), within: Reaction);
         Time.Wait(Dice.Between(Timeout / 2, 2 * Timeout));
     }
 
-    // Lets a client begin an operation. Returns the server that answers it or keeps it waiting; null if none does.
+    // Lets a client begin an operation, usually a write. Returns the server that answers it or keeps it waiting; null if none does.
     private SimulatedNode? Offer()
     {
         if (Calls.AnyReady() is not { } client)
@@ -98,7 +106,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         bool isWrite = Dice.Chance(80);
         Calls.Draw(client, isWrite, within: Dice.Chance(25) ? Reaction : TimeSpan.Zero);
 
-        // The client may have to try several servers.
+        // The client may have to try several servers. Wait until it has its answer, or until a server is sitting on its request.
         var waited = TimeSpan.Zero;
         while (Calls.IsWaiting(client) && LastRequest()?.IsAwaited != true)
         {
@@ -108,14 +116,16 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
             waited += Timeout / 4;
         }
 
-        var taker = LastRequest()?.To;
+        var acceptor = LastRequest()?.To;
         if (Dice.Chance(30))
             Work();
+        // Sometimes pause the client, so that it doesn't retry the unfinished operation right away.
         if (Calls.IsWaiting(client) && Hits(60, Harm.Pause, client.Node))
             Faults.Pause(client.Node, Dice.Between(Reaction / 2, 2 * Reaction));
-        return taker;
+        return acceptor;
 
+        // The latest request that the client has sent to an available server during this operation.
         SearchMessage? LastRequest() => Messages.All.Skip(earlierMessages)
-            .LastOrDefault(message => message.From == client.Node && Servers.Contains(message.To) && message.To != _away);
+            .LastOrDefault(message => message.From == client.Node && Servers.Contains(message.To) && message.To != _absentServer);
     }
 }

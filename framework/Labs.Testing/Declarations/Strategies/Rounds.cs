@@ -2,8 +2,11 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The usual strategy: a few rounds, each with its own style and some of the moves.</summary>
-/// <remarks>A move that is listed twice is twice as likely.</remarks>
+/// <summary>The usual strategy for generating a trial's random steps: a few rounds, each of which mixes client calls with some
+/// <i>moves</i>, which are patterns of steps such as deposing the leader or forcing a retry.</summary>
+/// <remarks>Each round picks its own <i>style</i> (the mix of calls and the rates of random faults) and its own subset of the moves, so
+/// that a few kinds of step interact often (swarm testing). A move that is listed twice is twice as likely. Adding or reordering moves
+/// changes the steps that a seed produces; see <see cref="Release.SameDeclaredPlansSince"/>.</remarks>
 internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
 {
     private readonly RoleMoves _roles = new(context);
@@ -12,6 +15,7 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
 
     private Action[] UsualWork => [Work, Work, Work, AwaitAnswer];
 
+    // OwnMoves run the custom steps that the lab's author has defined.
     private Action[] OtherWork => [ClientMoves.DrawWait, Work, .. Context.OwnMoves];
 
     public void Draw()
@@ -29,6 +33,7 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
 
     private void DrawWithoutFaults()
     {
+        // Provoke races by beginning further calls in the middle of a step, but not at heartbeats.
         int racePercent = Rung.Clients > 1 ? Dice.Pick(DeclaredOdds.RaceWithoutFaults) : 0;
         using var races = Hooks.OnPoint(point =>
         {
@@ -47,9 +52,11 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
 
     private void DrawWithFaults()
     {
+        // Set the rates of the faults that happen in the middle of steps, in addition to the moves. They favour the Pivot node.
         ClientMoves.DrawFaultStyle();
         ClientMoves.DrawPointStyle();
         RandomFaults.Pivot = Target();
+        // The style may have few faults or none, but a scenario that tests a single kind of message fault needs some.
         if (Rung.Faults is Harm.Lose or Harm.Hold or Harm.Duplicate)
             RandomFaults.PerMille = Dice.Pick(DeclaredOdds.FaultsPerMilleOfOneKind);
 
@@ -64,28 +71,30 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         ClientMoves.DrawRecovery(DeclaredOdds.RecoveryAfterRound);
     }
 
+    // Lists the moves that the scenario's faults make possible. Can asks about the servers' faults, and Faults.Allowed covers all nodes.
+    // Absences are crashes, pauses and partitions. "Given" nodes are those that are neither servers nor clients, such as a master.
     private IEnumerable<Action> AllowedFaults()
     {
         const Harm Absences = DeclaredSystem.Absences;
-        var ofClients = (Declared.ClientFaults ?? Harm.None) & Rung.Faults;
+        var clientFaults = (Declared.ClientFaults ?? Harm.None) & Rung.Faults;
         bool canGivenBeAway = Declared.Given.Any(given => (given.Faults & Rung.Faults & Absences) != Harm.None);
         bool canAllPause = Declared.Kinds.All(kind => kind.Faults.HasFlag(Harm.Pause));
         (bool IsAllowed, Action[] Moves)[] table =
         [
             (Can(Absences), [_roles.Depose, _roles.Depose, _roles.DeposeDuringWork, _roles.DeposeDuringWork]),
-            (Can(Absences), [_roles.Shift, _roles.Shift, _roles.FailOver, HarmAny, RecoverAll]),
+            (Can(Absences), [_roles.Shift, _roles.Shift, _roles.FailOver, HarmAnyNode, RecoverAll]),
             (Can(Harm.Pause) && Servers.Count > 2, [_roles.Contest]),
             (Can(Harm.Cut), [_roles.Hinder, _roles.Hinder, _roles.WriteToSome]),
             (Can(Harm.Crash), [_roles.CrashDuringWork, _roles.CrashDuringWork]),
             (CanRestartAll, [RestartAll]),
-            ((ofClients & (Harm.Lose | Harm.Cut)) != Harm.None, [_retries.Retry, _retries.Retry]),
-            ((ofClients & Absences) != Harm.None, [ClientMoves.DrawClientFault]),
-            (canGivenBeAway, [HarmAny]),
+            ((clientFaults & (Harm.Lose | Harm.Cut)) != Harm.None, [_retries.Retry, _retries.Retry]),
+            ((clientFaults & Absences) != Harm.None, [ClientMoves.DrawClientFault]),
+            (canGivenBeAway, [HarmAnyNode]),
             (Faults.Allowed.HasFlag(Harm.Hold), [SlowLink]),
-            (ofClients.HasFlag(Harm.Hold), [_retries.OvertakeRequest, _retries.OvertakeRequest]),
+            (clientFaults.HasFlag(Harm.Hold), [_retries.OvertakeRequest, _retries.OvertakeRequest]),
             (Faults.Allowed.HasFlag(Harm.Duplicate), [() => ClientMoves.DrawOldMessages(Target())]),
             ((Faults.Allowed & (Harm.Drift | Harm.Jump)) != Harm.None, [HarmClock]),
-            (Rung.IsSearch && canAllPause, [Sleep]),
+            (Rung.IsSearch && canAllPause, [PauseAllNodes]),
             (Can(Harm.Stop), [_peers.Stop, _peers.Stop]),
             (!HasClients && Can(Harm.Cut) && Servers.Count > 1, [_peers.Split, _peers.Split, _peers.Split]),
             (!HasClients && Can(Absences), [_peers.StayAway, _peers.StayAway]),
@@ -93,6 +102,7 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         return table.Where(row => row.IsAllowed).SelectMany(row => row.Moves);
     }
 
+    // Delays the messages on one link of a server, so that they are reordered, and sometimes forces a failover meanwhile.
     private void SlowLink()
     {
         var server = Target();
@@ -100,13 +110,15 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         var (from, to) = Dice.OneOf((server, other), (other, server));
         ClientMoves.DrawSlowLink(from, to);
         if (!other.IsClient && Dice.Chance(30))
+            // Hold the peer's messages, and deliver them just when the server is handling a request from a third node.
             RandomFaults.Ambush(other, server);
         Times(Dice.Between(1, 3), Work);
         if (Dice.Chance(50))
             Replace(Dice.Pick(Servers));
     }
 
-    private void HarmAny() => RandomFaults.HarmNode(Dice.Chance(50) ? Target() : null);
+    // Null lets HarmNode choose among all nodes.
+    private void HarmAnyNode() => RandomFaults.HarmNode(Dice.Chance(50) ? Target() : null);
 
     private void HarmClock()
     {
@@ -120,5 +132,6 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         Work();
     }
 
-    private void Sleep() => Scale.DrawSleep(Nodes, DeclaredOdds.SleepSecondsMax.Seconds());
+    // A long pause of all nodes finds state that expires.
+    private void PauseAllNodes() => Scale.DrawSleep(Nodes, DeclaredOdds.SleepSecondsMax.Seconds());
 }

@@ -2,15 +2,19 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The dense strategy in which all clients keep working on one key. Many messages are late, and nodes restart at once.</summary>
+/// <summary>A strategy for random tests that finds bugs in the handling of reordered and repeated messages: all clients keep working on one
+/// key, while many messages are late, lost or duplicated, and nodes crash and restart at once.</summary>
+/// <remarks><see cref="DrawStep"/> keeps the clients busy, and <see cref="Disturb"/> decides the fate of each message. Each trial picks its
+/// own rates, some of them 0 (swarm testing). Adding or reordering a random choice, even in the constructor, changes the steps that a seed
+/// produces.</remarks>
 internal sealed class Storm : Moves, IStrategy
 {
     private readonly int _latePercent;
     private readonly int _lostPercent;
-    private readonly int _copyPercent;
-    private readonly int _restartPercent;
-    private readonly int _newClerkPercent;
-    private readonly int _outagePercent;
+    private readonly int _duplicatePercent;
+    private readonly int _restartAtReplyPercent;
+    private readonly int _clientRestartPercent;
+    private readonly int _cutPercent;
     private readonly TimeSpan _delayMax;
     private readonly TimeSpan _delayMin;
     private int _messagesLeft = DeclaredOdds.StormMessagesMax;
@@ -19,12 +23,13 @@ internal sealed class Storm : Moves, IStrategy
         : base(context)
     {
         _latePercent = Dice.OneOf(30, 50, 80);
-        // If no message can be late, the losses must make the storm.
+        // If the scenario doesn't allow late messages, losses must do the job, so their rate is never 0.
         _lostPercent = Faults.Allowed.HasFlag(Harm.Hold) ? Dice.OneOf(0, 0, 10, 25) : 25;
-        _copyPercent = Dice.OneOf(0, 0, 20);
-        _restartPercent = Dice.OneOf(0, 10, 30);
-        _newClerkPercent = Dice.OneOf(0, 0, 30, 100);
-        _outagePercent = Dice.OneOf(0, 0, 5, 15);
+        _duplicatePercent = Dice.OneOf(0, 0, 20);
+        _restartAtReplyPercent = Dice.OneOf(0, 10, 30);
+        _clientRestartPercent = Dice.OneOf(0, 0, 30, 100);
+        _cutPercent = Dice.OneOf(0, 0, 5, 15);
+        // From an eighth of the solution's expected timeout to twice that timeout.
         _delayMax = Timeout * Dice.OneOf(1, 4, 4, 16) / 8;
         _delayMin = Dice.OneOf(1.Milliseconds(), _delayMax / 8);
     }
@@ -41,7 +46,7 @@ internal sealed class Storm : Moves, IStrategy
 
     private void DrawStep()
     {
-        if (Dice.Chance(_outagePercent))
+        if (Dice.Chance(_cutPercent))
             CutAnyLink(Dice.Pick(Servers));
         if (Calls.AnyReady() is not { } client)
         {
@@ -49,7 +54,7 @@ internal sealed class Storm : Moves, IStrategy
             return;
         }
 
-        if (HasClients && Hits(_newClerkPercent, Harm.Crash, client.Node))
+        if (HasClients && Hits(_clientRestartPercent, Harm.Crash, client.Node))
             Restart(client.Node);
         Calls.Draw(client);
         // A protocol's requests return at once, so time would hardly pass.
@@ -57,18 +62,21 @@ internal sealed class Storm : Moves, IStrategy
             Time.Wait(AnyTime(_delayMin, _delayMax));
     }
 
+    // Called just before each message arrives, and injects at most one fault. isNew is false if the message repeats an earlier one, as a
+    // heartbeat does.
     private void Disturb(SearchMessage message, bool isNew)
     {
         if (!isNew || _messagesLeft == 0)
             return;
         _messagesLeft--;
-        if (message.IsReply && Hits(_restartPercent, Harm.Crash, message.From))
+        if (message.IsReply && Hits(_restartAtReplyPercent, Harm.Crash, message.From))
             Restart(message.From);
         else if (Hits(_lostPercent, Harm.Lose, message.Caller))
             Messages.Lose();
-        else if (!message.IsReply && Hits(_copyPercent, Harm.Duplicate, message.Caller))
+        else if (!message.IsReply && Hits(_duplicatePercent, Harm.Duplicate, message.Caller))
             Messages.Duplicate(AnyTime(_delayMin, 4 * _delayMax));
-        else if (message.IsReply && Hits(_copyPercent, Harm.Duplicate, message.Caller))
+        else if (message.IsReply && Hits(_duplicatePercent, Harm.Duplicate, message.Caller))
+            // A reply can't be duplicated. Hold it and repeat its request, so that the caller first gets the reply to the duplicate.
             RandomFaults.ReplyToCopy(message);
         else if (Hits(_latePercent, Harm.Hold, message.Caller))
             Messages.Hold(AnyTime(_delayMin, _delayMax));

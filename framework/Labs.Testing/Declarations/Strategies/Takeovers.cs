@@ -2,8 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The dense strategy in which the busiest server is stuck in the middle of an operation while the others replace it. Clients ask
-/// it just when it goes on.</summary>
+/// <summary>A strategy for random tests that finds old leaders which answer from stale state: the presumed leader gets stuck in the middle
+/// of an operation, the others replace it, and clients call it just as it resumes.</summary>
+/// <remarks>The leader gets stuck because the test holds back either its requests to its peers, so that its write is not replicated, or
+/// their replies, so that it later gets confirmations that are out of date. The strategy needs the four clients of a service.</remarks>
 internal sealed class Takeovers(MoveContext context) : Moves(context), IStrategy
 {
     public void Draw()
@@ -14,36 +16,38 @@ internal sealed class Takeovers(MoveContext context) : Moves(context), IStrategy
 
     private void TakeOver()
     {
-        // All clients learn which server answers now.
+        // Let every client learn which server is the leader now.
         foreach (var client in Calls.Clients)
             Calls.Draw(client, within: Reaction);
         var server = Busiest();
         var clients = Dice.Shuffled(Calls.Clients);
-        var stuck = clients[0];
+        var stuckClient = clients[0];
         var reader = clients[1];
-        var leaver = clients[2];
-        var stayer = clients[3];
+        var clientOfNewLeader = clients[2];
+        var clientOfOldLeader = clients[3];
 
+        // Get the leader stuck. If holdsReplies is false, its requests are held instead.
         bool holdsReplies = Dice.Chance(75);
         using (HoldMessages(server, holdsReplies))
         {
-            // The replies to its heartbeats can be under way, too.
+            // Sometimes wait, so that replies to its heartbeats are held too.
             if (holdsReplies && Dice.Chance(40))
                 Time.Wait(Timeout / 4);
-            Calls.Draw(stuck, isWrite: !holdsReplies || Dice.Chance(50));
+            Calls.Draw(stuckClient, isWrite: !holdsReplies || Dice.Chance(50));
         }
 
-        // This read must not see a change that can still be lost.
+        // The write is not replicated and can still be lost, so this read must not see it.
         if (!holdsReplies)
             Calls.Draw(reader, isWrite: false);
-        if (Hits(50, Harm.Pause, stuck.Node))
-            Faults.Pause(stuck.Node, Forever);
+        if (Hits(50, Harm.Pause, stuckClient.Node))
+            Faults.Pause(stuckClient.Node, Forever);
 
-        // One client finds the new server, and another still asks the old one.
-        Remove(server, leaver);
-        Calls.Draw(leaver, isWrite: holdsReplies, Reaction);
-        Calls.Draw(stayer, isWrite: false);
+        // Let the others take over. One client must find the new leader, while another still calls the old one.
+        Remove(server, clientOfNewLeader);
+        Calls.Draw(clientOfNewLeader, isWrite: holdsReplies, Reaction);
+        Calls.Draw(clientOfOldLeader, isWrite: false);
 
+        // Give the old leader its outdated replies, bring it back, and read at once.
         DeliverHeld(server, areReplies: true);
         Faults.Recover(server);
         Calls.Draw(reader, isWrite: false);
@@ -51,7 +55,9 @@ internal sealed class Takeovers(MoveContext context) : Moves(context), IStrategy
         Time.Wait(Dice.Between(Timeout / 2, 2 * Timeout));
     }
 
-    private void Remove(SimulatedNode server, NodeHandle leaver)
+    // Pauses the server, or cuts it off from its peers and from one client, or both. A paused server gets its held replies right away, so
+    // that they are waiting for it when it resumes.
+    private void Remove(SimulatedNode server, NodeHandle clientOfNewLeader)
     {
         int pausePercent = Can(Harm.Cut) ? 40 : 100;
         if (Hits(pausePercent, Harm.Pause, server))
@@ -61,6 +67,6 @@ internal sealed class Takeovers(MoveContext context) : Moves(context), IStrategy
         }
 
         if (Can(Harm.Cut))
-            Faults.Separate([server], [.. PeersOf(server), leaver.Node], Forever);
+            Faults.Separate([server], [.. PeersOf(server), clientOfNewLeader.Node], Forever);
     }
 }
