@@ -11,7 +11,8 @@ internal static class FaultText
         (Harm.Drift, "have a clock that is up to 10 % fast or slow"), (Harm.Jump, "have its time of day changed"),
     ];
 
-    private static readonly (Harm Harm, string Text)[] MessageFaultPhrases = [(Harm.Lose, "lost"), (Harm.Hold, "late"), (Harm.Duplicate, "duplicated")];
+    private static readonly (Harm Harm, string Text)[] MessageFaultPhrases =
+        [(Harm.Lose, "lost"), (Harm.Hold, "late"), (Harm.Duplicate, "duplicated")];
 
     /// <summary>Returns the description. Every sentence ends with a space, so that the caller can append more text.</summary>
     public static string Of(DeclaredSystem system)
