@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>Reads back what a service has stored at the end of a trial, because only a read can reveal a lost write.</summary>
+/// <summary>Reads back what a service has stored at the end of a trial, so that a lost write doesn't go unnoticed.</summary>
 /// <remarks>
 /// <para>The class knows the service only from its declaration, so it has to work out which operations reveal the state. It prefers
 /// <i>observers</i>: reads, and updates whose inputs are all keys. For a store, it calls <c>get(key)</c> for each key that was written. A
@@ -82,7 +82,7 @@ internal sealed class FinalReads(
     }
 
     // Whether the only input of an update is a value that the service returned earlier, as in claim(id), and no observer takes a result of
-    // the same operation. The update is then the only way to see what is stored under the id. (Words describe the inputs.)
+    // the same operation. The update is then the only way to see what is stored under the id.
     private bool IsOnlyUseOfId(ServiceOperation operation) =>
         operation is { Role: OperationRole.Update, Words: [{ Source: { } source }] }
         && !service.Operations.Any(other => other.IsObserver && other.Words.Any(word => word.Source?.Operation == source.Operation));

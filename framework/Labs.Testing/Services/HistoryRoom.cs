@@ -23,7 +23,7 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
     // Above this many letters, repetitions stop, and so do the operations of a short history. The checker can handle 50 million.
     private const long LettersMax = 5_000_000;
 
-    // In calls. Only repetitions make a history longer than this.
+    // Only repetitions give a history more calls than this.
     private const int ShortHistoryMax = 200;
 
     private readonly ShortHistory _short = new(model, calls);
@@ -91,8 +91,7 @@ internal sealed class HistoryRoom(CustomSearchModel model, IReadOnlyList<Service
         }
     }
 
-    // Measuring a long history before every operation would be too slow. So this class measures only before a repetition, and only if the
-    // history has grown by a certain percentage since the last measurement.
+    // Measures only before a repetition, and only if the history has grown by a certain percentage since the last measurement.
     private sealed class LongHistory(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
     {
         private const long MeasuredOrdersMax = 10_000;

@@ -7,8 +7,7 @@ namespace Labs.Testing;
 
 /// <summary>Decides whether an exception on a node is the lab's fault, so that a student is not blamed for a bug in the tests.</summary>
 /// <remarks>Nodes mostly run the submission, but they also run code of the lab: the lambdas that call the student's client, and any
-/// programs that the lab provides. Only the stack trace tells them apart. The lab is blamed only if the trace has no frame of the
-/// submission at all.</remarks>
+/// programs that the lab provides. Only the stack trace tells them apart.</remarks>
 internal static class LabErrors
 {
     /// <summary>Whether the exception was thrown by the lab's code or by the comparison of results, and the submission was not on the

@@ -18,7 +18,6 @@ internal static class ModelWalk
     private const int Steps = 25;
     private const int Clients = 2;
 
-    /// <summary>Runs the walks, and returns what they have shown about the operations.</summary>
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
     public static ModelFacts Run(ServiceDeclaration service)
     {
@@ -49,7 +48,6 @@ internal static class ModelWalk
 
     private static CustomSearchModel SearchModelOf(ServiceDeclaration service) => (CustomSearchModel)service.Model.Orders!;
 
-    // Runs one walk, adds its observations to the facts, and returns its history.
     private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
         var (inputs, known, fingerprints) =

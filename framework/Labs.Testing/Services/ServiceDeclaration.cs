@@ -11,8 +11,7 @@ namespace Labs.Testing;
 /// parameters, so the rest of the framework can work with any service. Each trial constructs the service anew, so an instance also holds
 /// the nodes and the history of one trial.</para>
 /// <para>A declaration is incomplete until the author's constructor has finished. So checks that involve several settings belong in
-/// <see cref="Check"/>. <c>Demand</c> throws a <see cref="DeclarationException"/>, whose message should tell the author what to
-/// change.</para>
+/// <see cref="Check"/>. The message of each check should tell the author what to change.</para>
 /// </remarks>
 /// <param name="size">The number of servers in this trial.</param>
 /// <param name="model">The sequential specification against which the history is checked.</param>
@@ -129,8 +128,7 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
         Demand(
             _operations.Exists(operation => operation.Role != OperationRole.Read),
             "no operation changes the state; declare one with Write or Update");
-        // A server is "away" while it is crashed, paused or cut off. MayBeAway is the number of such servers that the service must
-        // tolerate.
+        // MayBeAway returns how many crashed, paused or cut-off servers the service must tolerate.
         foreach (int servers in GroupSizes)
         {
             int away = MayBeAway(servers);
@@ -157,8 +155,8 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     {
         Check();
         var facts = ModelWalk.Run(this);
-        // The ladder lists the scenarios, from no faults to all, and each rung is one scenario. A trial runs on its own new instance of the
-        // service, so the callback must use that instance's declaration, and not this one.
+        // The ladder lists the scenarios, from no faults to all. A trial runs on its own new instance of the service, so the callback must
+        // use that instance's declaration, and not this one.
         var ladder = new Ladder(
             this, (declared, rung) => new ServiceSearch(((IDeclaredService)declared).Declaration, rung, facts).RunAsync());
         ladder.AddWithoutFaults("One_client_gets_right_answers", clients: 1);

@@ -93,7 +93,7 @@ internal sealed class ServiceEnd(ServiceDeclaration service, bool mayBlock, Func
         if (Client is not { } client)
             return null;
         var call = _history.Begin(client, operation, input);
-        // A read never blocks, and can't unblock another call, so only the read itself is awaited. A change can do both.
+        // A read never blocks, and can't unblock another call, so only the read itself is awaited. An update can do both.
         await (operation.Role == OperationRole.Read ? WithinAsync(rule, call, call.Ended) : DemandAnswersAsync(rule));
         return call;
     }

@@ -7,8 +7,8 @@ namespace Labs.Testing;
 /// <summary>Performs and records the clients' calls to a service during one trial, and checks at the end that they are
 /// linearizable.</summary>
 /// <remarks>
-/// <para>The check runs however the trial ends, even after a timeout, so that a wrong answer can't hide behind a milder failure. It
-/// compares the calls with the <i>model</i>, the sequential specification in the service's declaration.</para>
+/// <para>The check runs even after a timeout, so that a wrong answer can't hide behind a milder failure. It compares the calls with the
+/// <i>model</i>, the sequential specification in the service's declaration.</para>
 /// <para>A call whose client has crashed may or may not have taken effect. So it stays in the history forever as a call that has not
 /// returned, although nobody waits for it any more.</para>
 /// </remarks>
@@ -204,7 +204,7 @@ internal sealed class ServiceCall(NodeHandle client, ServiceOperation operation,
 
     public object?[] Input => input;
 
-    /// <summary>The client's incarnation at the time of the call. It changes when the client restarts.</summary>
+    /// <summary>The client's incarnation at the time of the call.</summary>
     public int Life { get; } = client.Node.Incarnation;
 
     /// <summary>The call as the linearizability checker sees it. On return, it is replaced by a copy that has the return time and the

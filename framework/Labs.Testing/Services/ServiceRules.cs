@@ -107,7 +107,7 @@ internal sealed class ServiceRules
     /// <summary>The longest time that a message takes over a slow link.</summary>
     public TimeSpan SlowMessage { get; }
 
-    /// <summary>The rules that apply to this service. A rule about faults that the declaration doesn't allow is left out.</summary>
+    /// <summary>The rules that apply to this service.</summary>
     public IReadOnlyList<Rule> All { get; }
 
     // The number of absent servers that the scenarios can really reach. If the declaration sets Recovery, no server crashes while another

@@ -45,7 +45,7 @@ internal sealed class ServiceSearch : PlanSearch
         _hasOwnSteps = ownMoves.Count > 0;
         // The small fixed situation to which an exhaustive search adds faults.
         DefineStart("a change, and then each read", _calls.Example);
-        // Coverage goals: "labs soak" reports how often each operation returns.
+        // Coverage goals: "labs soak" reports how often a trial sees each operation return.
         foreach (var operation in service.Operations)
             Sometimes($"{operation.Name} returns", _ =>
                 service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null));
@@ -60,7 +60,7 @@ internal sealed class ServiceSearch : PlanSearch
         _moves.Draw();
     }
 
-    // Called at each moment within a step at which a fault could be injected, such as just before a message arrives.
+    // A point is a moment within a step, such as just before a message arrives.
     protected override void DrawAt(SearchPoint point)
     {
         _calls.Notice(point);
@@ -124,8 +124,7 @@ internal sealed class ServiceSearch : PlanSearch
         Faults.Changed = (_, _, _) => { };
     }
 
-    // An ending is an extra check for progress that some trials run before or after FinishAsync. The DeclaredOdds are percentages of
-    // trials.
+    // An ending is an extra check for progress that some trials run before or after FinishAsync.
     private void DefineEndings()
     {
         var (rules, servers, awayMax) = (_service.Rules, _service.Servers, _service.MayBeAway(_service.Size));

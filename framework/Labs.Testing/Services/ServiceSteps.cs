@@ -71,7 +71,6 @@ internal sealed class ServiceSteps : ICallDraw
             operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
             operation => operation.Role != OperationRole.Read);
 
-        // The operations that satisfy 'best' or, if there are none, those that satisfy 'otherwise'.
         List<ServiceOperation> Preferring(Func<ServiceOperation, bool> best, Func<ServiceOperation, bool> otherwise) =>
             [.. service.Operations.Where(service.Operations.Any(best) ? best : otherwise)];
     }
@@ -113,7 +112,7 @@ internal sealed class ServiceSteps : ICallDraw
         return last is null ? null : _lastRepliers.GetValueOrDefault(last.Client.Node);
     }
 
-    /// <summary>Until the scope is disposed, makes new calls use a key of the latest write or update, so that they show its
+    /// <summary>Until the scope is disposed, steers new calls to a key of the latest write or update, so that they show its
     /// effect.</summary>
     public Scope FollowKey()
     {

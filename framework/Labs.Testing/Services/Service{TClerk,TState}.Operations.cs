@@ -226,8 +226,7 @@ public abstract partial class Service<TClerk, TState>
         Func<TState, object?[], IReadOnlyList<(TResult, TState)>> model) => Add(name, OperationRole.Update, words, call, model);
 
     // Registers the operation twice: with the linearizability checker's model, and with the declaration, from which the tests are
-    // generated. Every model arrives here in the form of an update. Returns the function with which a hand-written scenario calls the
-    // operation.
+    // generated. Every model arrives here in the form of an update.
     private Func<NodeHandle, object?[], Task<TResult>> Add<TResult>(
         string name,
         OperationRole role,
