@@ -4,9 +4,9 @@ using Labs.Checking.Models;
 namespace Labs.Testing;
 
 /// <summary>The history of one kind of protocol event at all servers, oldest first, which a lab's properties query.</summary>
-/// <remarks>A <see cref="Protocol{TServer}"/> has one log for each request (a call from the tests to a server), each upcall (a call from a
-/// server to its application) and each view (a value that the tests read from a server). A log only grows: it keeps the events of servers
-/// that have crashed.</remarks>
+/// <remarks>A <see cref="Protocol{TServer}"/> has one log for each kind of request (a call from the tests to a server), upcall (a call from
+/// a server to its application) and view (a value that the tests read from a server). A log only grows: it keeps the events of servers that
+/// have crashed.</remarks>
 /// <typeparam name="T">The type of the events' values.</typeparam>
 public sealed class EventLog<T> : IReadOnlyList<ProtocolEvent<T>>
 {

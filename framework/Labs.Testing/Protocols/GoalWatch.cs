@@ -81,7 +81,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
             CheckGoal(goal);
     }
 
-    // Checks a goal at each server and updates _unmet. Throws if the goal is false after its limit, which a large trial extends by Grace.
+    // Updates _unmet. Throws if the goal is false after its limit, which a large trial extends by Grace.
     private void CheckGoal(Goal goal)
     {
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
@@ -105,7 +105,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
 
     private Exception Failure(Goal goal, SimulatedNode server, BreachException breach)
     {
-        // Shrinking leaves out some of the scenario's faults, and the goal may rely on one of them.
+        // A fault of the scenario can be left out, as during shrinking, and the goal may rely on that fault.
         if (_world.IsFaultSuppressed)
             return new InconclusiveException("the failure may depend on a fault that was left out");
         // Point the failure report at the server that lags, and at the event behind the demand. 0 stands for no event.

@@ -49,7 +49,7 @@ internal sealed class LastingCut : Moves
         _requestsBefore = new PlannedRequests(requests, run, "just before the lasting cut, ");
         _requestsAtStart = new PlannedRequests(requests, run, "during the lasting cut, ");
         _lateRequests = new PlannedRequests(requests, run, "late in the lasting cut, ");
-        // A large trial repeats steps many times. Exempt all the kinds of step that were defined above.
+        // A large trial must not repeat or change the kinds of step that were defined above.
         run.ExcludeFromRepeats(earlierForms);
     }
 

@@ -52,7 +52,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     public IReadOnlyList<Goal> Goals =>
         FaultModelRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
 
-    /// <summary>Whether this has become a large trial (a stress test), whose time limits are extended by a grace period.</summary>
+    /// <summary>Whether the steps of a large trial (a stress test) have added a grace period to the time limits.</summary>
     public bool HasGrown => Cluster.Grace > TimeSpan.Zero;
 
     protected override int ServersMax => 50;
@@ -64,7 +64,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     public NodeHandle[] NewHandles() => HandlesOf(Servers);
 
     /// <summary>Declares a kind of request, and returns its log. <see cref="ProtocolRequest"/> explains the parameters.</summary>
-    /// <param name="when">Becomes <see cref="ProtocolRequest.IsAllowed"/>; null means always.</param>
+    /// <param name="when">Whether the server with the given number may get the request now; null means always.</param>
     public EventLog<T> AddRequest<T>(
         string name, IStepWord[] words, Func<object?[], T> join, Func<object, T, Task> call, Func<int, bool>? when)
     {

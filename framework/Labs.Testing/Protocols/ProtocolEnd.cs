@@ -20,7 +20,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     private readonly ProtocolProperties _properties = protocol.Properties;
     private readonly GoalWatch _watch = new(protocol, cut, followsLateRequests);
 
-    /// <summary>The phase that the caller has announced for the failure report, if any. It ends with the wait for the goals.</summary>
+    /// <summary>The phase that the caller has announced for the failure report, if any. It ends when the goals have held.</summary>
     public IDisposable? Story { get; init; }
 
     /// <summary>Waits until all goals have held for a while, which may be well before their time limits.</summary>

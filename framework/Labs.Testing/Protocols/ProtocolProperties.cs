@@ -36,7 +36,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     public List<Budget> Budgets { get; } = [];
 
-    /// <summary>The ids of the rules that have tested a condition in this trial. They reveal which properties are vacuous.</summary>
+    /// <summary>The ids of the rules that have tested a condition in this trial. A rule that no trial lists is vacuous.</summary>
     public HashSet<string> Applied { get; } = [];
 
     /// <summary>The rule whose check is running; null between checks.</summary>

@@ -2,7 +2,7 @@ namespace Labs.Testing;
 
 /// <summary>Runs one trial of a scenario that Labs has generated from a <see cref="Protocol{TServer}"/>: random requests and faults, then a
 /// repair, and then the checks of what must hold eventually.</summary>
-/// <remarks>All generated scenarios use this class, and differ in their <see cref="Rung"/>, which says which faults are allowed.
+/// <remarks>All generated scenarios of a protocol use this class, and differ in their <see cref="Rung"/>, which lists the allowed faults.
 /// <see cref="DeclaredMoves"/> draws (chooses at random) most of the trial's steps, and this class adds what is specific to protocols. A
 /// replayed or shrunk trial skips <see cref="Draw"/>, so <see cref="FinishAsync"/> may rely only on what the steps did.</remarks>
 internal sealed class ProtocolSearch : PlanSearch

@@ -157,7 +157,6 @@ internal sealed class ProtocolSteps : ICallDraw
 
     private void Ask(NodeHandle server, ProtocolRequest request, object?[] inputs)
     {
-        // Skip the request if the server can't take one now, or if an OtherServer input names the server itself.
         if (FreeCaller(server) is not { } caller || IndexesOf(_protocol.OtherServer, request).Any(index => server.Id.Equals(inputs[index])))
             return;
         foreach (int index in IndexesOf(_protocol.NewNumber, request))

@@ -83,7 +83,6 @@ public abstract partial class Protocol<TServer>
     {
         return _declared.AddRequest(name, words, join, CallAsync, when);
 
-        // CallSubmission casts the server to TServer. If the lab's lambda throws, it also helps to find what the submission returned.
         Task CallAsync(object server, T value) => CallSubmission("request", name, server, (TServer own) => call(own, value));
     }
 }
