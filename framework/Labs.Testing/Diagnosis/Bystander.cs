@@ -1,16 +1,20 @@
 namespace Labs.Testing;
 
-/// <summary>Recognizes the facts that must never count as the cause of a failed operation, whatever their kind.</summary>
+/// <summary>Recognizes evidence that only happens to be near a failed operation, so that a report never marks it as the cause.</summary>
+/// <remarks>Clients run many operations at once. If a get of "a" returns a stale value, then a change of "b", or the handling of another
+/// client's request, may look suspicious but is unrelated. Nor is the client to blame if it merely returns what its server
+/// replied.</remarks>
 internal static class Bystander
 {
-    /// <summary>Whether a fact is about another key or operation, or about a client that only passes an answer on.</summary>
-    /// <remarks>A change of the failure's own key is not a bystander, whichever operation has made it.</remarks>
+    /// <summary>Whether a fact is about another key, another operation, or a client that merely forwards a server's reply.</summary>
+    /// <remarks>A change of the failed operation's own key is not a bystander, whichever operation made the change.</remarks>
     public static bool Is(FailureScene scene, Evidence fact)
     {
         if (scene.Followed is not { } operation)
             return false;
-        if (PassesAnswerOn(scene.Index, operation, fact))
+        if (OnlyForwardsReply(scene.Index, operation, fact))
             return true;
+        // The fields that the fact names, and all that enclose them: _table["k"].Version is about "k" because _table["k"] is.
         var paths = fact.Paths.SelectMany(scene.Fields.AncestryOf).ToList();
         if (scene.Key is { } key && paths.Exists(key.IsEntry))
             return false;
@@ -18,6 +22,7 @@ internal static class Bystander
         return isOfOtherKey || IsOfOtherOperation(scene.Index, operation, fact);
     }
 
+    // Whether the fact is about a call that another operation made. An activity is one chain of awaits, and 0 means none.
     private static bool IsOfOtherOperation(RunIndex index, TracedOperation operation, Evidence fact)
     {
         if (index.CallOf(fact.Input ?? fact.Event)?.Send is not { Activity: > 0 } send || send.Activity == operation.Activity)
@@ -25,15 +30,18 @@ internal static class Bystander
         return index.Operations.Any(other => other.Activity == send.Activity);
     }
 
-    // A client decides the result itself only if it got no answer, or had to interpret the answer to a resend.
-    private static bool PassesAnswerOn(RunIndex index, TracedOperation operation, Evidence fact)
+    // Whether the fact is the client's return of a result that a server decided. A client decides the result itself only if it got no
+    // reply, or had to interpret the reply to a resent request, whose earlier copy may already have taken effect.
+    private static bool OnlyForwardsReply(RunIndex index, TracedOperation operation, Evidence fact)
     {
         if (fact.Node != operation.Begin.Node || fact.Kind != FactKind.Result)
             return false;
         var actions = new OperationActions(index).Of(operation).FindAll(action => action.Call is { IsWithinGroup: false });
-        if (actions.FindLast(action => action.Fate == CallFate.Answered) is not { } last)
+        if (actions.FindLast(action => action.Fate == CallFate.Answered) is not { } lastAnswered)
             return false;
-        bool isResend = actions.Exists(action => action.Event.Type == last.Event.Type && action.Fate != CallFate.Answered);
-        return !isResend || last.Event.Outer is not null || fact.Event.Value is null;
+        bool isResend = actions.Exists(action => action.Event.Type == lastAnswered.Event.Type && action.Fate != CallFate.Answered);
+        // Even after a resend, the returning line has interpreted nothing if an inner class sent the request on its behalf (Outer), or if
+        // it returns no value.
+        return !isResend || lastAnswered.Event.Outer is not null || fact.Event.Value is null;
     }
 }

@@ -2,22 +2,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The part of a run that can have influenced its failure: all that happened before it at its nodes, and all that happened at
-/// other nodes before they sent a message that leads there.</summary>
+/// <summary>The part of a run that can have influenced its failure, by Lamport's happened-before relation.</summary>
+/// <remarks>Evidence outside this part can't be a cause, however suspicious it looks. For each node, the class keeps a <i>horizon</i>: the
+/// latest time at which the node can have influenced the failure. For example, if server 0 fails at 5 s, and the last message that it got
+/// from server 1 was sent at 3 s, then the horizons are 5 s and 3 s. Server 1's horizon then covers its own senders in the same
+/// way.</remarks>
 internal sealed class CausalPast
 {
     private readonly RunIndex _index;
 
-    // For each place, the last time from which something has led to the failure.
+    // Keyed by HorizonKeyOf. A node without an entry has had no influence.
     private readonly Dictionary<string, TimeSpan> _horizons = new(StringComparer.Ordinal);
 
     public CausalPast(FailureScene scene)
     {
         _index = scene.Index;
-        foreach (string node in NodesAtEnd(scene))
+        foreach (string node in NodesInvolvedUntilEnd(scene))
             Extend(node, scene.FailureEvent.At);
         foreach (var happened in EventsOfFailure(scene))
             Extend(happened.Node, happened.At);
+        // Go backwards, so that a horizon which a later message extends is known when the earlier arrivals are examined.
         foreach (var arrival in _index.Events.Reverse().Where(happened => happened.Event is EventKind.Receive or EventKind.Answer))
         {
             if (Has(arrival.Node, arrival.At) && _index.CauseOf(arrival) is { } sent)
@@ -25,10 +29,12 @@ internal sealed class CausalPast
         }
     }
 
-    public bool Has(string node, TimeSpan time) => _horizons.TryGetValue(PlaceOf(node), out var horizon) && time <= horizon;
+    /// <summary>Whether what a node did at a given time can have influenced the failure.</summary>
+    public bool Has(string node, TimeSpan time) => _horizons.TryGetValue(HorizonKeyOf(node), out var horizon) && time <= horizon;
 
-    // A stall and a budget have no single event. All that their nodes have done up to the end counts.
-    private static IEnumerable<string> NodesAtEnd(FailureScene scene) =>
+    // A stall (a lack of progress) and an exceeded limit on messages have no single wrong event. So everything counts that the nodes of the
+    // stall, or the senders of those messages, did until the run failed.
+    private static IEnumerable<string> NodesInvolvedUntilEnd(FailureScene scene) =>
         scene.IsStall ? scene.Nodes : scene.Run.Traffic?.Rows.Select(row => row.Sender) ?? [];
 
     private static IEnumerable<TraceEvent> EventsOfFailure(FailureScene scene)
@@ -41,9 +47,10 @@ internal sealed class CausalPast
     private void Extend(string node, TimeSpan time)
     {
         if (!Has(node, time))
-            _horizons[PlaceOf(node)] = time;
+            _horizons[HorizonKeyOf(node)] = time;
     }
 
-    // Nodes that don't call each other are connected by the suite: by its model of a log, by files, or by a history. They count as one.
-    private string PlaceOf(string node) => _index.HasPeers(node) ? node : TracedEvents.GroupOf(node);
+    // If the nodes of a group don't call each other, they still interact through the suite: through its model of a log, through files, or
+    // through a history. No message shows that influence, so the whole group shares one horizon.
+    private string HorizonKeyOf(string node) => _index.HasPeers(node) ? node : TracedEvents.GroupOf(node);
 }

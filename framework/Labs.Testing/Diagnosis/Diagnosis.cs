@@ -2,23 +2,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The explanation of a failed run, which reports, result files and pictures all show.</summary>
+/// <summary>Explains a failed run to the student, by picking the few facts that matter out of its long trace of events.</summary>
 /// <remarks>
-/// <para>Each <i>finder</i> looks in the run's events for one kind of fact, called <i>evidence</i>. <see cref="Ranking"/> orders the facts,
-/// and decides which one a report marks as the likely cause, the <i>lead</i>. <see cref="RowMerge"/> then makes one row of all facts about
-/// one turn. <c>framework/HOW-TO.md</c> has the steps to add a finder to <see cref="Finders"/>, and to reword a row.</para>
-/// <para>Every failure has one of six <see cref="FailureShape">shapes</see>, such as a stall or a wrong result. Most finders apply to only
-/// some shapes, and return nothing for the others. For the terms <i>path</i> and <i>step</i>, see <see cref="FieldHistory"/>.</para>
-/// <para>Correct runs are full of anomalies, such as a server that lags behind, so the most striking one often belongs to healthy code. So
-/// the search for a cause starts at the failure. For a timeout, <see cref="WaitChain"/> follows what the late operation waits for. For a
-/// failed check, <see cref="SliceFinder"/> follows the values that the failing code has read back to the code that set them.</para>
-/// <para>A change must keep this rule: evidence states only what the run has recorded, and is worded as something that happened, because
-/// most of it is about correct code. It never affects a verdict.</para>
+/// <para>Reports, result files and pictures all show the same diagnosis. It is built in stages. <see cref="FailureScene"/> works out what
+/// the failure is about. Each <i>finder</i> then searches the trace for one kind of fact, called <i>evidence</i>. <see cref="Ranking"/>
+/// orders the facts and decides which are causes. Finally, <see cref="RowMerge"/> combines facts about the same occurrence into one row of
+/// the report. <c>framework/HOW-TO.md</c> says how to add a finder or reword a row.</para>
+/// <para>Correct runs are full of anomalies, such as a server that lags behind, and the most striking anomaly often belongs to healthy
+/// code. The search for a cause therefore starts at the failure and works backwards. For a timeout, <see cref="WaitChain"/> follows what
+/// the late operation is waiting for. For a failed check, <see cref="SliceFinder"/> traces the values that the failing code read back to
+/// the code that set them.</para>
+/// <para>Evidence must state only what the run has recorded. Word it as something that happened, without blame, because most of it is about
+/// correct code. A diagnosis must never affect a verdict.</para>
 /// </remarks>
 /// <param name="Evidence">The facts, the most relevant one first.</param>
 internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evidence)
 {
-    // Of equally relevant evidence, that of an earlier finder comes first.
+    // Every finder runs for every failure, and returns nothing if it doesn't apply to the failure's shape, such as a stall or a wrong
+    // result. The order breaks ties: among equally relevant facts, those of an earlier finder come first.
     private static readonly Func<FailureScene, IEnumerable<Evidence>>[] Finders =
     [
         RemarkFinder.Find,
@@ -44,42 +45,46 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         ClockFinder.Drift,
     ];
 
-    /// <summary>The type of the exception that a finder or the chain of waits has thrown; null if there was none.</summary>
+    /// <summary>The type name of the last exception that a finder or the search for waits threw; null if none threw.</summary>
     public string? Error { get; private init; }
 
     /// <summary>The evidence that a report shows if it has room.</summary>
     public IEnumerable<Evidence> Shown => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
 
-    /// <summary>All evidence, with the calls unfolded. Equal calls stay folded, and a very long list begins with a summary.</summary>
+    /// <summary>The rows of a verbose report: all evidence, with folded rows of calls expanded, except for the lead.</summary>
+    /// <remarks>Equal calls stay folded, and a very long list of calls begins with a summary.</remarks>
     public IEnumerable<Evidence> InFull => Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.InFull ?? [evidence]);
 
     /// <summary>The most relevant of the known causes; null if there is none.</summary>
     public Evidence? Cause => Evidence.FirstOrDefault(evidence => evidence.IsCause);
 
-    /// <summary>That cause, if its kind has earned the mark; otherwise null.</summary>
+    /// <summary>The row that a report marks as the likely cause. It is <see cref="Cause"/> if causes of that kind point at the bug reliably
+    /// enough, and otherwise null.</summary>
     public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
-    // The rows that were chosen before some evidence was removed; null if none was.
-    private List<Evidence>? EarlierChoice { get; init; }
+    // The rows that were chosen before OnlyAbout filtered the evidence, filtered in the same way; null in an unfiltered diagnosis.
+    private List<Evidence>? FilteredRows { get; init; }
 
-    /// <summary>Explains a run. Returns null if it is untraced.</summary>
+    /// <summary>Explains a run. Returns null if the run has no trace.</summary>
     public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, WaitChain.Of, Finders);
 
-    /// <summary>Explains a traced run, with the given code for its waits and its evidence.</summary>
+    /// <summary>Explains a traced run with the given stages, which tests can replace.</summary>
+    /// <param name="follow">Finds what a stalled run is waiting for, and returns null for other runs.</param>
     public static Diagnosis Create(
         RunResult run, Func<RunResult, WaitChain?> follow, IEnumerable<Func<FailureScene, IEnumerable<Evidence>>> finders)
     {
-        string? failed = null;
+        string? errorType = null;
         WaitChain? chain = null;
         Guarded(() => chain = follow(run));
         var scene = new FailureScene(run, chain);
+        // There is nothing to explain if the run passed, or failed only because the student hasn't written the code yet.
         if (run.Failure is null || run.Failure.Violation.IsUnwritten())
             return new Diagnosis(scene, []);
 
         List<Evidence> found = [];
         foreach (var find in finders)
             Guarded(() => found.AddRange(find(scene)));
-        return new Diagnosis(scene, RowMerge.Of(Ranking.Order(scene, found))) { Error = failed };
+        return new Diagnosis(scene, RowMerge.Of(Ranking.Order(scene, found))) { Error = errorType };
 
         void Guarded(Action step)
         {
@@ -89,23 +94,25 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
             }
             catch (SystemException error)
             {
-                // A bug in one step must not cost a student the others. The report says that evidence is missing.
-                failed = error.GetType().Name;
+                // A bug in one finder must not cost the student the evidence of the others. The report says that evidence is missing.
+                errorType = error.GetType().Name;
             }
         }
     }
 
+    /// <summary>Sorts evidence for a timeline. At the same event, the row about all that the node did then comes first.</summary>
     public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
         [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.IsOfTurn)];
 
-    /// <summary>Returns the facts that each report, file and picture shows.</summary>
-    public List<Evidence> ChooseRows() => EarlierChoice ?? RowLimit.ForTimeline(Shown);
+    /// <summary>Returns the facts for which a report has room. Reports, files and pictures all show this same selection.</summary>
+    public List<Evidence> ChooseRows() => FilteredRows ?? RowLimit.ForTimeline(Shown);
 
-    /// <summary>Returns the diagnosis without the lines and the messages of other code, such as a reference.</summary>
+    /// <summary>Returns a copy without the source lines and messages of code that isn't the student's, such as our secret solution of an
+    /// earlier lab.</summary>
     public Diagnosis OnlyAbout(Func<SourceLine, bool> isOwn)
     {
         var own = new OwnEvidence(Scene.Index, isOwn);
-        return this with { Evidence = OwnOf(Evidence), EarlierChoice = OwnOf(ChooseRows()) };
+        return this with { Evidence = OwnOf(Evidence), FilteredRows = OwnOf(ChooseRows()) };
 
         List<Evidence> OwnOf(IEnumerable<Evidence> facts) => [.. facts.Select(own.Of).OfType<Evidence>()];
     }

@@ -2,20 +2,27 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>One fact of a failed run, which is one row of its timeline. It is true, but need not be a cause of the failure.</summary>
+/// <summary>One fact about a failed run, which the report shows as a row of its timeline.</summary>
+/// <remarks>
+/// <para>A fact must be true, but need not be a cause of the failure. For example, a row may say that server 0
+/// <c>gets Push(Number=7) from server 1</c>, and list the change <c>_highest: 3 -> 7</c> and a source line below that.</para>
+/// <para>Many facts describe a <see cref="Turn"/>: all that a node's code does at one instant because of one input, such as a message. A
+/// turn changes the student's fields in <i>steps</i>, each an uninterrupted stretch of code.</para>
+/// </remarks>
 /// <param name="Text">What the node does, in the present tense and without a subject, such as <c>restarts</c>.</param>
-/// <param name="Event">The event that shows it.</param>
+/// <param name="Event">The trace event that shows the fact.</param>
 internal sealed record Evidence(string Text, TraceEvent Event)
 {
     // What the row prints, in this order.
 
-    /// <summary>The virtual time. It is before that of the event if the code ran without any event.</summary>
+    /// <summary>The virtual time. It is earlier than the event's time if the code ran without recording an event of its own.</summary>
     public TimeSpan At { get; init; } = Event.At;
 
     /// <summary>The node's address; empty for a fact about several nodes, whose text has its own subject.</summary>
     public string Node { get; init; } = Event.IsAtNode() ? Event.Node : "";
 
-    /// <summary>A clause after the text, such as <c>; so do servers 1 and 2</c>. It stays even if a merge replaces the text.</summary>
+    /// <summary>A clause after the text, such as <c>; so do servers 1 and 2</c>. It can survive when <see cref="RowMerge"/> replaces the
+    /// text with that of another fact.</summary>
     public string Sequel { get; init; } = "";
 
     /// <summary>More about the same fact. Each text begins a new line.</summary>
@@ -31,7 +38,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     public IReadOnlyList<string> Lines =>
         [.. Details.Append(Reads).Append(Changes.Count == 0 ? null : FieldChange.Describe(Changes)).OfType<string>()];
 
-    /// <summary>A line of the submission that ran; null if none is known.</summary>
+    /// <summary>The line of the submission that the row points to; null if none is known.</summary>
     public SourceLine? Source { get; init; } = Event.Source;
 
     /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
@@ -40,7 +47,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <inheritdoc cref="TraceEvent.Outer"/>
     public SourceLine? Outer { get; init; } = Event.Outer;
 
-    // What decides whether the row is shown, and whether it is the lead. See Ranking and OwnEvidence.
+    // What decides whether the row is shown, and whether it is marked as the likely cause. See Ranking and OwnEvidence.
 
     public FactKind Kind { get; init; }
 
@@ -48,65 +55,71 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     public EvidenceOrigin Origin { get; init; }
 
-    /// <summary>Whether it only tells what a handler has answered, without a wait.</summary>
+    /// <summary>Whether the fact, a link in the explanation of a stall, only says what a handler replied, and names nothing that the
+    /// handler waited for.</summary>
     public bool IsPlainAnswer { get; init; }
 
-    /// <summary>Whether it is known to be among the failure's causes. Only <see cref="Ranking"/> decides that.</summary>
+    /// <summary>Whether the fact is known to be among the failure's causes. Only <see cref="Ranking"/> sets this.</summary>
     public bool IsCause { get; init; }
 
     // What the row is about. RowMerge makes one row of the facts with the same StepIndex. Facts that have an Input or are about a
     // whole turn share a row if they have the same Node, At and Input.
 
-    /// <summary>The index of the one step that the text describes, such as the execution of a command; otherwise null.</summary>
+    /// <summary>If the text describes a single step, such as the execution of a command, its index in <see cref="FieldHistory.Steps"/>;
+    /// otherwise null.</summary>
     public int? StepIndex { get; init; }
 
-    /// <summary>The arrival, call or start that the text describes; null if it describes something else.</summary>
+    /// <summary>The input that the text describes: a message's arrival, a call of the node, or its start. Null for other facts.</summary>
     public TraceEvent? Input { get; init; }
 
-    /// <summary>Whether it is about a whole turn, even one without an input. Its <see cref="Source"/> has then made the first change that
-    /// the row lists. Without changes, that is only one of the lines that ran.</summary>
+    /// <summary>Whether the fact describes a whole turn, even one without an <see cref="Input"/>, such as a timer's callback.</summary>
+    /// <remarks><see cref="Source"/> is then the line that made the first listed change or, without changes, just some line that
+    /// ran.</remarks>
     public bool IsOfTurn { get; init; }
 
-    /// <summary>Whether it only says that the node's code has run.</summary>
+    /// <summary>Whether the fact says no more than that the node's code ran.</summary>
     public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, StepIndex: null, Lines.Count: 0 };
 
-    /// <summary>The <see cref="FieldHistory">paths</see> of the fields that it names. A merge uses them to leave out repetitions.</summary>
+    /// <summary>The fields that the fact names, as indexes into <see cref="FieldHistory.Paths"/>. <see cref="RowMerge"/> uses them to avoid
+    /// describing a field twice.</summary>
     public IReadOnlyList<int> Paths { get; init; } = [];
 
     // How a report lays the row out.
 
-    /// <summary>Whether the failure's sentence speaks of it, so that the other rows make no sense without it.</summary>
+    /// <summary>Whether the failure's message refers to this fact, so that the other rows make no sense without it.</summary>
     public bool IsCited { get; init; }
 
-    /// <summary>The number of handlers between it and the failure's operation. Its text is indented as far.</summary>
+    /// <summary>The row's level of indentation: the number of nested request handlers between the failed operation and this fact.</summary>
     public int Depth { get; init; }
 
-    /// <summary>For a row in the middle of a long list of calls, the summary that replaces the whole middle if the report is too long. All
-    /// rows of that middle have the same summary. It is null for other rows.</summary>
+    /// <summary>For a row in the middle of a long list of calls, the summary row that replaces the whole middle if the report is too long;
+    /// otherwise null. All rows of that middle share the same summary.</summary>
     public Evidence? CountedIn { get; init; }
 
-    /// <summary>For a row in a list of calls, the unfolded rows that a verbose report has in its place; otherwise null.</summary>
+    /// <summary>For a row that stands for one or more calls, the expanded rows that a verbose report shows instead; otherwise
+    /// null.</summary>
     public IEnumerable<Evidence>? InFull { get; init; }
 
     /// <summary>Returns the same fact with one more detail.</summary>
     public Evidence And(string detail) => this with { Details = [.. Details, detail] };
 }
 
-/// <summary>Whose code a row's text can reveal. A student may run on top of our solution of a lower lab, which must stay secret.</summary>
-/// <remarks>Details that name fields are always about the student's code.</remarks>
+/// <summary>Says whose code a row's text can reveal, so that <see cref="OwnEvidence"/> knows which rows it may have to hide.</summary>
+/// <remarks>A student may run on top of our solution of an earlier lab, which must stay secret. Only the text is at risk, because details
+/// that name fields are always about the student's code.</remarks>
 internal enum EvidenceOrigin
 {
-    /// <summary>The text quotes a message, a call or a wait. It is hidden if the event's lines are not the student's.</summary>
+    /// <summary>The text quotes a message, a call or a wait of any lab. It is hidden unless the event is from the student's code.</summary>
     AnyLab,
 
-    /// <summary>The text names only the student's methods and fields, even if a lower lab has called them.</summary>
+    /// <summary>The text names only the student's methods and fields, even if an earlier lab's code has called them.</summary>
     TestedLab,
 
     /// <summary>The text says only what the suite has done or seen, such as a restart or a new leader.</summary>
     Suite,
 }
 
-/// <summary>How much a report needs some evidence.</summary>
+/// <summary>How much a report needs a piece of evidence. Facts are sorted by this value, so the members' order matters.</summary>
 internal enum Relevance
 {
     /// <summary>The evidence is connected with the failure.</summary>
@@ -115,6 +128,6 @@ internal enum Relevance
     /// <summary>The evidence helps sometimes. A long report leaves it out.</summary>
     Background,
 
-    /// <summary>The evidence is usually harmless, and could mislead. Only a verbose report has it.</summary>
+    /// <summary>The evidence is usually harmless, and could mislead. Only a verbose report shows it.</summary>
     Aside,
 }

@@ -1,69 +1,73 @@
 namespace Labs.Testing;
 
-/// <summary>The kinds of fact that finders return. <see cref="Ranking"/> knows which of them can explain which failure.</summary>
+/// <summary>Classifies the facts in a failure report by the part that they may have played in the failure.</summary>
+/// <remarks>The kind decides how high a fact ranks, and whether it can be marked as the likely cause. The order of the members doesn't
+/// matter for that: <see cref="Ranking"/> lists the kinds that can explain each shape of failure, and an unlisted kind is never a cause. A
+/// <i>turn</i> is all that a node's code does at one instant because of one input. A <i>stall</i> is a failure for lack of
+/// progress.</remarks>
 internal enum FactKind
 {
     /// <summary>A fact of no special kind.</summary>
     Other,
 
-    /// <summary>Something that a node has told the suite, and that the failed check refers to.</summary>
+    /// <summary>Something that a node reported to the suite, such as becoming leader, and that the failed check refers to.</summary>
     Output,
 
-    /// <summary>The turn in which a node has done what the check refuses, or has thrown the exception.</summary>
+    /// <summary>The turn in which a node did what the check rejects, or threw the exception.</summary>
     FailingTurn,
 
-    /// <summary>The turn that has set what the failing turn only passes on.</summary>
+    /// <summary>The earlier turn that set a value which the failing turn merely passes on.</summary>
     LastSetter,
 
-    /// <summary>The turn that has set a value from which a wrong answer was made.</summary>
+    /// <summary>The turn that set a value from which a wrong answer was computed.</summary>
     AnswerSetter,
 
-    /// <summary>A late or repeated message that has set back a value which the failing turn has read.</summary>
+    /// <summary>A late or duplicate message that rolled back a value which the failing turn then read.</summary>
     Undoing,
 
-    /// <summary>A clue in a stall's chain: something that the late work waits for.</summary>
+    /// <summary>Something that the stalled work is waiting for, directly or indirectly: a link of its <see cref="WaitChain"/>.</summary>
     Wait,
 
-    /// <summary>Something that happens near a stall. The trace doesn't show that the late work waits for it.</summary>
+    /// <summary>Context, such as an election during a stall. The trace doesn't show that the failing work depends on it.</summary>
     Circumstance,
 
-    /// <summary>The end of a timer or a delay on a late server that nothing will wake.</summary>
+    /// <summary>The end of one of the last timers or delays of a stalled server, which nothing will wake again.</summary>
     LastTimer,
 
-    /// <summary>A caught exception after which a late node has left its work undone.</summary>
+    /// <summary>A caught exception after which a stalled node left its work undone.</summary>
     StallingException,
 
     /// <summary>Any other caught exception.</summary>
     CaughtException,
 
-    /// <summary>The messages that have used most of a budget.</summary>
+    /// <summary>The messages that account for most of an exceeded limit on traffic.</summary>
     Traffic,
 
-    /// <summary>The first difference between two state machines at the same index.</summary>
+    /// <summary>The first difference between two replicas' state machines at the same index of the log.</summary>
     Divergence,
 
-    /// <summary>The change that has removed, overwritten or doubled the failure's key or value, or a write that has left a file half
-    /// done for its reader.</summary>
+    /// <summary>The change that removed, overwrote or duplicated the key or value that the failure is about. Also a write that left a
+    /// file half done for its reader.</summary>
     Loss,
 
-    /// <summary>The change that has brought back a value that was gone.</summary>
+    /// <summary>The change that brought back a value which had been removed.</summary>
     Revival,
 
-    /// <summary>The write or the removal that has decided what a wrong read finds. It may itself be right.</summary>
+    /// <summary>The write or removal that determined what a wrong read found. Unlike a <see cref="Loss"/>, it may be correct.</summary>
     LastWrite,
 
-    /// <summary>The arrival of the failure's value at a node that has gone on without it.</summary>
+    /// <summary>The arrival of the value that the failure is about at a node that then went on without it.</summary>
     Delivery,
 
     /// <summary>A request that would have brought the failure's key or value, but never arrives.</summary>
     LostRequest,
 
-    /// <summary>The turn that has made a peer forget its first vote.</summary>
+    /// <summary>The turn that made a peer forget its first vote, before it voted a second time.</summary>
     Reset,
 
-    /// <summary>A peer's vote in the round that led to the failure, although it knew better.</summary>
+    /// <summary>A suspect vote: the peer also voted for a rival, or held a value that the candidate lacked.</summary>
     Vote,
 
-    /// <summary>The line that has made the wrong result: a server's reply to a read, or else the method's return.</summary>
+    /// <summary>The line that produced the wrong result: a server's reply to a read, or else the return of the called method.</summary>
     Result,
 }

@@ -2,22 +2,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The key of a failed operation. It recognizes the key's entries, and those of its shard, in the student's fields.</summary>
+/// <summary>Recognizes where the student's fields store the key of a failed operation, so that a report can focus on that key.</summary>
+/// <remarks>We don't know the student's data structures, so this class goes by the names in the recorded fields. A <i>path</i> identifies
+/// one recorded value, as an index into <see cref="FieldHistory.Paths"/>. An item of a collection is named by its key or index in brackets.
+/// So the key k has the entry <c>["k"]</c>, as in <c>_table["k"]</c>, and its shard may have the entry <c>[3]</c>.</remarks>
 internal sealed class FailureKey
 {
     private readonly FieldHistory _fields;
     private readonly string _entryName;
-    private readonly HashSet<string> _otherNames;
+    private readonly HashSet<string> _otherEntryNames;
 
     private FailureKey(string text, bool isOfStore, FieldHistory fields, IEnumerable<string> allKeys)
     {
         Text = text;
         _fields = fields;
-        // The keys of a key/value store are texts, so its key "0" is not the first item of a list. Other services may have numbers as keys.
+        // Decide whether the key 0 is named ["0"] or [0]. A key/value store has strings as keys, so its key must not match the first item
+        // of a list. Other services may have numeric keys, so for them look whether the quoted name occurs anywhere.
         string quoted = $"[{FieldText.Quote(text)}]";
-        bool isText = isOfStore || fields.Paths.Any(path => path.Name == quoted);
-        _entryName = isText ? quoted : $"[{text}]";
-        _otherNames = [.. allKeys.Where(other => other != text).Select(other => $"[{FieldText.Quote(other)}]")];
+        bool isStringKey = isOfStore || fields.Paths.Any(path => path.Name == quoted);
+        _entryName = isStringKey ? quoted : $"[{text}]";
+        _otherEntryNames = [.. allKeys.Where(other => other != text).Select(other => $"[{FieldText.Quote(other)}]")];
     }
 
     public string Text { get; }
@@ -25,11 +29,14 @@ internal sealed class FailureKey
     /// <summary>The key's shard; null if the lab has no shards.</summary>
     public int? Shard => _fields.Log.Shards.TryGetValue(Text, out int shard) ? shard : null;
 
+    /// <summary>Returns the key of a client's operation; null for other work, and for an operation without a key.</summary>
     public static FailureKey? Of(TracedOperation? operation, FieldHistory fields, RunIndex index)
     {
+        // The events of a client's operation have its key in Type.
         if (operation?.Begin is not { Event: EventKind.Invoke, Type: { } key } begin)
             return null;
         var allKeys = index.Operations.Select(other => other.Begin.Type).OfType<string>();
+        // If an operation has several keys, the check's Conflict event names the key that is wrong.
         return new FailureKey(operation.Conflict?.Type ?? key, isOfStore: begin.Operation?.Kind is not null, fields, allKeys);
     }
 
@@ -40,23 +47,24 @@ internal sealed class FailureKey
     public bool IsInNameOf(int path) =>
         IsEntry(path) || (_fields.IsItem(path) && _fields.Paths[path].Name.Contains(FieldText.Quote(Text), StringComparison.Ordinal));
 
-    /// <summary>Whether a recorded text is another key that clients have used.</summary>
-    public bool IsOtherKey(string recorded) => _otherNames.Contains($"[{recorded}]");
+    /// <summary>Whether a recorded value, including its quotation marks, is another key that clients have used.</summary>
+    public bool IsOtherKey(string recorded) => _otherEntryNames.Contains($"[{recorded}]");
 
     /// <summary>Whether a path is the item of another key that clients have used, or of another shard.</summary>
     public bool IsEntryOfOther(int path) =>
-        _otherNames.Contains(_fields.Paths[path].Name) || (_fields.Paths[path].Name != $"[{Shard}]" && IsEntryOfAnyShard(path));
+        _otherEntryNames.Contains(_fields.Paths[path].Name) || (_fields.Paths[path].Name != $"[{Shard}]" && IsEntryOfAnyShard(path));
 
-    /// <summary>Whether a path is the shard's item in a collection that has only the numbers of shards as its keys.</summary>
+    /// <summary>Whether a path is the item for the key's shard, in a collection that appears to be indexed by shard.</summary>
     public bool IsEntryOfShard(int path) => _fields.Paths[path].Name == $"[{Shard}]" && IsEntryOfAnyShard(path);
 
+    // Guesses whether the path's collection is indexed by shard, from all the indexes that the collection has ever had.
     private bool IsEntryOfAnyShard(int path)
     {
         if (Shard is null || !_fields.IsItem(path))
             return false;
         var names = _fields.PartsOf(_fields.Paths[path].Parent).Select(item => _fields.Paths[item].Name).ToHashSet();
         var shards = Enumerable.Range(0, _fields.Log.ShardCount).Select(shard => $"[{shard}]");
-        // A short list, such as that of a group's servers, has some of these numbers by chance.
+        // Any short list, such as that of a group's servers, has indexes that are valid shard numbers. So require most of the shards.
         return names.IsSubsetOf(shards) && names.Count > _fields.Log.ShardCount / 2;
     }
 }

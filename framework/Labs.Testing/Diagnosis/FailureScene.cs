@@ -2,23 +2,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>What a failure is about: its shape, its events, its operation, its key and its nodes. Every finder starts from here.</summary>
+/// <summary>Works out what a failure is about (its events, operation, key and nodes), as the common starting point of all the finders,
+/// which search the trace for evidence.</summary>
 /// <remarks>
-/// <para>For example, a client's get returns a stale value. <see cref="Operation"/> and <see cref="Followed"/> are that get. The server's
-/// <see cref="Reply"/> is the <see cref="FocusEvent"/>. The get's return is the <see cref="FirstSymptom"/>. The check of the history, at
-/// the end of the run, is the <see cref="FailureEvent"/>.</para>
-/// <para>A stall has no wrong event. So its focus is the failure event, and it has no <see cref="OffendingEvent"/>, <see cref="Reply"/> or
-/// <see cref="WorkerTask"/>. <see cref="FailureShape"/> tells which members matter for the other shapes.</para>
-/// <para>In a stall, <see cref="WaitChain.Operation"/> is always <see cref="Followed"/>, but it is the <see cref="Operation"/> only if a
-/// client has invoked it.</para>
+/// <para>The moment at which a check fails is rarely the interesting one. For example, a client's get returns a stale value.
+/// <see cref="Operation"/> and <see cref="Followed"/> are that get. The server's <see cref="Reply"/> is the <see cref="FocusEvent"/>, at
+/// which finders inspect the fields. The get's return is the <see cref="FirstSymptom"/>. The check of the history, at the end of the run,
+/// is the <see cref="FailureEvent"/>.</para>
+/// <para>A <i>stall</i>, a failure for lack of progress, has no wrong event. Its focus is the failure event, and its
+/// <see cref="OffendingEvent"/>, <see cref="Reply"/> and <see cref="WorkerTask"/> are null. The late work,
+/// <see cref="WaitChain.Operation"/>, is always <see cref="Followed"/>, but is the <see cref="Operation"/> only if a client invoked it.
+/// <see cref="FailureShape"/> says which members matter for other failures.</para>
 /// </remarks>
 internal sealed class FailureScene
 {
-    private const int CausesMax = 12;
+    // How many events of a chain of causes are searched for the reply and for the nodes involved.
+    private const int CausesSearchedMax = 12;
 
     private readonly FailedCheck _check;
 
-    /// <param name="chain">The run's waits; null if it didn't stall, or if they are unknown.</param>
+    /// <param name="chain">What the stalled run is waiting for; null if it didn't stall, or if that is unknown.</param>
     public FailureScene(RunResult run, WaitChain? chain)
     {
         Run = run;
@@ -51,19 +54,25 @@ internal sealed class FailureScene
 
     public RunIndex Index { get; }
 
+    /// <summary>Formats the names, times and counts in this run's evidence.</summary>
     public Wording Words { get; }
 
+    /// <summary>How the student's fields changed during the run; empty if they were not recorded.</summary>
     public FieldHistory Fields { get; }
 
+    /// <summary>Groups events and changes of fields into turns: all that a node's code does at one instant because of one input.</summary>
     public TurnIndex Turns { get; }
 
+    /// <summary>The full content of strings and buffers, which <see cref="Fields"/> has only in a shortened form.</summary>
     public FieldContents Contents => field ??= new FieldContents(Fields);
 
+    /// <summary>Recognizes the fields that explain nothing, such as times and counters of heartbeats.</summary>
     public NoiseRule Noise => field ??= new NoiseRule(Index, Fields);
 
+    /// <summary>Which fields the student's code read, and when.</summary>
     public ReadIndex Reads => field ??= new ReadIndex(Index, Fields);
 
-    /// <summary>The waits of a run without progress; null for other runs.</summary>
+    /// <summary>What the late work of a stall is waiting for, what that is waiting for, and so on; null for other runs.</summary>
     public WaitChain? Chain { get; }
 
     public FailureShape Shape => Run.Failure?.Kind switch
@@ -74,53 +83,58 @@ internal sealed class FailureScene
         _ => FailureShape.FailedCode,
     };
 
-    /// <summary>Whether something came too late, and neither a wrong result nor a probe's wrong state explains that.</summary>
+    /// <summary>Whether the run failed for lack of progress, and no wrong result or wrong state explains that.</summary>
+    /// <remarks><c>Explanation</c> is a wrong state that was seen through a probe, the student's optional hook for showing state.</remarks>
     public bool IsStall => Run is { Failure.Kind: FailureKind.Liveness, Explanation: null } && _check.WrongOperation?.End is null;
 
-    /// <summary>Whether a check has refused a result or a state, or has waited in vain.</summary>
+    /// <summary>Whether a check rejected a result or a state, or timed out, as opposed to an exception or an exceeded limit.</summary>
     public bool IsFailedCheck => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
 
+    /// <inheritdoc cref="FailedCheck.FailureEvent"/>
     public TraceEvent FailureEvent => _check.FailureEvent;
 
-    /// <summary>The wrong state that a probe showed before the failure, or the wrong result of a client, or else the failure.</summary>
+    /// <summary>The first sign of trouble: a wrong state shown by a probe, or else a client's wrong result, or else the failure.</summary>
     public TraceEvent FirstSymptom => _check.FirstSymptom;
 
-    /// <summary>The event of a node that has led to the first symptom; null if there is none, as in a stall or after a budget.</summary>
+    /// <summary>The event on a node that led to the first symptom; null if there is none, as in a stall or for an exceeded limit.</summary>
     public TraceEvent? OffendingEvent { get; }
 
     /// <summary>The server's reply that led to the wrong result; null if there is none.</summary>
     public TraceEvent? Reply { get; }
 
-    /// <summary>The event at which the nodes' fields matter most.</summary>
+    /// <summary>The moment at which finders inspect the nodes' fields: the <see cref="Reply"/>, or else the end of the wrong operation, the
+    /// offending event or the failure event.</summary>
     public TraceEvent FocusEvent { get; }
 
-    /// <summary>The event that has thrown the failure's exception; null if there is none.</summary>
+    /// <summary>The event that threw the exception which failed the run; null if there is none.</summary>
     public TraceEvent? Throw => _check.FindThrow();
 
-    /// <summary>The protocol's event that has created an unmet demand; null if there is none.</summary>
+    /// <summary>The protocol's event that obliged a server to do something which it never did; null if there is none.</summary>
     public TraceEvent? Demand => Chain?.Run.Demand;
 
-    /// <summary>The events to which the check has referred, the latest one first.</summary>
+    /// <summary>The events that the failed check pointed to (<i>cited</i>), the latest first.</summary>
     public IReadOnlyList<Citation> Citations => _check.Citations;
 
     /// <summary>The operation whose result is wrong or missing; null if there is none.</summary>
     public TracedOperation? Operation { get; }
 
-    /// <summary>The worker's task that the check has cited; null if there is none.</summary>
+    /// <summary>The task of a MapReduce worker that the check cited; null if there is none.</summary>
     public TracedOperation? WorkerTask { get; }
 
-    /// <summary>The work whose calls the report lists: that operation or task, a call of the scenario that doesn't return, or the work
-    /// of a client that has thrown or has broken a budget. It is null if there is none.</summary>
+    /// <summary>The work whose calls the report lists; null if there is none.</summary>
+    /// <remarks>This is usually <see cref="Operation"/> or <see cref="WorkerTask"/>. It can also be a call of the scenario that never
+    /// returned, or the work during which a client threw an exception or exceeded a limit.</remarks>
     public TracedOperation? Followed { get; }
 
     /// <summary>The nodes that took part, the most important one first.</summary>
     public IReadOnlyList<string> Nodes { get; }
 
+    /// <summary>The key of <see cref="Operation"/>; null if there is no such operation, or if it has no key.</summary>
     public FailureKey? Key => field ??= FailureKey.Of(Operation, Fields, Index);
 
     public CausalPast Past => field ??= new CausalPast(this);
 
-    /// <summary>What the scenario was doing when the run went wrong; null if it hasn't said so, or if that time is unknown.</summary>
+    /// <summary>The scenario's announced phase when the run went wrong; null if there is none, or if that time is unknown.</summary>
     public Announcement? During
     {
         get
@@ -131,11 +145,11 @@ internal sealed class FailureScene
         }
     }
 
-    /// <summary>The notes about the scenario's calls that were still waiting for a busy client when the run failed.</summary>
+    /// <summary>A note for each client that was so busy that a call of the scenario was still queued for it when the run failed.</summary>
     public IReadOnlyList<TraceEvent> QueuedCalls =>
         field ??= [.. Index.Events.Where(note => note.Variant == EventVariant.QueuedCall && note.Id > FailureEvent.Id)];
 
-    /// <summary>Whether the run may have stalled only because the submission never got such a call.</summary>
+    /// <summary>Whether the run may have stalled only because a queued call never reached the submission.</summary>
     public bool MayBeFaultOfScenario => IsStall && QueuedCalls.Count > 0;
 
     /// <summary>Returns a node's fields at the focus event.</summary>
@@ -146,12 +160,13 @@ internal sealed class FailureScene
     {
         var condition = Index.ConditionAt(node, FocusEvent.Id);
         int lastStep = StateOf(node).StepIndex;
-        // After a restart, the fields are the old ones until the new incarnation has made a step.
+        // After a restart, the recorded fields are still the old incarnation's until the new one has recorded a change.
         bool isConstructed = lastStep >= 0 && Fields.Steps[lastStep].Incarnation >= (condition?.Start?.Incarnation ?? 0);
         return condition is { IsDown: false } && isConstructed && Fields.Nodes.Contains(node);
     }
 
-    /// <summary>Returns the operations with wrong results, or the one that a stalled scenario waited for.</summary>
+    /// <summary>Returns the operations with wrong results, and the followed one. For a stall, returns only the followed operation or, if
+    /// there is none, all that are still running.</summary>
     public IEnumerable<TracedOperation> Suspects()
     {
         if (IsStall)
@@ -159,11 +174,12 @@ internal sealed class FailureScene
         return Index.Operations.Where(operation => operation.IsWrong).Append(Followed).OfType<TracedOperation>().Distinct();
     }
 
+    // An operation whose node crashed has no end either, but is no longer running.
     private bool IsStillRunning(TracedOperation operation) => operation.End is null
         && !Index.ConditionsOf(operation.Begin.Node).Any(later => later.IsDown && later.Since.Id > operation.Begin.Id);
 
-    // The order is: the first late node, the chain's nodes, their peers, and the other late nodes. The chain is read from its end, which
-    // is nearest to the cause, and its guesses come last.
+    // The order is: the first node that the scenario waited for, the nodes in the chain of waits, their peers, and the other awaited nodes.
+    // The chain is read from its end, which is nearest to the cause. Clues that are only circumstances come last.
     private List<string> NodesOfStall()
     {
         var nearestFirst = (Chain?.Clues ?? []).Reverse().OrderBy(clue => clue.Kind == FactKind.Circumstance);
@@ -173,11 +189,11 @@ internal sealed class FailureScene
         return [.. late.Take(1).Concat(events.Select(happened => happened.Node)).Concat(peers).Concat(late).Distinct()];
     }
 
-    // Looks at the nearest causes of a wrong event, but not at those before its operation. A server that has answered wrongly may have
-    // changed since, so the focus is on its reply.
+    // Follows the causes of a wrong event back, but not past the start of its operation, to find the server's reply and the nodes involved.
+    // The server's state may have changed since it replied, so the focus is on the reply if there is one.
     private (TraceEvent? Reply, TraceEvent Focus, List<string> Nodes) LookBackFrom(TraceEvent wrong, TracedOperation? operation)
     {
-        var causes = Index.CausesOf(wrong).Prepend(wrong).Take(CausesMax).Where(TracedEvents.IsAtNode).ToList();
+        var causes = Index.CausesOf(wrong).Prepend(wrong).Take(CausesSearchedMax).Where(TracedEvents.IsAtNode).ToList();
         TraceEvent? reply = null;
         if (operation is not null)
         {
@@ -189,6 +205,8 @@ internal sealed class FailureScene
         return (reply, focus, [.. causes.Prepend(focus).Where(TracedEvents.IsAtNode).Select(cause => cause.Node).Distinct()]);
     }
 
+    // For a limit on traffic, the operation behind a typical counted message. For another limit, such as one on speed, the operation that
+    // ended just before the check. Null for other failures.
     private TracedOperation? WorkOverBudget()
     {
         if (Run.Traffic is not null)
@@ -196,7 +214,7 @@ internal sealed class FailureScene
         return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.AwaitedJustBefore(Index, FailureEvent) : null;
     }
 
-    // The event at which the run went wrong; null if that is unknown. FirstSymptom would fall back on the failure event then.
+    // The event at which the run went wrong; null if that is unknown, in which case FirstSymptom would just be the failure event.
     private TraceEvent? FirstWrongEvent()
     {
         if (Run.Failure is null or { Kind: FailureKind.Nondeterministic })
@@ -205,7 +223,8 @@ internal sealed class FailureScene
             return FirstSymptom;
         if (Operation is { IsWrong: true })
             return Operation.End;
-        // The check of a history doesn't always show its wrong answer, and a trace with gaps may have dropped it.
+        // A history of operations is checked after the fact, so its failure event doesn't tell when things went wrong. Such a check doesn't
+        // always mark the wrong result, and a long trace may have dropped that result.
         bool isOfHistory = Run.Failure.Violation.Topic == ViolationTopic.Order || Index.Last(EventKind.Conflict) is not null;
         return isOfHistory ? null : FailureEvent;
     }

@@ -2,14 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The time in which a node has had a lasting fault, such as a pause.</summary>
-/// <param name="End">The event that has ended it; null if it still holds at the failure's focus event.</param>
+/// <summary>The period during which a node had a lasting fault, such as a pause. Reports mention it if it is near the failure.</summary>
+/// <param name="End">The event that ended or changed the fault; null if the fault still holds at
+/// <see cref="FailureScene.FocusEvent"/>.</param>
 internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
 {
-    // What a fault has held up or has made stale takes effect soon after its end.
+    // A fault stays relevant for this long after its end, because the work that it delayed or made stale takes effect only then.
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(1);
 
-    /// <summary>The words for its end, such as <c>, until 2.500 s</c>; empty if it has none.</summary>
+    /// <summary>A clause for a report, such as <c>, until 2.500 s</c>; empty if the period has no end.</summary>
     public string Until => End is null ? "" : $", until {Wording.When(End)}";
 
     /// <summary>Finds the last period of one kind of fault. Returns null if it was over well before the failing work began.</summary>
@@ -18,11 +19,12 @@ internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
     public static FaultPeriod? Last(FailureScene scene, IEnumerable<TraceEvent> changes, Func<TraceEvent, bool> isFault)
     {
         var earlier = changes.Where(change => change.Id <= scene.FocusEvent.Id).ToList();
-        var periods = earlier.Select((change, place) => new FaultPeriod(change, earlier.ElementAtOrDefault(place + 1)));
-        // A scenario may change several links, one after the other, in one instant.
+        var periods = earlier.Select((change, position) => new FaultPeriod(change, earlier.ElementAtOrDefault(position + 1)));
+        // Skip periods of zero length. They arise when a scenario changes several links, one after the other, at the same instant.
         var last = periods.LastOrDefault(period => isFault(period.Begin) && period.End?.At != period.Begin.At);
-        var work = scene.Followed?.Begin ?? scene.Chain?.Run.Expected ?? scene.FocusEvent;
-        return last?.End?.At < work.At - Aftermath ? null : last;
+        // The start of the failing work, or else of the scenario's wait in a run that timed out, or else the failure's focus.
+        var workStart = scene.Followed?.Begin ?? scene.Chain?.Run.Expected ?? scene.FocusEvent;
+        return last?.End?.At < workStart.At - Aftermath ? null : last;
     }
 
     public bool Contains(TraceEvent happened) => happened.Id > Begin.Id && (End is null || happened.Id < End.Id);

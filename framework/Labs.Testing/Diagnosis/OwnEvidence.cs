@@ -2,30 +2,34 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Removes the lines and the messages of other code, such as the reference solution of a lower lab, from evidence.</summary>
+/// <summary>Redacts the evidence in a failure report, so that it reveals only the student's own code.</summary>
+/// <remarks>A student may run on top of our solution of an earlier lab, which must stay secret. Source lines of such <i>foreign</i> code
+/// are always removed. A fact whose text quotes foreign code, for example one of its messages, is dropped. But if that fact also shows the
+/// student's fields, it stays, with a neutral text.</remarks>
 /// <param name="isOwn">Whether a line is the student's.</param>
 internal sealed class OwnEvidence(RunIndex index, Func<SourceLine, bool> isOwn)
 {
-    /// <summary>Returns what the student may see of a fact; null if nothing.</summary>
+    /// <summary>Returns what the student may see of a fact; null if the whole fact must be hidden.</summary>
     public Evidence? Of(Evidence fact)
     {
-        var own = fact with { Source = IfOwn(fact.Source), Caller = IfOwn(fact.Caller), Outer = IfOwn(fact.Outer) };
+        var redacted = fact with { Source = IfOwn(fact.Source), Caller = IfOwn(fact.Caller), Outer = IfOwn(fact.Outer) };
         if (fact.Origin != EvidenceOrigin.AnyLab || !QuotesOtherCode(fact))
-            return own;
+            return redacted;
         bool showsOwnFields = fact.IsOfTurn && fact.Paths.Count > 0;
-        return showsOwnFields ? own with { Text = "runs your code", Sequel = "" } : null;
+        return showsOwnFields ? redacted with { Text = "runs your code", Sequel = "" } : null;
     }
 
     private bool QuotesOtherCode(Evidence fact)
     {
         var happened = fact.Event;
+        // Only the events of messages have a peer. A message is foreign if foreign code is at either end of its call.
         if (happened.Peer is null)
             return IsForeign(fact.Source) || IsForeign(happened.Source);
         if (index.CallOf(happened) is { } call)
             return IsForeign(call.Send.Source) || IsForeign(call.Reply?.Source) || IsForeign(happened.Source);
-        // The trace has dropped the request, so only others of its type can show whose it is.
-        var alike = index.Calls.Where(other => other.Send.Type == happened.Type).ToList();
-        return alike.Count == 0 || alike.Exists(other => IsForeign(other.Send.Source));
+        // A long trace has dropped the request, so judge by other requests of the same type. Without any, assume that it is foreign.
+        var sameType = index.Calls.Where(other => other.Send.Type == happened.Type).ToList();
+        return sameType.Count == 0 || sameType.Exists(other => IsForeign(other.Send.Source));
     }
 
     private bool IsForeign(SourceLine? line) => line is not null && !isOwn(line);

@@ -3,21 +3,22 @@ using static Labs.Testing.FactKind;
 
 namespace Labs.Testing;
 
-/// <summary>Orders the facts by the failure's shape, and decides which of them are causes. The first cause may be the lead.</summary>
+/// <summary>Orders the facts of a failure report by relevance, and decides which of them count as causes of the failure.</summary>
 /// <remarks>
-/// <para>A cause has a kind that can explain this shape, lies in the failure's causal past, and is not a <see cref="Bystander"/>. For
-/// example, after a wrong result, the <see cref="Loss"/> of its key comes before the line that has made the <see cref="Result"/>.</para>
-/// <para>The order and the causes are decided separately. The supporting facts of these kinds, the <i>candidates</i>, come first,
-/// even those that are not causes.</para>
-/// <para>A report marks the lead with <c>&gt;</c>. To let a new kind of row get that mark, give it its own <see cref="FactKind"/>, and add
-/// that to the list of each shape of failure that it can explain. Then run the benchmark <c>marks</c>. If the row points at the bug in
-/// fewer than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
+/// <para>Each shape of failure has a list of the kinds of fact that can explain it. For example, after a wrong result, the
+/// <see cref="Loss"/> of its key ranks above the line that returned the <see cref="Result"/>. Facts of these kinds with
+/// <see cref="Relevance.Supporting"/> are the <i>candidates</i>, and come first. A candidate is a <i>cause</i> only if it also lies in the
+/// failure's <see cref="CausalPast"/> and is not a <see cref="Bystander"/>. Failing those tests doesn't change its rank.</para>
+/// <para>A report marks the first cause with <c>&gt;</c>, if <see cref="TrustIn"/> allows it. To let a new kind of row get that mark, give
+/// it its own <see cref="FactKind"/>, and add that to the list of each shape of failure that it can explain. Then run the benchmark
+/// <c>marks</c>, which uses mutants (solutions with a planted bug). If the row points at the bug in fewer than two of three reports, make
+/// <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
 /// </remarks>
 internal static class Ranking
 {
     // The kinds of fact that can explain each shape of failure. In each list, an earlier kind is nearer to the bug.
     private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Divergence, Loss, Delivery, LostRequest];
-    // A server that has got the demanded value needs no timer to get it, so LastTimer comes later here.
+    // A server that has received the demanded value needs no timer to fetch it, so here LastTimer ranks below Delivery.
     private static readonly FactKind[] OfDemand = [StallingException, Wait, Divergence, Loss, Delivery, LastTimer, LostRequest];
     private static readonly FactKind[] OfBudget = [Undoing, FailingTurn];
     private static readonly FactKind[] OfTrafficBudget = [Undoing, Traffic];
@@ -27,33 +28,33 @@ internal static class Ranking
         [Divergence, Loss, Revival, Reset, Vote, Delivery, Undoing, LastSetter, FailingTurn];
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
 
-    /// <summary>Returns the facts that say something, the most relevant one first. Equally relevant facts keep their order.</summary>
+    /// <summary>Returns the informative facts, stably sorted by relevance, with <see cref="Evidence.IsCause"/> set.</summary>
     public static List<Evidence> Order(FailureScene scene, IReadOnlyList<Evidence> facts)
     {
         var kinds = KindsThatExplain(scene);
-        // The row of a blank turn without a line would say only that the code has run.
+        // Drop rows that would say only that some code ran, without even naming a line.
         var informative = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
-        var weighed = IsExplainedByRestart(scene, informative) ? informative.ConvertAll(SetAsideIfOtherOrFailingTurn) : informative;
-        var judged = WithCauses(scene, weighed, kinds);
+        var adjusted = IsExplainedByRestart(scene, informative) ? informative.ConvertAll(SetAsideIfOtherOrFailingTurn) : informative;
+        var withCauses = WithCauses(scene, adjusted, kinds);
 
         // The facts that can explain the failure come first, in the order of their kinds. The others follow by relevance.
-        var explaining = kinds.SelectMany(kind => CandidatesOf(kind, judged)).ToList();
-        return [.. explaining, .. judged.Except(explaining).OrderBy(fact => fact.Relevance)];
+        var explaining = kinds.SelectMany(kind => CandidatesOf(kind, withCauses)).ToList();
+        return [.. explaining, .. withCauses.Except(explaining).OrderBy(fact => fact.Relevance)];
     }
 
-    /// <summary>Returns how far a cause points at the bug. The benchmark <c>marks</c> measures that on mutants.</summary>
+    /// <summary>Returns how reliably a cause points at the bug, as measured by the benchmark <c>marks</c>.</summary>
     public static Trust TrustIn(Evidence cause) => cause.Kind switch
     {
-        // The run doesn't show whether the class that sends is wrong, or the one that calls it.
+        // One class sent a request for another, as a clerk does for a lock. The run doesn't show which of the two is wrong.
         _ when cause.Outer is not null => Trust.None,
-        // No code can keep a value on an empty disk.
+        // The node restarted with an empty disk, so no code could have kept the value.
         Loss when cause.Input?.Variant == EventVariant.WithEmptyDisk => Trust.None,
         Loss or LastTimer => Trust.Line,
-        // The run doesn't show whether this change is wrong, or its data, or the code that reads it.
+        // The run doesn't show whether the bug is in this change, in the data that it stored, or in the code that reads the data.
         LastWrite or AnswerSetter => Trust.None,
         Wait when cause.Event.Variant == EventVariant.ForDelay => Trust.Line,
-        // Code that waits for a reply or a task is usually right. The bug is in the code that should end the wait.
-        // An event that a protocol has declared is the exception: it has made the demand.
+        // Code that waits for a reply or a task is usually right, and the bug is in the code that should end the wait. The exception is an
+        // event that a protocol has declared, because that event created the obligation which was not met.
         Wait when cause.Event.Variant != EventVariant.Declared => Trust.None,
         _ => Trust.Turn,
     };
@@ -68,8 +69,8 @@ internal static class Ranking
         _ => OfFailedCode,
     };
 
-    // If a server votes, restarts, and votes for a rival, the restart explains the failure, unless there is an earlier symptom. A reset
-    // by any other turn is only a guess.
+    // If a server votes, restarts, and votes for a rival, the restart explains the failure, unless there is an earlier symptom. The
+    // unclassified facts and the code that finally failed would then only distract. A lost vote without a restart is only a guess.
     private static bool IsExplainedByRestart(FailureScene scene, List<Evidence> facts) =>
         scene.FirstSymptom == scene.FailureEvent && facts.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start });
 
@@ -78,8 +79,8 @@ internal static class Ranking
 
     private static List<Evidence> WithCauses(FailureScene scene, List<Evidence> facts, FactKind[] kinds)
     {
-        // No wait is a cause if the chain ends in a handler's plain answer. The run doesn't show whether that answer is wrong, or the
-        // request, or the state from which the handler answers.
+        // If the chain of waits ends in a handler that simply replied, no wait counts as a cause. The run doesn't show whether the bug is
+        // in that reply, in the request, or in the state from which the handler replied.
         bool endsInPlainAnswer = CandidatesOf(Wait, facts).Any(end => end.IsPlainAnswer);
         var causalKinds = endsInPlainAnswer ? kinds.Except([Wait]).ToArray() : kinds;
         return facts.ConvertAll(fact => fact with { IsCause = !scene.MayBeFaultOfScenario && IsCause(fact) });
@@ -88,8 +89,8 @@ internal static class Ranking
             causalKinds.Contains(fact.Kind) && CanBeCause(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
     }
 
-    // Returns the facts of one kind that go to the front. Of a chain of waits, that is only the last clue that can be a cause, which is
-    // nearest to the bug. Earlier clues stay behind, but may still be causes.
+    // Returns the facts of one kind that move to the front. From a chain of waits, only the last eligible link does, because it is nearest
+    // to the bug. The earlier links rank with the remaining facts, but may still be causes.
     private static IEnumerable<Evidence> CandidatesOf(FactKind kind, List<Evidence> facts)
     {
         var found = facts.Where(fact => fact.Kind == kind && CanBeCause(fact));
@@ -98,21 +99,22 @@ internal static class Ranking
 
     private static bool CanBeCause(Evidence fact)
     {
-        // A clue without a line is about the suite's own nodes and faults.
+        // A wait without a source line is about the suite's own nodes or faults, and not about the student's code.
         bool isAboutSuite = fact is { Kind: Wait, Source: null };
         return fact.Relevance == Relevance.Supporting && !isAboutSuite;
     }
 }
 
-/// <summary>How far a kind of cause points at the bug, in at least two of three reports on mutants.</summary>
+/// <summary>How precisely a kind of cause points at the bug in at least two of three reports on mutants, in rising order.</summary>
 internal enum Trust
 {
-    /// <summary>It gets no mark.</summary>
+    /// <summary>The cause is too unreliable to be marked.</summary>
     None,
 
-    /// <summary>Its turn runs the wrong code, or is the fault that this code mishandles. It gets the mark.</summary>
+    /// <summary>The buggy code ran on that node at that instant, or the cause is the fault that this code mishandles. The row is
+    /// marked.</summary>
     Turn,
 
-    /// <summary>Its line is in the wrong member. Annotations and editors point there, too.</summary>
+    /// <summary>The cause's source line is inside the buggy member. The row is marked, and annotations and editors point there.</summary>
     Line,
 }

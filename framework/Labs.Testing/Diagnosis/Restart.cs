@@ -2,11 +2,12 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A node's restart after a crash. It tells finders which of its effects correct code would have, too.</summary>
-/// <remarks>A crash can come between a change and its save, so even correct code loses values at a restart. It must only save a value
-/// before anyone else can learn of it. So a finder must not blame a restart for undoing what the node did after <see cref="LastRevealed"/>,
-/// or for losing what it <see cref="CanRebuild"/>.</remarks>
-/// <param name="StepIndex">The step in which the new incarnation has started.</param>
+/// <summary>A node's restart after a crash, with the means to tell a real loss of state from one that correct code suffers, too.</summary>
+/// <remarks>A crash can come between a change and its save, so even correct code loses values at a restart. The code only has to save a
+/// value before anyone else can learn of it. A report must therefore not blame a restart for undoing what the node did after
+/// <see cref="LastRevealed"/>, or for losing what the node <see cref="CanRebuild"/>.</remarks>
+/// <param name="StepIndex">The first recorded change of fields after the restart, as an index into
+/// <see cref="FieldHistory.Steps"/>.</param>
 internal sealed record Restart(FailureScene Scene, int StepIndex)
 {
     private FieldHistory Fields => Scene.Fields;
@@ -21,13 +22,15 @@ internal sealed record Restart(FailureScene Scene, int StepIndex)
     /// show that moment, these are the fields at the crash.</summary>
     public NodeState LastRevealed => field ??= FindLastRevealed();
 
-    /// <summary>Returns the restart of a step; null if the step is not one.</summary>
+    /// <summary>Returns the restart that happens in a step; null for any other step, including a node's first start.</summary>
     public static Restart? At(FailureScene scene, int stepIndex) =>
         scene.Fields.Steps[stepIndex] is { IsStart: true, Incarnation: > 1 } ? new Restart(scene, stepIndex) : null;
 
-    /// <summary>Whether the node can get a write back that the restart has removed from a path, by executing its log again.</summary>
-    /// <remarks>A state machine always can. Any other node can if the write's text has survived in another of its fields.</remarks>
-    /// <param name="text">The text of the write; null if it is unknown.</param>
+    /// <summary>Whether the node can recover a write that the restart removed from a field, by replaying its log.</summary>
+    /// <remarks>A replicated state machine always can. Other code is assumed to be able to if the written value has survived in another of
+    /// the node's fields.</remarks>
+    /// <param name="path">The field or entry that lost the write, as an index into <see cref="FieldHistory.Paths"/>.</param>
+    /// <param name="text">The written value; null if it is unknown.</param>
     public bool CanRebuild(int path, string? text)
     {
         if (Fields.MainObjectOf(path).IsMachine)
@@ -35,26 +38,29 @@ internal sealed record Restart(FailureScene Scene, int StepIndex)
         if (text is not [_, ..])
             return false;
         var after = Fields.After(StepIndex);
-        var elsewhere = Scene.Contents.HoldersOf(text).Where(holder => !IsInEntry(holder));
-        // An entry of a log has the text as a member, or as a string in JSON.
+        var elsewhere = Scene.Contents.HoldersOf(text).Where(holder => !IsInPathOrOtherKey(holder));
+        // A log entry holds the value either as a member of its own, or as a quoted string inside JSON.
         return elsewhere.Select(holder => Scene.Contents.Of(after, holder))
             .Any(content => content == text || content?.Contains($"\"{text}\"", StringComparison.Ordinal) == true);
 
-        bool IsInEntry(int holder) => Fields.AncestryOf(holder).Any(outer => outer == path || Scene.Key?.IsEntryOfOther(outer) == true);
+        // A copy doesn't count if it is inside the field that lost the write, or if it belongs to another key.
+        bool IsInPathOrOtherKey(int holder) =>
+            Fields.AncestryOf(holder).Any(outer => outer == path || Scene.Key?.IsEntryOfOther(outer) == true);
     }
 
     private NodeState FindLastRevealed()
     {
         var atCrash = Fields.Before(StepIndex);
         var cited = Scene.Citations.Select(citation => citation.Event.Id).ToHashSet();
-        var last = Scene.Index.Events.LastOrDefault(one => one.Node == Step.Node && one.Id < Crash?.Id && Reveals(one));
-        if (last is null || Scene.Index.HasGapBetween(last, Crash!))
+        var lastRevealing = Scene.Index.Events.LastOrDefault(one => one.Node == Step.Node && one.Id < Crash?.Id && Reveals(one));
+        if (lastRevealing is null || Scene.Index.HasGapBetween(lastRevealing, Crash!))
             return atCrash;
-        // What an incarnation has found on its disk may have been revealed by an earlier one.
+        // Don't go back past the start of the crashed incarnation: an earlier incarnation may have revealed what it loaded from disk.
         int start = Fields.StepIndexesOf(Step.Node).LastOrDefault(index => index < StepIndex && Fields.Steps[index].IsStart, -1);
-        return atCrash with { StepIndex = Math.Clamp(Fields.At(Step.Node, last).StepIndex, start, atCrash.StepIndex) };
+        return atCrash with { StepIndex = Math.Clamp(Fields.At(Step.Node, lastRevealing).StepIndex, start, atCrash.StepIndex) };
 
-        // The suite sees the results of methods, and a check has seen each event that it cites. Nobody else sees a save.
+        // Any output reveals state, except for a save, which nobody else sees. The suite also sees the results of methods (Exit), and the
+        // failed check has seen each event that it cites.
         bool Reveals(TraceEvent one) => (one.Is(EventRoles.Output) && one.Event != EventKind.Save)
             || one.Event is EventKind.Exit or EventKind.Start || cited.Contains(one.Id);
     }

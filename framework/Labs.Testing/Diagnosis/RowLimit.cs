@@ -1,40 +1,45 @@
 namespace Labs.Testing;
 
-/// <summary>Decides what a long report leaves out: its background, and then the middle of its lists of calls. All else stays.</summary>
+/// <summary>Shortens the evidence of a failure report that would be too long to read.</summary>
+/// <remarks>Only two things may be cut: facts with <see cref="Relevance.Background"/>, and the middle of a long list of calls, which a
+/// summary row replaces. Lists are shortened only if dropping all background would not be enough. Everything else stays, so the result can
+/// still exceed the limit.</remarks>
 internal static class RowLimit
 {
-    // A timeline with more rows is long. With its reason, rule and commands, a report then has about 40.
+    // Counted in printed lines. With the failure's reason, the broken rule and the commands to replay it, a report then has about 40.
     private const int TimelineRows = 30;
     private const int ChainClues = 20;
 
-    // About as many characters fit beside the time and the node in a terminal with 80 columns.
+    // About this many characters fit beside the time and the node in a terminal with 80 columns.
     private const int RowLength = 54;
 
-    /// <summary>Returns the facts of a timeline. The choice depends on nothing else, so it is the same wherever they are shown.</summary>
+    /// <summary>Chooses the facts of a timeline. The choice depends only on the facts, so all outputs show the same rows.</summary>
     /// <param name="facts">The facts, the most relevant one first.</param>
     public static List<Evidence> ForTimeline(IEnumerable<Evidence> facts) =>
-        Choose([.. facts], chosen => chosen.Count <= TimelineRows && RowsOf(chosen) <= TimelineRows);
+        Choose([.. facts], chosen => chosen.Count <= TimelineRows && EstimatePrintedLines(chosen) <= TimelineRows);
 
-    /// <summary>Returns the clues of a chain of waits, each of which takes one line.</summary>
+    /// <summary>Chooses the links to show of a stall's <see cref="WaitChain"/>. Each link takes one line.</summary>
     public static List<Evidence> ForChain(IEnumerable<Evidence> clues) => Choose([.. clues], chosen => chosen.Count <= ChainClues);
 
     private static List<Evidence> Choose(IReadOnlyList<Evidence> facts, Predicate<List<Evidence>> fits)
     {
-        List<Evidence> all = [.. facts];
-        var middles = facts.Select(fact => fact.CountedIn).OfType<Evidence>().CountBy(count => count);
-        foreach (var (count, _) in middles.OrderByDescending(middle => middle.Value))
+        List<Evidence> kept = [.. facts];
+        // The rows in the middle of a list all have the same summary in CountedIn. Collapse the longest middle first.
+        var middles = facts.Select(fact => fact.CountedIn).OfType<Evidence>().CountBy(summary => summary);
+        foreach (var (summary, _) in middles.OrderByDescending(middle => middle.Value))
         {
-            if (!fits(all.FindAll(fact => !IsBackground(fact))))
-                all = [.. all.Select(fact => fact.CountedIn == count ? count : fact).Distinct()];
+            if (!fits(kept.FindAll(fact => !IsBackground(fact))))
+                kept = [.. kept.Select(fact => fact.CountedIn == summary ? summary : fact).Distinct()];
         }
 
-        // The first fact stays, so that no timeline is empty.
-        while (all.FindLastIndex(IsBackground) is > 0 and int last && !fits(all))
-            all.RemoveAt(last);
-        return all;
+        // Drop background from the end. The first fact always stays, so that no timeline is empty.
+        while (kept.FindLastIndex(IsBackground) is > 0 and int last && !fits(kept))
+            kept.RemoveAt(last);
+        return kept;
     }
 
-    private static int RowsOf(List<Evidence> facts)
+    // Estimates the number of printed lines: each text after wrapping, and one more for each distinct source location.
+    private static int EstimatePrintedLines(List<Evidence> facts)
     {
         var texts = facts.SelectMany(fact => fact.Lines.Append(fact.Text + fact.Sequel));
         int linesOfCode = facts.Where(fact => fact.Source is not null).DistinctBy(fact => fact.Source).Count();

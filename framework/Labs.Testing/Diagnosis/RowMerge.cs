@@ -1,18 +1,22 @@
 namespace Labs.Testing;
 
-/// <summary>Gives each arrival, turn and step one row, although several finders may describe it, each because of other fields.</summary>
+/// <summary>Merges the facts that describe the same occurrence, such as a message's arrival, so that a report shows it once.</summary>
 /// <remarks>
-/// <para>For example, one finder says <c>restarts after its crash at 1.000 s</c>. Another one describes that turn with
-/// <see cref="TurnText"/>, as <c>restarts</c> and <c>_votedFor: 1 -> null</c>. The row has the second text, and that change.</para>
-/// <para>A row takes its place, kind and relevance from its first fact. It takes its text, event and line from the first fact about a whole
-/// turn, whose text has the whole message, or else from the first fact. It collects the details and the changes of all its facts, and has
-/// the first sequel and the first reads. A later fact that is only an aside adds nothing.</para>
+/// <para>The finders of evidence work independently, and several may describe the same <see cref="Turn"/> (all that a node does at one
+/// instant because of one input), each because of different fields. For example, one says <c>restarts after its crash at 1.000 s</c>.
+/// Another describes the whole turn, as <c>restarts</c> with the change <c>_votedFor: 1 -> null</c>. The merged row has the second text,
+/// and that change.</para>
+/// <para>A row takes its position, kind and relevance from its first, most relevant fact. It takes its text, event and source line from the
+/// first fact about a whole turn, because that text quotes the whole message, or else from the first fact. Details and changes are
+/// collected from all facts, but a later fact with <see cref="Relevance.Aside"/> adds nothing.</para>
 /// </remarks>
 internal static class RowMerge
 {
-    /// <summary>Merges facts that are in the order of their relevance.</summary>
-    public static List<Evidence> Of(IEnumerable<Evidence> facts) => [.. facts.GroupBy(SubjectOf, (_, alike) => Merge([.. alike]))];
+    /// <summary>Merges facts, which must be sorted with the most relevant first, and keeps that order.</summary>
+    public static List<Evidence> Of(IEnumerable<Evidence> facts) =>
+        [.. facts.GroupBy(SubjectOf, (_, sameSubject) => Merge([.. sameSubject]))];
 
+    // The grouping key: facts with equal subjects become one row. The first matching case wins.
     private static Subject SubjectOf(Evidence fact) => fact switch
     {
         { StepIndex: { } stepIndex } => new StepSubject(stepIndex),
@@ -22,12 +26,13 @@ internal static class RowMerge
         _ => new LoneSubject(fact),
     };
 
-    private static Evidence Merge(List<Evidence> alike)
+    private static Evidence Merge(List<Evidence> sameSubject)
     {
-        var first = alike[0];
-        var facts = alike.FindAll(fact => fact == first || fact.Relevance != Relevance.Aside);
+        var first = sameSubject[0];
+        var facts = sameSubject.FindAll(fact => fact == first || fact.Relevance != Relevance.Aside);
         var withBestText = facts.Find(fact => fact.IsOfTurn) ?? first;
         var (details, pathsInDetails) = DetailsOf(facts);
+        // Don't list the change of a field that a detail already describes.
         var changes = facts.SelectMany(fact => fact.Changes).Where(change => !pathsInDetails.Contains(change.Path));
         var row = withBestText with
         {
@@ -41,13 +46,13 @@ internal static class RowMerge
             Changes = [.. changes.DistinctBy(change => change.Path)],
             Paths = [.. facts.SelectMany(fact => fact.Paths).Distinct()],
         };
-        // A line below a list of changes reads as the one that has made them.
+        // A reader takes the source line below a list of changes for the line that made them, so show the line of the first change.
         bool listsChanges = row is { IsOfTurn: true, Source: not null, Details: [], Changes: [_, ..] };
         return listsChanges ? row with { Source = row.Changes[0].Line } : row;
     }
 
-    // A fact's details count as being about those of its Paths that are not in its Changes. They are left out if earlier details are
-    // already about all of these paths.
+    // Collects the details, and the paths of the fields that they describe. A fact's details are taken to describe those of its Paths that
+    // are not in its Changes. They are left out if earlier details already describe all of these paths.
     private static (List<string> Details, HashSet<int> Paths) DetailsOf(List<Evidence> facts)
     {
         List<string> details = [];

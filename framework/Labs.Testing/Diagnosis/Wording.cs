@@ -3,23 +3,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Writes the nodes, times, counts and messages in evidence.</summary>
+/// <summary>Formats the nodes, times, counts and messages in a failure report, so that all of its rows use the same notation.</summary>
+/// <remarks>The trace of a long run has <i>gaps</i> where events were dropped. A count is then only a lower bound, and "never" can't be
+/// proved. Rows must stay true, so build such claims with <see cref="Times"/>, <see cref="InAll"/> and <see cref="AsFarAsKept"/>.</remarks>
 internal sealed class Wording(RunIndex index)
 {
+    // The only group of servers, whose addresses can be written as "server 0"; null if that would be ambiguous.
     private readonly string? _onlyGroup = NodeNames.OnlyGroup(index.Nodes);
 
     public bool HasGaps { get; } = index.Events.Any(happened => happened.Variant == EventVariant.Gap);
 
-    /// <summary>Whether other rows have the exact totals, so that the counts of a trace with gaps would only confuse.</summary>
+    /// <summary>Whether the report shows exact totals of messages, beside which a count from a trace with gaps would confuse.</summary>
     public bool HasTotals { get; init; }
 
-    /// <summary>The words that limit a claim that something never happens; empty if the trace is whole.</summary>
+    /// <summary>The qualifier to append to a claim that something never happens; empty if the trace has no gaps.</summary>
     public string AsFarAsKept => HasGaps ? " in the events that were kept" : "";
 
-    /// <summary>The words after a count that is a total; empty if the trace is not whole.</summary>
+    /// <summary>The words to append to a count that is a total; empty if the trace has gaps.</summary>
     public string InAll => HasGaps ? "" : " in all";
 
-    /// <summary>Orders the addresses of a group by their numbers.</summary>
+    /// <summary>Orders the addresses of a group numerically, so that <c>raft/2</c> comes before <c>raft/10</c>.</summary>
     public static IComparer<string> ByNumber { get; } = Comparer<string>.Create((one, other) =>
         one.Length == other.Length ? string.CompareOrdinal(one, other) : one.Length - other.Length);
 
@@ -35,6 +38,7 @@ internal sealed class Wording(RunIndex index)
         return milliseconds == 0 ? "under 1 ms" : TraceText.Seconds(TimeSpan.FromMilliseconds(milliseconds));
     }
 
+    /// <summary>Returns a short form of the event's message or value, or else of its type.</summary>
     public static string Message(TraceEvent happened) => ShortText.Of(happened.Value ?? happened.Type ?? "");
 
     /// <summary>Says what a method returns and how soon, such as <c>returns null after 500 ms</c>.</summary>
@@ -49,7 +53,7 @@ internal sealed class Wording(RunIndex index)
         return $"returns{value} after {Span(time)}{PauseIn(exit.Node, exit.At - time, time)}";
     }
 
-    /// <summary>Says that a node was paused within a period, which would otherwise look like its own timeout or delay.</summary>
+    /// <summary>Says how long a node was paused within a period, which would otherwise look like its own timeout or delay.</summary>
     /// <returns>A remark such as <c> (client 0 is paused for 3 s of that time)</c>; empty if there was no pause.</returns>
     public string PauseIn(string node, TimeSpan begin, TimeSpan length)
     {
@@ -57,34 +61,37 @@ internal sealed class Wording(RunIndex index)
         return paused < TimeSpan.FromMilliseconds(1) ? "" : $" ({Name(node)} is paused for {Span(paused)} of that time)";
     }
 
+    /// <summary>Describes a wait, such as <c>waits 2 s for a task</c>. A wait without a duration had not ended when the run did.</summary>
     public string Waits(TraceEvent wait) => wait.Wait?.Lasted is { } time
         ? $"waits {Span(time)} for {What(wait)}{PauseIn(wait.Node, wait.At, time)}"
         : $"waits from now on for {What(wait)}";
 
-    /// <summary>Gives the nodes and records in a text of the suite the same notation as in evidence.</summary>
+    /// <summary>Rewrites a text of the suite in the report's notation: <c>raft/0</c> becomes <c>server 0</c>, and <c>Vote { Term = 3 }</c>
+    /// becomes <c>Vote(Term=3)</c>.</summary>
     public string In(string text) => In(text, _onlyGroup);
 
     /// <inheritdoc cref="In(string)"/>
     public static string In(string text, string? onlyGroup) => NodeNames.In(Records(text), onlyGroup);
 
-    /// <summary>Does the same for a finding. An exception's message stays as it was thrown.</summary>
+    /// <summary>Rewrites a violation and its cause in the report's notation, but leaves an exception's message as it was thrown.</summary>
     public Violation In(Violation found) => In(found, _onlyGroup);
 
     /// <inheritdoc cref="In(Violation)"/>
     public static Violation In(Violation found, string? onlyGroup)
     {
-        // A very long text has lost its middle, and so it may be shorter than the message.
-        int own = Math.Max(0, found.Text.Length - (found.Thrown?.Length ?? 0));
+        // The text ends with the exception's message (Thrown). A very long text has lost its middle, and may be shorter than that message.
+        int prefixLength = Math.Max(0, found.Text.Length - (found.Thrown?.Length ?? 0));
         return found with
         {
-            Text = In(found.Text[..own], onlyGroup) + found.Text[own..],
+            Text = In(found.Text[..prefixLength], onlyGroup) + found.Text[prefixLength..],
             Cause = found.Cause is { } cause ? In(cause, onlyGroup) : null,
         };
     }
 
-    /// <summary>Gives only the records in a text that notation.</summary>
+    /// <summary>Rewrites only the records in a text, and leaves the addresses of nodes alone.</summary>
     public static string Records(string text) => text.Contains(" { ", StringComparison.Ordinal) ? RecordText.Compact(text) : text;
 
+    /// <summary>Names the thing that a wait is for.</summary>
     public string What(TraceEvent wait) => NodeNames.In(wait.Wait?.What ?? "a task", _onlyGroup);
 
     /// <summary>Names a node, such as <c>server 0</c>.</summary>
@@ -104,6 +111,7 @@ internal sealed class Wording(RunIndex index)
     /// <summary>Names several nodes, such as <c>servers 0 and 2</c>.</summary>
     public string Names(IEnumerable<string> nodes) => NamesInOrder(nodes.Order(ByNumber));
 
+    /// <summary>Names several nodes in the given order. A noun that all names share, such as "server", is written once.</summary>
     public string NamesInOrder(IEnumerable<string> nodes)
     {
         string[] names = [.. nodes.Distinct().Select(Name)];
@@ -113,10 +121,11 @@ internal sealed class Wording(RunIndex index)
             : TraceText.List(names);
     }
 
-    /// <summary>Names an operation from the side of its node, such as <c>its put of "k"</c>.</summary>
+    /// <summary>Names an operation from the point of view of its node, such as <c>its put of "k"</c>.</summary>
     public string Operation(TracedOperation operation)
     {
         var begin = operation.Begin;
+        // The events of a client's operation have its key in Type. Operations other than a store's are named by their method.
         string key = TraceText.Excerpt(begin.Type ?? "", 0);
         if (begin.Operation?.Kind is { } kind)
             return kind == nameof(OperationKind.Append) ? $"its append to {key}" : $"its {kind.ToLowerInvariant()} of {key}";
@@ -126,6 +135,7 @@ internal sealed class Wording(RunIndex index)
         return $"{method ?? "its operation"}{(begin.Type is [_, ..] ? $" on {key}" : "")}";
     }
 
+    /// <summary>Says how often something happened, such as <c>twice</c>, or <c>at least 5 times</c> if the trace has gaps.</summary>
     public string Times(int rounds) => HasGaps && HasTotals && rounds > 2 ? "again and again" : Count(rounds);
 
     private string Count(int rounds) => (HasGaps ? "at least " : "") + rounds switch

@@ -2,9 +2,13 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Makes the rows that show where an append was lost or doubled, which may be long before the read that reveals it.</summary>
-/// <remarks>For example, a row has the detail <c>loses "[2]": _values["k"]: "[1][2]" -> "[1]"</c>. <see cref="WrongAppend"/> says which
-/// text to follow, <see cref="ValuePlaceChoice"/> where the student stores it, and <see cref="AppendTrail"/> which steps to show.</remarks>
+/// <summary>Builds the rows of a failure report that show where a key/value service lost an append, or applied it twice.</summary>
+/// <remarks>
+/// <para>The damage may be done long before a read reveals it, and on another server. So we search the recorded history of the student's
+/// fields for the appended text. <see cref="WrongAppend"/> says which text to follow, <see cref="ValuePlaceChoice"/> finds where the
+/// student stores the key's value, and <see cref="AppendTrail"/> picks the steps (recorded changes of fields) to show.</para>
+/// <para>For example, a row has the detail <c>loses "[2]": _values["k"]: "[1][2]" -> "[1]"</c>.</para>
+/// </remarks>
 internal sealed class AppendRows
 {
     private const int OtherChangesMax = 3;
@@ -14,6 +18,8 @@ internal sealed class AppendRows
     private readonly WrongAppend _append;
     private readonly ValuePlace _place;
     private readonly AppendTrail _trail;
+
+    // The server that replied to the wrong read.
     private readonly string _answerer;
 
     private AppendRows(FailureScene scene, WrongAppend append, ValuePlace place, string answerer)
@@ -22,9 +28,11 @@ internal sealed class AppendRows
         _trail = new AppendTrail(scene, append, place, answerer);
     }
 
-    // Whether both the place and the copies in it are certainly those of the append. Otherwise no row gets the mark.
+    // Whether the place certainly stores the key's value, and each copy of the text certainly comes from this append. Otherwise no row may
+    // be marked as the likely cause.
     private bool IsCertain { get; init; }
 
+    // The appended text as the rows show it: quoted, and shortened if it is long.
     private string Name => TraceText.Excerpt(_append.Text, at: 0);
 
     /// <summary>Returns the rows; none if the failure is not about an append, or if the student's fields don't show its text.</summary>
@@ -39,23 +47,26 @@ internal sealed class AppendRows
         return [.. append.IsDoubled ? rows.OfDoubling() : rows.OfLoss()];
     }
 
+    // Shows the step that added the extra copy, and the step in which the same server had stored the previous copy.
     private IEnumerable<Evidence> OfDoubling()
     {
         if (_trail.FindDoubling() is not { } doubling)
             yield break;
         string times = doubling.After == 2 ? "twice" : $"{doubling.After} times";
         var row = RowOf(doubling, $"now has {Name} {times}", _append.Text);
-        yield return WithDecision(row, doubling.StepIndex) with { Kind = KindOfHarm(doubling) };
+        yield return WithReadsAndChanges(row, doubling.StepIndex) with { Kind = KindOfHarm(doubling) };
         if (doubling.Before > 0 && _trail.GainBefore(doubling) is { } first)
             yield return WithOtherChanges(RowOfGain(first), first.StepIndex);
     }
 
+    // Shows the step that lost the text, and the earlier step that had stored it. If the loss spread to the answering server, shows that
+    // too. A loss that doesn't explain the wrong read is shown only as context.
     private List<Evidence> OfLoss()
     {
         var loss = _trail.FindLoss();
         if (loss is null || !_trail.Explains(loss))
             return [.. OfMissedServer(), .. loss is null ? (Evidence[])[] : [RowOfLoss(loss)]];
-        List<Evidence> rows = [WithDecision(RowOfLoss(loss), loss.StepIndex) with { Kind = KindOfHarm(loss) }];
+        List<Evidence> rows = [WithReadsAndChanges(RowOfLoss(loss), loss.StepIndex) with { Kind = KindOfHarm(loss) }];
         if (_trail.GainBefore(loss) is { } gain)
             rows.Add(RowOfGain(gain));
         if (_trail.FindLossOfAnswerer() is { Step.IsStart: false } copied && copied != loss)
@@ -63,8 +74,8 @@ internal sealed class AppendRows
         return rows;
     }
 
-    // No write has removed the text, so it has never reached the value that was read. The rows show who has stored it, what became of the
-    // last request that carried it to the server that lacks it, and how that server has gone on without it.
+    // No loss explains the read, so the text never reached the value that was read. The rows show who stored the text first, how a server
+    // went on to later appends without it, and what became of the last request that carried the text to that server.
     private IEnumerable<Evidence> OfMissedServer()
     {
         if (!_append.IsUnique)
@@ -82,6 +93,8 @@ internal sealed class AppendRows
             yield return request;
     }
 
+    // Shows how the server handled the last request with the text that reached it. If none reached it, shows the last one that was sent,
+    // unless the report lists that call anyway.
     private Evidence? LastRequestWithText(string server)
     {
         string quoted = FieldText.Quote(_append.Text);
@@ -99,7 +112,8 @@ internal sealed class AppendRows
         return new SliceRows(_scene).WithReads(new TurnText(_scene).Of(turn), turn, reads);
     }
 
-    // AnswerFinder lists the calls of the write that the read contradicts, and those that its handlers make.
+    // Whether AnswerFinder already shows the call. It lists the calls of the write that the read contradicts, and those that the handlers
+    // of these calls make.
     private bool IsAmongCallsOfWrite(TracedCall call)
     {
         if (FailedOperation.WriteBefore(_scene.Index, _scene.Operation!) is not { } write || write.Begin.Id != _append.Began)
@@ -109,7 +123,8 @@ internal sealed class AppendRows
         return request?.Send.Activity == write.Activity;
     }
 
-    // A last write is shown as prominently as a loss, but never gets the mark.
+    // Only a Loss can be marked as the likely cause. A LastWrite is shown as prominently, but without blame. Correct code also loses a text
+    // at a restart, if the node had not yet revealed the text to anyone, or can rebuild it from its log.
     private FactKind KindOfHarm(CountChange harm)
     {
         bool isHarmless = harm.After < harm.Before && Restart.At(_scene, harm.StepIndex) is { } restart
@@ -121,7 +136,7 @@ internal sealed class AppendRows
 
     private Evidence RowOfLoss(CountChange loss) => RowOf(loss, $"loses {Name}", _append.Text);
 
-    // Of a value that is kept in pieces, the row names the piece that has gained or lost the text.
+    // The value may be stored in pieces, such as a list of appends. The row names the piece that gained or lost the text.
     private Evidence RowOf(CountChange change, string what, string text)
     {
         var (before, after) = (_fields.Before(change.StepIndex), _fields.After(change.StepIndex));
@@ -134,28 +149,30 @@ internal sealed class AppendRows
     private Evidence RowOf(int stepIndex, string what, int path)
     {
         var change = FieldChange.InStep(stepIndex, path, _fields);
-        // The usual description of a long text leaves out its middle, where the change may be.
+        // The usual description of a long string leaves out its middle, where the change may be. So if the string is known and not empty on
+        // both sides, show the part that differs.
         string text = (_scene.Contents.Of(change.Before, path), _scene.Contents.Of(change.After, path)) is ([_, ..] old, [_, ..] now)
             ? $"{_fields.NameOf(path)}: {TraceText.Contrast(old, now)} -> {TraceText.Contrast(now, old)}"
             : change.ToString();
         return new TurnText(_scene).OfStep(stepIndex, [$"{what}: {text}"], [.. new[] { path, _place.Root }.Distinct()]);
     }
 
-    // Adds what the step has read and changed besides the value. That usually shows why it has happened, as a client's number does.
-    private Evidence WithDecision(Evidence row, int stepIndex)
+    // Adds the other fields that the step read and changed. They usually show why it went wrong, as a client's request number does.
+    private Evidence WithReadsAndChanges(Evidence row, int stepIndex)
     {
         var turn = _scene.Turns.At(stepIndex);
         return new SliceRows(_scene).WithReads(WithOtherChanges(row, stepIndex), turn, _scene.Reads.UpToStep(stepIndex, turn));
     }
 
-    // The fields that are nearest to the value come first, because one step may also change unrelated ones, such as those of a protocol.
+    // Adds a few of the step's changes outside the value, apart from flags and other keys' entries. The fields that share the most
+    // ancestors with the value come first, because the step may also change unrelated ones, such as those of a protocol.
     private Evidence WithOtherChanges(Evidence row, int stepIndex)
     {
-        var outer = _fields.AncestryOf(_place.Root).ToList();
+        var enclosing = _fields.AncestryOf(_place.Root).ToList();
         var others = FieldChange.In(_scene.Turns.At(stepIndex) with { StepIndexes = [stepIndex] }, _fields)
-            .Where(change => !change.IsFlag && !outer.Contains(change.Path))
+            .Where(change => !change.IsFlag && !enclosing.Contains(change.Path))
             .Where(change => !_fields.AncestryOf(change.Path).Any(path => path == _place.Root || _scene.Key!.IsEntryOfOther(path)))
-            .OrderByDescending(change => _fields.AncestryOf(change.Path).Count(outer.Contains));
+            .OrderByDescending(change => _fields.AncestryOf(change.Path).Count(enclosing.Contains));
         return row with { Changes = [.. others.Take(OtherChangesMax)] };
     }
 }

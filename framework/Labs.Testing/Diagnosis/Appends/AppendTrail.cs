@@ -2,10 +2,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Follows a wrong append's text through one <see cref="ValuePlace"/> on all servers, to the step that did the harm.</summary>
-/// <remarks>Servers copy their values to each other, so a wrong value spreads, and the server that answers may only have received it. And
-/// correct code drops the text, too, as when a former backup clears its table. So a loss counts most if the server's value has afterwards
-/// <i>fed</i> the answer: it has reached the answering server through messages that changed the place.</remarks>
+/// <summary>Finds the step in which a lost or duplicated append went wrong, by counting the copies of its text on each server.</summary>
+/// <remarks>
+/// <para>A <i>step</i> is one recorded change of a node's fields. A <i>gain</i> is a step that raises the number of copies in the
+/// <see cref="ValuePlace"/>, the fields that hold the key's value, and a <i>loss</i> is a step that lowers it.</para>
+/// <para>Most losses are innocent. Servers copy values to each other, so the server that gave the wrong answer may only have received a
+/// wrong value. Correct code also drops the text, as when a former backup clears its table. So a loss counts most if it has <i>fed the
+/// answer</i>: it happened on the answering server, or on a server whose later messages changed the place there, directly or through other
+/// servers.</para>
+/// </remarks>
+/// <param name="answerer">The server that replied to the wrong read.</param>
 internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValuePlace place, string answerer)
 {
     private readonly FieldHistory _fields = scene.Fields;
@@ -13,30 +19,30 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     private List<string> Servers => field ??=
         [.. _fields.Nodes.Where(node => append.Groups.Contains(TracedEvents.GroupOf(node)) && !scene.Index.IsInClientGroup(node))];
 
-    // The changes of the number of copies on all servers, oldest first.
+    // The gains and losses on all servers, oldest first.
     private List<CountChange> Changes => field ??=
         [.. Servers.SelectMany(node => place.ChangesOf(append.Text, node)).OrderBy(change => change.StepIndex)];
 
     // The steps that have changed the place and have fed the answer, oldest first.
     private List<int> FeedingSteps => field ??= FindFeedingSteps();
 
-    // Each server's last loss of a copy that it hasn't got back.
+    // For each server, its last loss that it never made up for; oldest first.
     private List<CountChange> Losses => field ??= [.. Changes.Where(IsLastingLoss).Reverse().DistinctBy(loss => loss.Node).Reverse()];
 
     /// <summary>Returns the first step after which a server has more copies than clients have written; null if there is none.</summary>
     public CountChange? FindDoubling() =>
         Changes.Find(change => change.After > change.Before && change.After > append.Writes.TimesWritten(append.Text, change.Step.Event));
 
-    /// <summary>Returns the step in which a server got the copy that it had before a change; null if there is none.</summary>
+    /// <summary>Returns the same server's last gain before a change; null if there is none.</summary>
     public CountChange? GainBefore(CountChange later) =>
         Changes.FindLast(change => change.Node == later.Node && change.StepIndex < later.StepIndex && change.After > change.Before);
 
-    /// <summary>Returns the step in which the first server has stored the append; null if none has.</summary>
+    /// <summary>Returns the first gain on any server since the append began; null if there is none.</summary>
     public CountChange? FindFirstGain() => Changes.Find(change => change.After > change.Before && change.Step.Event >= append.Began);
 
     /// <summary>Returns the loss that best explains the answer; null if no server has lost the text.</summary>
-    /// <remarks>Of the losses that have fed the answer, an overwrite says more than a cleared value, and both say more than a restart.
-    /// Among equals, the last one has removed the last copy.</remarks>
+    /// <remarks>Losses that have fed the answer come first. Next, an overwritten value says more than a cleared value, and both say more
+    /// than a restart. Among equals the latest wins, because it removed the last copy.</remarks>
     public CountChange? FindLoss() => Losses.Where(loss => !IsCopyOfLoss(loss))
         .MaxBy(loss => (HasFedAnswer(loss), !loss.Step.IsStart, place.HasContent(_fields.After(loss.StepIndex)), loss.StepIndex));
 
@@ -44,7 +50,8 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     public CountChange? FindLossOfAnswerer() => Losses.Find(loss => loss.Node == answerer);
 
     /// <summary>Whether a loss explains the answer.</summary>
-    /// <remarks>It doesn't if the append had never reached the newest leader, which then rightly overwrites the others' values.</remarks>
+    /// <remarks>The loss must have fed the answer. But it is no explanation if it was caused by a message from a newer leader that never
+    /// had the append, because such a leader rightly overwrites the other servers' values.</remarks>
     public bool Explains(CountChange loss)
     {
         var input = scene.Turns.At(loss.StepIndex).Input;
@@ -53,45 +60,49 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
         return HasFedAnswer(loss) && !isOverwrittenByLeader;
     }
 
-    /// <summary>Returns the step in which a server that has never had the append has stored a later one, and so has left a gap that has fed
-    /// the answer; null if there is none.</summary>
+    /// <summary>Returns the first step that has fed the answer in which a server that never had the append stored a later append, and so
+    /// left a gap in the value; null if there is none.</summary>
     public CountChange? FindGap(string laterText) => Servers.Where(node => !HasHeld(node))
         .SelectMany(node => place.ChangesOf(laterText, node))
         .Where(gain => gain.After > gain.Before && HasFedAnswer(gain) && !place.IsPartlyUnknown(append.Text, _fields.After(gain.StepIndex)))
         .MinBy(gain => gain.StepIndex);
 
+    /// <summary>Whether a node has held the text at any time since the append began.</summary>
     public bool HasHeld(string node) => Changes.Exists(change => change.Node == node && change.Step.Event >= append.Began);
 
     private bool HasFedAnswer(CountChange change) => FeedingSteps.Contains(change.StepIndex);
 
-    // Returns the number of the event since which a node has been leading just before another event; 0 if it isn't leading then.
+    // Returns the number of the event at which a node became leader, if it still leads just before the given event; otherwise 0. So a newer
+    // leader has a higher result.
     private int LeadsSince(string node, TraceEvent happened) => scene.Index.ConditionsOf(node)
         .Where(condition => condition.Since.Id < happened.Id)
         .Reverse()
         .TakeWhile(condition => condition.Role == StateRole.Leads)
         .LastOrDefault()?.Since.Id ?? 0;
 
+    // A lower count is a loss only if the place was recorded completely. It lasts if the server never gets back to the earlier count.
     private bool IsLastingLoss(CountChange change) => change.After < change.Before && change.Step.Event >= append.Began
         && !place.IsPartlyUnknown(append.Text, _fields.After(change.StepIndex))
         && !Changes.Exists(later => later.Node == change.Node && later.StepIndex > change.StepIndex && later.After >= change.Before);
 
-    // Whether the server has only taken over the value of another one, which had already lost the text.
+    // Whether the loss only came with a message from another server, which had already lost the text when it sent that message.
     private bool IsCopyOfLoss(CountChange loss) => scene.Turns.At(loss.StepIndex).Sending(scene.Index) is { } sending
         && Losses.Exists(earlier => earlier.Node == sending.Node && earlier.StepIndex < loss.StepIndex && earlier.Step.Event <= sending.Id);
 
-    // Goes back from the answer. If a message has changed the place, then its sender's steps before the sending count, too.
+    // Goes back in time from the answer, and keeps for each server the last event that can have influenced the answer. When a feeding step
+    // was caused by a message, the sender's steps before it sent that message are feeding steps, too.
     private List<int> FindFeedingSteps()
     {
-        Dictionary<string, int> lastEvents = new() { [answerer] = scene.FocusEvent.Id };
+        Dictionary<string, int> lastInfluentialEvents = new() { [answerer] = scene.FocusEvent.Id };
         List<int> feeding = [];
         foreach (int stepIndex in Servers.SelectMany(node => _fields.ChangesOf(node, place.Root)).OrderDescending())
         {
             var step = _fields.Steps[stepIndex];
-            if (step.Event > lastEvents.GetValueOrDefault(step.Node, -1))
+            if (step.Event > lastInfluentialEvents.GetValueOrDefault(step.Node, -1))
                 continue;
             feeding.Add(stepIndex);
             if (scene.Turns.At(stepIndex).Sending(scene.Index) is { } sending)
-                lastEvents[sending.Node] = Math.Max(sending.Id, lastEvents.GetValueOrDefault(sending.Node));
+                lastInfluentialEvents[sending.Node] = Math.Max(sending.Id, lastInfluentialEvents.GetValueOrDefault(sending.Node));
         }
 
         feeding.Reverse();

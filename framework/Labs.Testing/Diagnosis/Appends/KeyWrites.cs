@@ -1,19 +1,23 @@
 namespace Labs.Testing;
 
-/// <summary>The puts and appends of one key. It counts how often a value contains the text of one of them.</summary>
-/// <remarks>A plain search would count too many copies, because one write's text can be a part of another's, as "1;" is of "11;". So the
-/// longer texts are masked first.</remarks>
+/// <summary>Counts how often a value contains the text of each write of one key, to tell whether a write was lost or doubled.</summary>
+/// <remarks>A plain substring search would count too many copies, because one write's text can be part of another's, as "1;" is of "11;".
+/// So the longer texts are masked first.</remarks>
 internal sealed class KeyWrites(List<TracedOperation> writes)
 {
+    // Stands in for a masked text. Simply deleting the text could join its neighbors into a false match.
     private const string Mask = "\0";
 
     private readonly ILookup<string, TracedOperation> _byText = writes.ToLookup(write => write.Begin.Operation!.Value ?? "");
+
+    // A cache: for each text, the other writes' texts that contain it, the longest first.
     private readonly Dictionary<string, List<string>> _longerTexts = [];
 
     /// <summary>The writes, in the order in which they began.</summary>
     public List<TracedOperation> All => writes;
 
-    /// <summary>Counts the writes of a text that began up to an event. The result is at least 1, because a trace may have gaps.</summary>
+    /// <summary>Counts the writes of a text that began no later than the event with the given number.</summary>
+    /// <remarks>The result is at least 1, because a long trace may have dropped the write's events.</remarks>
     public int TimesWritten(string text, int upToEvent = int.MaxValue) =>
         Math.Max(1, _byText[text].Count(write => write.Begin.Id <= upToEvent));
 
@@ -24,7 +28,7 @@ internal sealed class KeyWrites(List<TracedOperation> writes)
             return 0;
         if (!_longerTexts.TryGetValue(text, out var longer))
         {
-            var others = _byText.Select(alike => alike.Key).Where(other => other != text && Has(other, text));
+            var others = _byText.Select(sameText => sameText.Key).Where(other => other != text && Has(other, text));
             _longerTexts[text] = longer = [.. others.OrderByDescending(other => other.Length)];
         }
 
@@ -33,7 +37,7 @@ internal sealed class KeyWrites(List<TracedOperation> writes)
 
     /// <summary>Lists the different texts of the writes that a value contains, in the order of the writes.</summary>
     public List<string> TextsIn(string value) =>
-        [.. _byText.Select(alike => alike.Key).Where(text => text.Length > 0 && Count(text, value) > 0)];
+        [.. _byText.Select(sameText => sameText.Key).Where(text => text.Length > 0 && Count(text, value) > 0)];
 
     private static bool Has(string whole, string part) => whole.Contains(part, StringComparison.Ordinal);
 }

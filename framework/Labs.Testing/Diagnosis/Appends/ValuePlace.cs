@@ -2,10 +2,18 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A part of the student's fields that may store the value of the failure's key. It counts the copies of a text there.</summary>
-/// <remarks>One design keeps the value as a string in <c>_values["k"]</c>, and another as a list of pieces, or in a log of operations on
-/// all keys. So a place is a <see cref="Root"/> with all texts inside it, apart from those of other keys.</remarks>
-/// <param name="shape">If it is not null, only the texts with this <see cref="FieldHistory.ShapeOf">shape</see> count.</param>
+/// <summary>A part of the student's fields that may store the value of the failed operation's key. A diagnosis counts the copies of an
+/// appended text in it, to see when the append was lost or duplicated.</summary>
+/// <remarks>
+/// <para>We don't know the student's design. One keeps the value as a string in <c>_values["k"]</c>, another as a list of pieces, and a
+/// third in a log of operations on all keys. So a place consists of all strings under a <see cref="Root"/>, apart from those of other
+/// keys.</para>
+/// <para>Fields and items are identified by <i>paths</i>, which are indexes into <see cref="FieldHistory.Paths"/>. A <i>holder</i> of a
+/// text is a path whose string contains that text at some time.</para>
+/// </remarks>
+/// <param name="holdersOf">Lists a text's holders, both inside and outside this place.</param>
+/// <param name="shape">Restricts the place to one member of its items, such as each entry's <c>Committed</c>, in the form of
+/// <see cref="FieldHistory.ShapeOf"/>; null for no restriction.</param>
 internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<string, List<int>> holdersOf, int root, string? shape)
 {
     private readonly FieldHistory _fields = scene.Fields;
@@ -14,10 +22,11 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
     /// <summary>The path of the key's entry, or else of the collection or field that contains the texts.</summary>
     public int Root => root;
 
+    /// <summary>Whether the root is an item that is named after the key, such as <c>_values["k"]</c>.</summary>
     public bool IsEntryOfKey => scene.Key!.IsInNameOf(root);
 
-    // The paths that tell, by their presence, that the recorder has left out a part of this place.
-    private List<int> InnerGaps => field ??= [.. _fields.TreeOf(root).Where(path => _fields.Paths[path].IsCut)];
+    // The recorder of fields truncates large values. If one of these paths is present in a state, a part of the place may be missing.
+    private List<int> TruncatedPaths => field ??= [.. _fields.TreeOf(root).Where(path => _fields.Paths[path].IsCut)];
 
     /// <summary>Lists the paths of this place that have ever contained a text.</summary>
     public List<int> HoldersOf(string text)
@@ -27,15 +36,17 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
         return holders;
     }
 
+    /// <summary>Counts the copies of a text in the whole place, in one state of a node's fields.</summary>
     public int Count(string text, NodeState state) => HoldersOf(text).Sum(holder => Count(text, state, holder));
 
+    /// <summary>Counts the copies of a text in one holder. Unknown content, and content that belongs to another key, count as 0.</summary>
     public int Count(string text, NodeState state, int holder)
     {
         int count = writes.Count(text, scene.Contents.Of(state, holder) ?? "");
         return count > 0 && BelongsToOtherKey(state, holder) ? 0 : count;
     }
 
-    /// <summary>Lists the steps that have changed a node's number of copies of a text, up to the failure's focus.</summary>
+    /// <summary>Lists the steps that changed a node's number of copies of a text, up to <see cref="FailureScene.FocusEvent"/>.</summary>
     public List<CountChange> ChangesOf(string text, string node)
     {
         int last = scene.StateOf(node).StepIndex;
@@ -49,17 +60,19 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
     /// something out.</summary>
     public bool IsPartlyUnknown(string text, NodeState state)
     {
-        // An entry of a large dictionary also vanishes from the recording when other entries push it past the limit.
+        // Only some entries of a large dictionary are recorded. So an entry also vanishes when other entries push it past that limit.
         bool mayBeLeftOut = !state.Has(root) && !_fields.IsReadWhole(root);
-        return mayBeLeftOut || InnerGaps.Exists(state.Has) || HoldersOf(text).Exists(holder => scene.Contents.Of(state, holder) is null);
+        return mayBeLeftOut || TruncatedPaths.Exists(state.Has)
+            || HoldersOf(text).Exists(holder => scene.Contents.Of(state, holder) is null);
     }
 
-    /// <summary>Whether the place contains any text in a state.</summary>
+    /// <summary>Whether the place holds a non-empty or unknown string, which tells an overwritten value from a cleared one.</summary>
     public bool HasContent(NodeState state) => _fields.TreeOf(root).Any(path => scene.Contents.Of(state, path) is not "");
 
     private bool IsInPlace(int path) => _fields.AncestryOf(path).Contains(root) && (shape is null || _fields.ShapeOf(path) == shape);
 
-    // In a list of pairs or of operations, the key is a member of the item, as in (Key="a", Value="[1]").
+    // In a list of pairs or of operations, the key is a member of the item, as in (Key="a", Value="[1]"). So take the root's item that
+    // contains the holder, and see whether it names another key but not ours.
     private bool BelongsToOtherKey(NodeState state, int holder)
     {
         if (IsEntryOfKey || _fields.AncestryOf(holder).TakeWhile(path => path != root).Where(_fields.IsItem).ToList() is not [.., int item])
@@ -69,7 +82,8 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
     }
 }
 
-/// <summary>A step that has changed how often a node's place contains a text.</summary>
+/// <summary>A step, one recorded change of a node's fields, that changed the number of copies of a text in a
+/// <see cref="ValuePlace"/>.</summary>
 internal sealed record CountChange(int StepIndex, FieldStep Step, int Before, int After)
 {
     public string Node => Step.Node;

@@ -3,12 +3,14 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>An append whose text a wrong read lacks, or contains too often.</summary>
+/// <summary>The append that a wrong read lacks or contains too often, whose text a diagnosis follows through the servers.</summary>
+/// <remarks>For example, if clients append "[1]" and "[2]", then a later read of "[1]" has lost the second append, and a read of
+/// "[1][2][2]" has doubled it.</remarks>
 /// <param name="Text">The appended text.</param>
-/// <param name="Began">The number of the event with which the append began.</param>
-/// <param name="Ended">The number of the event with which it returned; 0 if it hasn't returned.</param>
-/// <param name="Writes">The writes of the append's key.</param>
-/// <param name="Read">The value that the wrong read has returned.</param>
+/// <param name="Began">The number of the trace event with which the append began.</param>
+/// <param name="Ended">The number of the trace event with which it returned; 0 if it hasn't returned.</param>
+/// <param name="Writes">The puts and appends of the same key that began before the read returned.</param>
+/// <param name="Read">The value that the wrong read returned.</param>
 internal sealed record WrongAppend(string Text, int Began, int Ended, KeyWrites Writes, string Read)
 {
     /// <summary>The groups of nodes that form the service. A scenario may start several services, which use the same keys.</summary>
@@ -20,24 +22,28 @@ internal sealed record WrongAppend(string Text, int Began, int Ended, KeyWrites 
     /// <summary>Whether no other write of the key has the same text. Only then can a copy of the text be traced to this append.</summary>
     public bool IsUnique => Writes.TimesWritten(Text) == 1;
 
+    // An append that hasn't returned need not have taken effect, so it can't be missing.
     private bool IsMissing => Ended > 0 && Writes.Count(Text, Read) < Writes.TimesWritten(Text);
 
     /// <summary>Returns the append that explains the failing read; null if the failure is about something else.</summary>
     public static WrongAppend? Of(FailureScene scene)
     {
+        // The events of a client's operation have its key in Type.
         if (scene.Operation is not { IsRead: true, Begin.Type: { } key, End: { Operation.Value: { } read } end } get)
             return null;
         var ofKey = scene.Index.Operations.Where(operation => operation.Begin.Type == key && operation.Begin.Id < end.Id);
         var groups = scene.Index.GroupsInServiceOf(end.Node);
         var writes = new KeyWrites([.. ofKey.Where(write => write.IsWrite && groups.Contains(TracedEvents.GroupOf(write.Begin.Node)))]);
 
-        // A mark names its append even if a long trace has dropped the append's own events.
+        // Usually the check has marked the operations at fault with Conflict events. Such an event has the append's text, begin (Call) and
+        // end (Cause), even if a long trace has dropped the append's own events.
         var marks = scene.Index.Events.Where(mark => mark.Event == EventKind.Conflict && mark.Type == key && TextOf(mark) is not null);
         List<WrongAppend> marked = [.. marks.Select(mark => Create(mark, mark.Call, mark.Cause))];
         if (marked.Count > 0 || scene.Words.HasGaps)
             return marked.Find(append => append.IsDoubled) ?? marked.Find(append => append.IsMissing);
 
-        // A scenario that compares the read with an expected value marks no append.
+        // A scenario that only compares the read with an expected value marks no append. So test every append, which is reliable only
+        // because the trace has no gaps here.
         var appends = writes.All.Where(write => TextOf(write.Begin) is not null)
             .Select(write => Create(write.Begin, write.Begin.Id, write.End?.Id ?? 0))
             .ToList();
@@ -56,7 +62,7 @@ internal sealed record WrongAppend(string Text, int Began, int Ended, KeyWrites 
     private static string? TextOf(TraceEvent happened) =>
         happened.Operation is { Kind: nameof(OperationKind.Append), Value: [_, ..] text } ? text : null;
 
-    // The append has returned before the read began, and no put can have replaced its text.
+    // The read must contain the append if the append returned before the read began, and every put ended before the append began.
     private bool MustBeSeenBy(TracedOperation get) => Ended < get.Begin.Id
         && Writes.All.TrueForAll(write => write.Begin.Operation!.Kind != nameof(OperationKind.Put) || write.End?.Id < Began);
 }
