@@ -2,8 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The events and calls of one activity in a stalled run, from one of its events on.</summary>
-/// <param name="Until">The event after which the activity no longer matters; null for the end of the run.</param>
+/// <summary>A stretch of one activity (a logical thread, such as a request handler) in a run that made no progress. It picks out the calls
+/// and waits that could explain the stall.</summary>
+/// <param name="Begin">The first event of the span, which also identifies the activity.</param>
+/// <param name="Until">The last event to consider, or null for the end of the run.</param>
 internal sealed record ActivitySpan(StalledRun Run, TraceEvent Begin, TraceEvent? Until = null)
 {
     public TraceEvent[] Events { get; } =
@@ -16,18 +18,19 @@ internal sealed record ActivitySpan(StalledRun Run, TraceEvent Begin, TraceEvent
         return calls.Any(Run.OverlapsStall) ? Array.FindAll(calls, Run.OverlapsStall) : calls;
     }
 
-    /// <summary>Lists the waits that have used a large part of the span's time in the stall, the longest one last.</summary>
-    /// <remarks>Unlike <see cref="StalledRun.LongWaitThreshold"/>, this measure shrinks if the span begins late or ends early.</remarks>
+    /// <summary>Lists the waits that reach into the stall and are long compared with the span's share of it, the longest last.</summary>
+    /// <remarks>Unlike <see cref="StalledRun.LongWaitThreshold"/>, this threshold shrinks if the span begins late or ends early.</remarks>
     public IEnumerable<TraceEvent> LongWaits()
     {
         var timeInStall = (Until?.At ?? Run.End) - (Begin.At > Run.Begin ? Begin.At : Run.Begin);
-        // A wait for a single reply is described with its call.
+        // Skip waits for a single reply, because the description of the call covers them.
         return Events.Where(wait => wait.Event == EventKind.Waits && wait.Variant != EventVariant.ForReply && !QueuesAtBegin(wait))
             .Where(wait => Run.EndOf(wait) >= Run.Begin && Run.LengthOf(wait) * StalledRun.LongWaitDivisor >= timeInStall)
             .OrderBy(Run.LengthOf);
     }
 
-    /// <summary>Whether an event waits for a lock at the line at which the span has begun by taking that lock. An activity includes the
-    /// tasks that it starts, and these may queue there.</summary>
+    /// <summary>Whether an event is a wait for a lock at the source line where the span began.</summary>
+    /// <remarks>This matters when the span follows the holder of a lock. An activity includes the tasks that it starts, and those may queue
+    /// for the same lock. They are waiting for the holder, and must not be mistaken for what the holder is waiting for.</remarks>
     public bool QueuesAtBegin(TraceEvent wait) => wait.Variant == EventVariant.ForLock && wait.Source == Begin.Source;
 }

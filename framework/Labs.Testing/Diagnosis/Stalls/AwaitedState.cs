@@ -2,48 +2,52 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Compares the running servers of one group at the end of a stall, by the values that the scenario has waited for.</summary>
-/// <remarks>For example, the scenario waits until all servers have decided instance 3. The suite shows a value with that name for each
-/// server, and a line says <c>servers 0 and 1: instance 3 "promised 20"</c>.</remarks>
+/// <summary>Shows how the servers of a group differ when a scenario has timed out waiting for them to reach some state.</summary>
+/// <remarks>The test suite records named values for each server in the trace, and says which names it is waiting for. Suppose it waits
+/// until all servers have decided instance 3. This class groups the running servers by their last value of "instance 3", and produces lines
+/// such as <c>servers 0 and 1: instance 3 "promised 20"</c>.</remarks>
 internal sealed class AwaitedState
 {
     private const int LinesMax = 5;
 
     private readonly Wording _words;
-    private readonly Dictionary<(string Node, string Name), LastValue> _values;
+    private readonly Dictionary<(string Node, string Name), LastValue> _lastValues;
     private readonly string[] _servers;
     private readonly string[] _names;
 
-    /// <param name="finalValues">The whole values that the run's last events shorten.</param>
-    /// <param name="member">A server of the group to compare; null for the first group that shows one of the values.</param>
+    /// <param name="finalValues">The complete values at the end of the run. The copies in trace events may be abbreviated.</param>
+    /// <param name="names">The names of the values to compare.</param>
+    /// <param name="member">Any server of the group to compare, or null for the first group that has one of the values.</param>
     public AwaitedState(StalledRun run, IEnumerable<FinalValue> finalValues, Wording words, IReadOnlyList<string> names, string? member)
     {
         _words = words;
-        _values = LastValuesIn(run, finalValues, names);
-        member ??= _values.Keys.Select(key => key.Node).FirstOrDefault();
+        _lastValues = LastValuesIn(run, finalValues, names);
+        member ??= _lastValues.Keys.Select(key => key.Node).FirstOrDefault();
         _servers = member is null ? [] : [.. run.GroupOf(member).Where(run.IsRunning)];
-        _names = [.. names.Where(name => _servers.Any(server => _values.ContainsKey((server, name))))];
+        _names = [.. names.Where(name => _servers.Any(server => _lastValues.ContainsKey((server, name))))];
     }
 
-    /// <summary>Returns the given servers that lack the state which appeared last; all of them if their states are equal.</summary>
+    /// <summary>Guesses which of the given servers are behind: those that don't share the state that appeared most recently. If all have
+    /// the same state, returns them all.</summary>
     public string[] Behind(IReadOnlyList<string> servers)
     {
-        var oldestFirst = servers.GroupBy(ComparisonKeyOf).OrderBy(equal => equal.Min(LastChangeOf)).ToList();
-        return oldestFirst.Count < 2 ? [.. servers] : [.. oldestFirst.SkipLast(1).SelectMany(equal => equal)];
+        var oldestFirst = servers.GroupBy(ComparisonKeyOf).OrderBy(sameState => sameState.Min(LastChangeOf)).ToList();
+        return oldestFirst.Count < 2 ? [.. servers] : [.. oldestFirst.SkipLast(1).SelectMany(sameState => sameState)];
     }
 
-    /// <summary>Returns a line for each different state, with its servers; none if all servers have the same.</summary>
+    /// <summary>Returns a line for each distinct state, up to a limit, naming the servers in it. Returns none if the servers
+    /// agree.</summary>
     public IReadOnlyList<string> Differences()
     {
         var states = _servers.GroupBy(ComparisonKeyOf).Take(LinesMax).ToList();
         if (states.Count < 2)
             return [];
-        return states.ConvertAll(equal => $"{_words.Names(equal)}: {ValuesOf(equal.First())}");
+        return states.ConvertAll(sameState => $"{_words.Names(sameState)}: {ValuesOf(sameState.First())}");
 
         string ValuesOf(string server) => string.Join(", ", _names.Select(name => TextOf(server, name)));
 
         string TextOf(string server, string name) =>
-            $"{name} {ShownValueText.Among(ValueOf(server, name), states.ConvertAll(equal => ValueOf(equal.First(), name)))}";
+            $"{name} {ShownValueText.Among(ValueOf(server, name), states.ConvertAll(sameState => ValueOf(sameState.First(), name)))}";
     }
 
     private static Dictionary<(string Node, string Name), LastValue> LastValuesIn(
@@ -52,7 +56,7 @@ internal sealed class AwaitedState
         Dictionary<(string Node, string Name), LastValue> values = [];
         foreach (var happened in run.Events)
         {
-            // A value with the role Own is shown by the student's code, and not by the suite.
+            // Skip the values that the student's own code displays (Own), even if their names match. The scenario doesn't wait for them.
             foreach (var value in (happened.State ?? []).Where(value => value.Role != StateRole.Own && names.Contains(value.Name)))
                 values[(happened.Node, value.Name)] = new LastValue(value, happened.Id);
         }
@@ -66,10 +70,11 @@ internal sealed class AwaitedState
         return values;
     }
 
-    // Returns the number of the event; 0 if the server has none of the values.
-    private int LastChangeOf(string server) => _values.Where(pair => pair.Key.Node == server).Max(pair => (int?)pair.Value.EventId) ?? 0;
+    // Returns the ID of the last event that changed one of the server's values, or 0 if the server has none of the values.
+    private int LastChangeOf(string server) =>
+        _lastValues.Where(pair => pair.Key.Node == server).Max(pair => (int?)pair.Value.EventId) ?? 0;
 
-    private StateValue? ValueOf(string server, string name) => _values.GetValueOrDefault((server, name))?.Value;
+    private StateValue? ValueOf(string server, string name) => _lastValues.GetValueOrDefault((server, name))?.Value;
 
     private string ComparisonKeyOf(string server) =>
         string.Join('\n', _names.Select(name => ShownValueText.ComparisonKeyOf(ValueOf(server, name))));

@@ -1,50 +1,63 @@
 namespace Labs.Testing;
 
-/// <summary>Chooses the calls that explain a stall. <see cref="CallClues"/> and <see cref="TargetClues"/> describe them.</summary>
-/// <remarks>For example, a client asks three servers again and again. One is down, a follower refuses, and the leader's handler never
-/// answers. The last calls to the leader are chosen. Each array of calls is in the order of sending, and not empty.</remarks>
-/// <param name="lagging">The servers that lack what the scenario waits for, so that they can't help each other.</param>
+/// <summary>Picks, from the many remote calls of a run that made no progress, the few that best explain the stall.</summary>
+/// <remarks>
+/// <para>For example, a client keeps asking three servers. One is down, a follower refuses, and the leader's handler never replies. Only
+/// the last fact points to a bug, so the last calls to the leader are picked. <see cref="CallClues"/> and <see cref="TargetClues"/> then
+/// put them into words.</para>
+/// <para>A call's events are <c>Send</c>, <c>Receive</c> at the target, <c>Reply</c> when the target responds, and <c>Answer</c> when the
+/// reply reaches the caller (or <c>Late</c>, if the caller has given up). Those that didn't happen are null. Every array of calls must be
+/// non-empty and in the order of sending.</para>
+/// </remarks>
+/// <param name="lagging">The servers that lack the state that the scenario is waiting for, and so can't help each other.</param>
 internal sealed class CallChoice(StalledRun run, Wording words, string[] lagging)
 {
-    /// <summary>The number of calls from which they count as a loop.</summary>
+    /// <summary>The minimum number of similar calls that counts as a loop.</summary>
     public const int RoundsMin = 3;
 
-    private const int TypesMax = 2;
+    private const int OngoingTypesMax = 2;
 
-    // A handler whose reply has arrived in time may take a sixth of the threshold of a long wait without being blamed.
+    // If a reply arrived in time, its handler is blamed only if it took longer than the threshold for long waits divided by this.
     private const int SlowHandlerDivisor = 6;
 
     private readonly CallTree _tree = new(run.Index, words);
 
-    /// <summary>Splits a node's calls by type, and returns the last types that it keeps repeating, or else the type sent last.</summary>
-    /// <remarks>Of a loop over several types, each may be the one that fails. Earlier types have ended, and so have succeeded.</remarks>
+    /// <summary>Groups a node's calls by request type, and returns the last few types that it is still repeating in the second half of the
+    /// calls' period. If there are none, returns the type that was sent last.</summary>
+    /// <remarks>If a loop sends several types, any of them may be the one that fails. A type that is no longer sent is assumed to have
+    /// succeeded.</remarks>
     public static TracedCall[][] OngoingTypes(TracedCall[] calls)
     {
         var middle = calls[0].Send.At + ((calls[^1].Send.At - calls[0].Send.At) / 2);
         TracedCall[][] types = [.. calls.GroupBy(call => call.Send.Type).Select(ofType => ofType.ToArray())];
-        TracedCall[][] repeated = [.. types.Where(ofType => ofType.Length >= RoundsMin && ofType[^1].Send.At > middle).TakeLast(TypesMax)];
+        TracedCall[][] repeated =
+            [.. types.Where(ofType => ofType.Length >= RoundsMin && ofType[^1].Send.At > middle).TakeLast(OngoingTypesMax)];
         return repeated.Length > 0 ? repeated : [types.MaxBy(ofType => ofType[^1].Send.Id)!];
     }
 
-    /// <summary>Whether the suite's own code answers some of these calls, so that the reply has no line of the submission.</summary>
+    /// <summary>Whether the test suite, rather than the submission, replied to any of these calls. The sign is that the request has a
+    /// source line but the reply has none.</summary>
     public static bool IsToSuite(TracedCall[] calls) => calls.Any(call => call is { Send.Source: not null, Reply.Source: null });
 
-    /// <summary>Returns the last calls to the <i>blocker</i>: the server that holds up an operation, or else refuses it. Returns null if no
-    /// server does.</summary>
-    /// <remarks>A group of several is the service itself, whereas a single server usually tells only whom to ask.</remarks>
+    /// <summary>Returns the last calls to the <i>blocker</i>: the server that keeps an operation from finishing, by delaying its reply or
+    /// by refusing. Returns null if there is no such server.</summary>
+    /// <remarks>Each request type yields one candidate. A delayed reply wins over a refusal. Next, a server in a group of several wins,
+    /// because such a group is the service itself, whereas a lone server usually only says whom to ask. Then the latest call
+    /// wins.</remarks>
     public TracedCall[]? ToBlocker(IEnumerable<TracedCall> calls) => calls.GroupBy(call => call.Send.Type)
         .Select(ToMostTellingTarget)
         .Where(toTarget => IsHeldUp(toTarget[^1]) || (toTarget[^1].Answer is not null && !IsToSuite(toTarget)))
         .OrderBy(toTarget => (IsHeldUp(toTarget[^1]), run.GroupOf(toTarget[0].Target).Count() > 1, toTarget[^1].Send.Id))
         .LastOrDefault();
 
-    /// <summary>Returns the last calls to the target that could have ended the wait.</summary>
+    /// <summary>Picks the target that was best placed to end the caller's wait, and returns the last calls to it that had the same
+    /// outcome.</summary>
     public TracedCall[] ToMostTellingTarget(IEnumerable<TracedCall> calls)
     {
-        List<TracedCall[]> byTarget = [.. calls.GroupBy(call => call.Target, (_, toTarget) => LastAlike([.. toTarget]))];
+        List<TracedCall[]> byTarget = [.. calls.GroupBy(call => call.Target, (_, toTarget) => LastWithSameOutcome([.. toTarget]))];
         var lastCalls = byTarget.ConvertAll(toTarget => toTarget[^1]);
 
-        // Each preference narrows the candidates, unless none of them meets it. So an earlier one counts more.
+        // Each preference narrows the candidates, unless no candidate meets it. So the preferences are in order of priority.
         var candidates = lastCalls;
         Prefer(call => run.AreConnected(call.Caller, call.Target));
         Prefer(call => run.InSecondHalf(call.End ?? run.Failure));
@@ -52,20 +65,21 @@ internal sealed class CallChoice(StalledRun run, Wording words, string[] lagging
         Prefer(IsHeldUp);
         Prefer(call => call.Reply is not null);
         Prefer(call => !lagging.Contains(call.Caller) || !lagging.Contains(call.Target));
-        // A reply that differs from the others says most.
-        int rarest = candidates.Min(CountAlike);
-        Prefer(call => CountAlike(call) == rarest);
+        // An outcome that differs from those at the other targets is the most informative.
+        int rarest = candidates.Min(CountSameOutcome);
+        Prefer(call => CountSameOutcome(call) == rarest);
         var latest = candidates.MaxBy(call => call.Send.Id);
         return byTarget.Single(toTarget => toTarget[^1] == latest);
 
         void Prefer(Predicate<TracedCall> isBetter) => candidates = Preferring(candidates, isBetter);
 
-        int CountAlike(TracedCall call) => lastCalls.Count(other => EndAlike(other, call));
+        int CountSameOutcome(TracedCall call) => lastCalls.Count(other => HaveSameOutcome(other, call));
     }
 
-    /// <summary>Returns whether the late work is known to wait for a call, as the kind of its row.</summary>
-    /// <remarks>Servers of a group call each other all the time, and the scenario makes calls fail. So most of their calls hold nothing
-    /// up.</remarks>
+    /// <summary>Decides whether a report may blame a call (<see cref="FactKind.Wait"/>), or only mention it.</summary>
+    /// <remarks>Servers of a group call each other all the time, and scenarios make calls fail on purpose, so most of these calls hold
+    /// nothing up. Such a call is blamed only if it was slow, if its reply came too late, or if an up-to-date server got a reply from a
+    /// lagging server that still lags. A call from outside the group can always be blamed.</remarks>
     public FactKind KindOf(TracedCall call)
     {
         bool isIgnoredByLagging = call.Answer is not null && lagging.Contains(call.Target) && !lagging.Contains(call.Caller);
@@ -74,7 +88,8 @@ internal sealed class CallChoice(StalledRun run, Wording words, string[] lagging
         return holdsUp ? FactKind.Wait : FactKind.Circumstance;
     }
 
-    /// <summary>Whether a call's handler is still at work, or has needed most of the call's time, and so much that it matters.</summary>
+    /// <summary>Whether the target's handler is delaying a call: it has yet to reply, or it took more than half of the round trip and was
+    /// slow enough to matter.</summary>
     public bool IsHeldUp(TracedCall call)
     {
         if (call.Receive is not { } receive)
@@ -90,21 +105,22 @@ internal sealed class CallChoice(StalledRun run, Wording words, string[] lagging
     /// <summary>Whether a call goes from outside a group to the newest leader that the caller can reach.</summary>
     public bool IsToLeader(TracedCall call) => !call.IsWithinGroup && run.LeaderOf(call.Target, call.Caller) == call.Target;
 
-    /// <summary>Whether a call has ended, or has been open for long. One that has only just been sent says nothing yet.</summary>
+    /// <summary>Whether a call has ended or has been open for a long time. A call that was only just sent proves nothing yet.</summary>
     public bool HasHadTime(TracedCall call) => call.End is not null || run.End - call.Send.At >= run.LongWaitThreshold;
 
-    // Returns the last calls to one target that ended in the same way. A lost message says nothing, unless all of them are lost.
-    private TracedCall[] LastAlike(List<TracedCall> toTarget)
+    // Returns the last consecutive calls to one target that had the same outcome. Messages get lost at random, so lost calls are skipped
+    // unless all were lost. But if the target is unreachable and the last request never arrived, that call alone is returned.
+    private TracedCall[] LastWithSameOutcome(List<TracedCall> toTarget)
     {
         var settled = Preferring(toTarget, HasHadTime);
         if (!run.AreConnected(settled[0].Caller, settled[0].Target) && settled[^1].Receive is null)
             return [settled[^1]];
         var notLost = Preferring(settled, call => (call.Answer ?? call.Late) is not null || IsHeldUp(call));
-        int lastUnlike = notLost.FindLastIndex(call => !EndAlike(call, notLost[^1]));
-        return [.. notLost.Skip(lastUnlike + 1)];
+        int lastDifferent = notLost.FindLastIndex(call => !HaveSameOutcome(call, notLost[^1]));
+        return [.. notLost.Skip(lastDifferent + 1)];
     }
 
-    private bool EndAlike(TracedCall one, TracedCall other) => _tree.OutcomeKeyOf(one).Equals(_tree.OutcomeKeyOf(other));
+    private bool HaveSameOutcome(TracedCall one, TracedCall other) => _tree.OutcomeKeyOf(one).Equals(_tree.OutcomeKeyOf(other));
 
     private static List<TracedCall> Preferring(List<TracedCall> calls, Predicate<TracedCall> isBetter) =>
         calls.Exists(isBetter) ? calls.FindAll(isBetter) : calls;

@@ -2,14 +2,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The end of a leadership, by the candidacy of a server that the leader can reach, or else by a step-down.</summary>
-/// <remarks>For example, server 1 begins an election while server 0 leads, and server 0 steps down when it hears of it. The trigger is the
-/// candidacy of server 1. A leader's crash doesn't count, and neither does a candidacy that is given up without deposing it.</remarks>
-/// <param name="Trigger">The first such candidacy, or else the step-down.</param>
-/// <param name="HasEnded">Whether the leadership has ended. A check may fail as soon as the election begins.</param>
+/// <summary>The end of one leadership, reconstructed from a trace so that a failure report can say why a group lost its leader.</summary>
+/// <remarks>
+/// <para>A leader usually steps down only in reaction to something else. For example, server 1 begins an election while server 0 leads, and
+/// server 0 steps down when it hears of it. So the trigger of the change is the candidacy of server 1, not the step-down.</para>
+/// <para>Changes that faults explain are ignored: a leader's crash, and a candidacy while the leader is paused or cut off from the
+/// candidate. So is a candidacy that is abandoned without deposing the leader. An <i>epoch</i> is a term, view or ballot.</para>
+/// </remarks>
+/// <param name="Trigger">The first candidacy against the leader or, if there was none, the leader's step-down.</param>
+/// <param name="HasEnded">False if the election has begun but the leader is still in office. A check may fail that early.</param>
 internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasEnded)
 {
-    /// <summary>The last such event. Servers may begin more elections before the leader hears of the first.</summary>
+    /// <summary>The last candidacy against the leader, or else the step-down. It differs from <see cref="Trigger"/> if more elections begin
+    /// before the leader hears of the first.</summary>
     public TraceEvent LastTrigger { get; private init; } = Trigger;
 
     /// <summary>Lists the changes in all groups of a run, oldest first.</summary>
@@ -21,13 +26,15 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
             .OrderBy(change => change.Trigger.Id),
     ];
 
-    /// <summary>Returns the message or the start that has changed a node's role at once; null for a timer or the scenario.</summary>
+    /// <summary>Returns the incoming request, reply or node start that caused a change of role at the same instant. Returns null if there
+    /// is none, as when a timer or the scenario caused it.</summary>
     public static TraceEvent? InputOf(StalledRun run, TraceEvent change) => run.Index.CausesOf(change).Prepend(change)
         .TakeWhile(cause => cause.At == change.At)
         .FirstOrDefault(cause => cause.Node == change.Node && cause.Event is EventKind.Receive or EventKind.Answer or EventKind.Start);
 
-    // After each event, 'leader' is the last server to have become leader, or null if it has since crashed or stepped down. While there
-    // is one, 'challenges' has the candidacies since its election that may still depose it, oldest first.
+    // Replays the role changes of one group. After each event, 'leader' is the last server to have become leader, or null if it has since
+    // crashed or stepped down. While there is a leader, 'challenges' holds the candidacies since its election that may still depose it,
+    // oldest first.
     private static IEnumerable<LeaderChange> InGroup(StalledRun run, IEnumerable<TraceEvent> events)
     {
         string? leader = null;
@@ -75,7 +82,8 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
         {
             var role = RoleIn(happened);
             long epoch = run.Index.ConditionAfter(happened)?.EpochNumber ?? 0;
-            // Without a probe, a candidate shows only in that it is the first to have a new term.
+            // The role "candidate" (Stands) is visible only if the student has written the optional probe that exposes it. Otherwise, a
+            // candidate is recognized by being the first to reach a new epoch, without having received it in a message.
             bool isCandidacy = role == StateRole.Stands || (epoch > newestEpoch && InputOf(run, happened)?.Peer is null);
             newestEpoch = Math.Max(newestEpoch, epoch);
             if (role is not null || isCandidacy || happened.Event == EventKind.Crash)
@@ -86,8 +94,9 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
     private static LeaderChange Of(List<TraceEvent> triggers, string leader, bool hasEnded) =>
         new(triggers[0], leader, hasEnded) { LastTrigger = triggers[^1] };
 
-    // A candidacy is given up with the candidate's next change. But one that becomes a follower with a higher term than the leader's, as
-    // when it yields to a later candidate, still deposes the leader.
+    // Whether a candidacy remains a threat to the leader after the candidate's next change. Usually that change abandons the candidacy. But
+    // a candidate that had a higher epoch than the leader and becomes a follower with such an epoch, as when it yields to a later
+    // candidate, will still depose the leader.
     private static bool StillDeposes(StalledRun run, TraceEvent candidacy, TraceEvent change, string leader)
     {
         long? leaderEpoch = run.Index.ConditionAt(leader, change.Id)?.EpochNumber;
@@ -95,6 +104,7 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
         return yields && run.Index.ConditionAfter(candidacy)?.EpochNumber > leaderEpoch;
     }
 
+    // Returns the role that a node takes on in an event, or null if the event doesn't change its role.
     private static StateRole? RoleIn(TraceEvent happened) =>
         happened.State?.FirstOrDefault(value => value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads)?.Role;
 
@@ -102,7 +112,7 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
     {
         bool isLeaderInReach = run.Index.ConditionAt(leader, candidacy.Id) is { IsPaused: false } condition
             && !condition.CutOff.Contains(candidacy.Node);
-        // A server that gets its role from outside its group, as a backup does, begins no election.
+        // A server that is given its role by a node outside its group, as a backup is, has not begun an election.
         bool isAppointed = InputOf(run, candidacy)?.Peer is { } sender && !run.GroupOf(leader).Contains(sender);
         return isLeaderInReach && !isAppointed;
     }

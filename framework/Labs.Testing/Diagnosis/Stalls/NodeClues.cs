@@ -3,25 +3,32 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Finds what has gone wrong in the code of a node that should have ended a wait.</summary>
+/// <summary>Looks inside one node for the reason why some awaited work never gets done, for the report of a run that made no
+/// progress.</summary>
+/// <remarks>One activity (logical thread) often hands work to another, as when a handler queues a command for a background loop. There is
+/// no remote call to follow then. So this class searches the node's events for three common bugs, in this order: a channel lost an item,
+/// other code is blocked, or a loop handles only one item per delay.</remarks>
 internal sealed class NodeClues(StalledRun run, Wording words)
 {
-    private const int RoundsMin = 10;
+    // The number of evenly spaced calls that it takes to call a loop throttled.
+    private const int ThrottledCallsMin = 10;
 
-    /// <summary>Describes how work was lost or held up between the activities of a node; null if nothing shows that.</summary>
-    /// <param name="wait">The wait for that work, which is not an obstacle itself.</param>
+    /// <summary>Returns a report row on how work was lost or held up inside a node, or null if there is no sign of that.</summary>
+    /// <param name="wait">The wait for that work. It is the symptom, so it is never reported as the obstacle.</param>
     public Evidence[]? Obstacle(string node, TraceEvent wait)
     {
         var events = run.Events.Where(happened => happened.Node == node && run.InLiveIncarnation(happened)).ToList();
-        var others = events.FindAll(happened => happened.Activity != wait.Activity);
-        var clue = LostItem(events, wait) ?? Blocked(others, wait) ?? Paced(others);
+        var otherActivities = events.FindAll(happened => happened.Activity != wait.Activity);
+        var clue = LostItem(events, wait) ?? Blocked(otherActivities, wait) ?? ThrottledLoop(otherActivities);
         return clue is null ? null : [clue];
     }
 
+    // A channel can lose an item in two ways: an abandoned read swallows it, or TryWrite refuses it. Of several abandoned reads, prefer one
+    // in the waiting activity.
     private Evidence? LostItem(List<TraceEvent> events, TraceEvent wait)
     {
-        var reads = events.FindAll(note => note.Variant == EventVariant.SecondRead);
-        if ((reads.Find(note => note.Activity == wait.Activity) ?? reads.LastOrDefault()) is { } read)
+        var secondReads = events.FindAll(note => note.Variant == EventVariant.SecondRead);
+        if ((secondReads.Find(note => note.Activity == wait.Activity) ?? secondReads.LastOrDefault()) is { } read)
         {
             const string Text = "reads from a channel while its earlier read is still waiting; "
                 + "the earlier read takes the next item, even if no code awaits it any more";
@@ -34,26 +41,30 @@ internal sealed class NodeClues(StalledRun run, Wording words)
         return new("TryWrite returns false: a channel is full or closed", refused);
     }
 
-    // A healthy loop may wait for an item for any time, but not for room or for a lock.
-    private Evidence? Blocked(List<TraceEvent> others, TraceEvent wait)
+    // Finds another activity that has long been waiting for a lock or for room in a full channel, and still is (Lasted is null). Waits for
+    // an item don't count, because a healthy loop may be idle for any length of time.
+    private Evidence? Blocked(List<TraceEvent> otherActivities, TraceEvent wait)
     {
-        var blocked = others.Find(other => other is { Variant: EventVariant.ForRoom or EventVariant.ForLock, Wait.Lasted: null }
+        var blocked = otherActivities.Find(other =>
+            other is { Variant: EventVariant.ForRoom or EventVariant.ForLock, Wait.Lasted: null }
             && other.Source != wait.Source && run.LengthOf(other) >= run.LongWaitThreshold && !IsHeldByWaiter(other));
         return blocked is null ? null : new Evidence($"in other code, {words.Waits(blocked)}", blocked);
 
-        // Callers that queue behind the waiting code are a result of its wait.
+        // If the waiting activity itself holds the lock, code that queues for the lock is a result of the wait and not its cause.
+        // Wait.Event is the ID of the event that took the lock.
         bool IsHeldByWaiter(TraceEvent queued) => run.Index.Find(queued.Wait!.Event)?.Activity == wait.Activity;
     }
 
-    // A loop that passes on exactly one item in each round, and never finds its queue empty, is the bottleneck.
-    private Evidence? Paced(List<TraceEvent> others)
+    // Finds a loop that passes on exactly one item and then sleeps. If its calls are all the same interval apart, it never finds its queue
+    // empty, so it is the bottleneck. These are local calls into the test suite, such as applying a command, and not remote calls.
+    private Evidence? ThrottledLoop(List<TraceEvent> otherActivities)
     {
-        foreach (var pause in others.Where(other => other is { Variant: EventVariant.ForDelay, Wait.Lasted: null }))
+        foreach (var pause in otherActivities.Where(other => other is { Variant: EventVariant.ForDelay, Wait.Lasted: null }))
         {
-            var calls = others.FindAll(other => other.Event == EventKind.Call && other.Activity == pause.Activity
+            var calls = otherActivities.FindAll(other => other.Event == EventKind.Call && other.Activity == pause.Activity
                 && run.InSecondHalf(other));
             var gaps = calls.Zip(calls.Skip(1), (one, next) => next.At - one.At).Distinct().ToList();
-            if (calls.Count < RoundsMin || gaps is not [{ Ticks: > 0 } gap] || calls[^1].At != pause.At)
+            if (calls.Count < ThrottledCallsMin || gaps is not [{ Ticks: > 0 } gap] || calls[^1].At != pause.At)
                 continue;
             string text = $"in a loop, makes one call every {Span(gap)}, ending with "
                 + $"{Message(calls[^1])}, and waits for {words.What(pause)} after each";

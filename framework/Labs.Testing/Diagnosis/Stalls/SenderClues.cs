@@ -2,7 +2,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Describes how one node calls others during a stall, whichever of its activities sends, or why it has stopped calling.</summary>
+/// <summary>Describes how a node that ought to make progress is calling other nodes, or why it has stopped, for the report of a
+/// stall.</summary>
+/// <remarks>
+/// <para>A node may start a new activity (logical thread) for each request, so this class looks at the node's calls as a whole, and leaves
+/// single activities to <see cref="ActivityClues"/>. A node counts as still calling if it sent a request in the second half of the
+/// stall.</para>
+/// <para>The results are report rows that lead towards the cause. A row marked <see cref="FactKind.Circumstance"/> is shown but not blamed.
+/// A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ". It is often empty.</para>
+/// </remarks>
+/// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
 internal sealed class SenderClues(StalledRun run, Wording words, string[] lagging)
 {
     private readonly ActivityClues _activities = new(run, words, lagging);
@@ -10,21 +19,22 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
 
     public TargetClues Targets => _activities.Targets;
 
-    /// <summary>Describes how a node calls some peers. A peer that it no longer calls says more than those that it does call.</summary>
-    /// <param name="prefix">The words before the first verb, such as <c>as leader, </c>; often empty.</param>
+    /// <summary>Describes how a node calls the given peers. If there are peers that it no longer calls, or never did, only those are
+    /// described, because that says more than the calls that go on.</summary>
     public IEnumerable<Evidence> CallsTo(string prefix, string sender, string[] peers)
     {
         var calls = run.Calls.Where(call => call.Caller == sender && peers.Contains(call.Target) && run.InLiveIncarnation(call.Send))
             .ToList();
         string[] neglected = [.. peers.Except(calls.Where(call => run.InSecondHalf(call.Send)).Select(call => call.Target))];
         if (neglected.Length > 0)
-            return Neglect(prefix, sender, neglected, calls.FindLast(call => neglected.Contains(call.Target)));
+            return DescribeNeglectedPeers(prefix, sender, neglected, calls.FindLast(call => neglected.Contains(call.Target)));
         TracedCall[] inStall = [.. calls.Where(run.OverlapsStall)];
         return inStall.Length == 0 ? [] : LongWaitAround(prefix, inStall) ?? _activities.Calls.Ongoing(prefix, inStall);
     }
 
-    /// <summary>Describes all calls of a node during the stall; null if it has made none. If a server of another group simply answers them,
-    /// the chain goes on to the node from which that server has its knowledge.</summary>
+    /// <summary>Describes all of a node's calls during the stall, or returns null if it made none.</summary>
+    /// <remarks>If the node only asks a server of another group and gets an ordinary reply, that server may just be repeating what it was
+    /// told. So the rows continue with the node that keeps the server informed.</remarks>
     public Evidence[]? AllCallsOf(string sender)
     {
         TracedCall[] calls = [.. run.Calls.Where(call => call.Caller == sender && run.OverlapsStall(call))];
@@ -33,13 +43,16 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         Evidence[] chain = [.. _activities.Calls.Ongoing("", calls)];
         if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
             return chain;
-        var ofInformant = CallsOfInformant(answer.Event.Node, sender);
-        bool endsAtLineOfAnswer = ofInformant is [.., var last] && last.Source == answer.Source;
-        return endsAtLineOfAnswer ? [question, .. ofInformant] : [.. chain, .. ofInformant];
+        var informantRows = CallsOfInformant(answer.Event.Node, sender);
+        // If the informant's rows end at the same source line as the reply, drop the reply's row rather than show that line twice.
+        bool endsAtLineOfAnswer = informantRows is [.., var last] && last.Source == answer.Source;
+        return endsAtLineOfAnswer ? [question, .. informantRows] : [.. chain, .. informantRows];
     }
 
-    /// <summary>Describes the longest wait that begins as one of these calls is sent, or for a delay, as one ends; null if none is long.
-    /// For example: "waits from now on for Task.WhenAll".</summary>
+    /// <summary>Describes the longest wait that spaces out these calls of one node, or returns null if no such wait is long.</summary>
+    /// <remarks>A delay qualifies if it starts at the instant a call ends, like the pause in a retry loop. Any other wait qualifies if it
+    /// starts at the instant a call is sent, like a <c>Task.WhenAll</c> over a broadcast. The wait must be in the call's
+    /// activity.</remarks>
     public IEnumerable<Evidence>? LongWaitAround(string prefix, TracedCall[] calls)
     {
         var starts = calls.Select(call => (call.Send.Activity, call.Send.At)).ToHashSet();
@@ -51,7 +64,8 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         return longest is null ? null : _activities.Waits.Of(prefix, longest, begin: longest, run.CallsOf(run.ActivityOf(longest)));
     }
 
-    /// <summary>Describes the exception or long wait that has followed a call: "after that call, waits from now on for a lock".</summary>
+    /// <summary>Explains why no further call followed, by an exception or by a long wait that never ends, as in "after that call, waits
+    /// from now on for a lock". Returns no rows if there is neither.</summary>
     public Evidence[] AfterLastCall(TracedCall last)
     {
         if (last.End is not { } end || !run.InLiveIncarnation(end))
@@ -63,8 +77,8 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         return wait is null ? [] : [new($"after that call, {words.Waits(wait)}", wait)];
     }
 
-    // "never sends a request to server 2", or the last call, with the detail "after that, it sends no request to server 2"
-    private IEnumerable<Evidence> Neglect(string prefix, string sender, string[] neglected, TracedCall? last)
+    // Describes peers that the sender has stopped calling. 'last' is its last call to any of them, or null if it never called them.
+    private IEnumerable<Evidence> DescribeNeglectedPeers(string prefix, string sender, string[] neglected, TracedCall? last)
     {
         if (last is null)
         {
@@ -72,22 +86,25 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
             return [new(never, run.AtEnd(sender)!.Since) { Source = null }];
         }
 
-        var inTarget = Targets.Of([last]);
+        var targetRows = Targets.Of([last]);
+        // If the reply reached the sender, the target is not to blame for the silence that followed.
         if (last.Answer is not null)
-            inTarget = inTarget.Select(clue => clue with { Relevance = Relevance.Background, Kind = FactKind.Circumstance });
-        return [_tree.Row([last]).And($"after that, it sends no request to {words.Names(neglected)}"), .. inTarget, .. AfterLastCall(last)];
+            targetRows = targetRows.Select(clue => clue with { Relevance = Relevance.Background, Kind = FactKind.Circumstance });
+        return
+            [_tree.Row([last]).And($"after that, it sends no request to {words.Names(neglected)}"), .. targetRows, .. AfterLastCall(last)];
     }
 
-    // A server's answer depends on what the nodes with a role tell it. Of these, the one that has fallen silent matters, or else the one
-    // that leads.
+    // A server's reply depends on what it hears from nodes that have a role, such as a primary and its backup. Describes the calls of one
+    // such informant: preferably one that has fallen silent, and otherwise the leader.
     private Evidence[] CallsOfInformant(string server, string asker)
     {
-        var lastOfEach = run.Calls.Where(call => call.Target == server && call.Caller != asker && run.InLiveIncarnation(call.Send))
+        var lastCallOfEach = run.Calls
+            .Where(call => call.Target == server && call.Caller != asker && run.InLiveIncarnation(call.Send))
             .Where(call => RoleOfCaller(call) is not (null or StateRole.Plain) && run.AreConnected(call.Caller, server))
             .GroupBy(call => call.Caller, (_, calls) => calls.Last())
             .ToList();
-        var chosen = lastOfEach.Find(call => !run.InSecondHalf(call.Send))
-            ?? lastOfEach.Find(call => RoleOfCaller(call) == StateRole.Leads);
+        var chosen = lastCallOfEach.Find(call => !run.InSecondHalf(call.Send))
+            ?? lastCallOfEach.Find(call => RoleOfCaller(call) == StateRole.Leads);
         return chosen is null ? [] : [.. CallsTo("", chosen.Caller, [server])];
 
         StateRole? RoleOfCaller(TracedCall call) => run.AtEnd(call.Caller)?.Role;

@@ -2,23 +2,31 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Begins at the <i>lagging</i> servers, which lack what the scenario waits for, and finds who should have brought it.</summary>
-/// <remarks>A server gets what it lacks from its leader. Without a leader, it asks for it, or another server tells it. The strategies are
-/// tried in that order, after those for repeated elections and for an obstacle in a model's code. One that doesn't apply returns null; one
-/// that applies ends the search, even if it has no row.</remarks>
+/// <summary>Explains a scenario that timed out waiting for servers to reach some state, by finding out who should have brought the
+/// <i>lagging</i> servers up to date.</summary>
+/// <remarks>
+/// <para>A server normally gets what it lacks from its leader. Without a leader, it either asks for it, or another server sends it.
+/// <see cref="Follow"/> has a strategy for each case and tries them in that order, after checking for repeated elections and for an
+/// obstacle in the server's own code. A strategy that doesn't apply returns null. Any other result ends the search, even an empty
+/// one.</para>
+/// <para>The results are report rows that lead towards the cause. A row marked as a circumstance is shown but not blamed. A node counts as
+/// still calling if it sent a request in the second half of the stall.</para>
+/// </remarks>
 internal sealed class ServerClues(StalledRun run, Wording words, string[] lagging)
 {
     private readonly SenderClues _senders = new(run, words, lagging);
     private readonly CallTree _tree = new(run.Index, words);
 
-    /// <summary>Returns the chain for the event at which the scenario began to wait.</summary>
+    /// <summary>Returns the rows that explain a timed-out wait of the scenario.</summary>
+    /// <param name="expected">The event at which the wait began. It may name the servers that were lagging at the timeout.</param>
     public static IEnumerable<Evidence> Of(StalledRun run, Wording words, TraceEvent expected, AwaitedState state)
     {
         string[] lagging = LaggingAmong(run, [.. (expected.Wait?.Nodes ?? []).Where(run.IsRunning)], state);
         return lagging.Length == 0 ? [] : new ServerClues(run, words, lagging).Follow(expected);
     }
 
-    // If the suite names no running node, all count. If it names a whole group without a leader, those with older values do.
+    // Usually the lagging servers are those that the test suite names. If it names no running node, any node may be lagging. If it names a
+    // whole group that has no leader, narrow the group down to the servers with older state.
     private static string[] LaggingAmong(StalledRun run, string[] named, AwaitedState state)
     {
         if (named.Length == 0)
@@ -32,16 +40,16 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
         ?? CallsOfLeader()
         ?? CallsOfLagging()
         ?? CallsToLagging()
-        ?? Silence(expected);
+        ?? DescribeSilence(expected);
 
-    // "TryWrite returns false: a channel is full or closed"
-    // The servers of a model exchange no messages, so the obstacle is in their own code.
+    // A lab may run on a model, the test suite's fake of a lower layer such as Raft. Its servers then send each other no messages, so the
+    // obstacle must be in their own code. Example: "TryWrite returns false: a channel is full or closed".
     private Evidence[]? ObstacleInModel(TraceEvent expected) => lagging.Where(server => !run.Index.HasPeers(server))
         .Select(server => new NodeClues(run, words).Obstacle(server, expected))
         .FirstOrDefault(clues => clues is not null);
 
-    // "as leader, sends Push(...) to server 2, 38 times in all"
-    // The newest leader counts. If it lags itself, it needs the rest of its group.
+    // Describes how the newest leader calls the lagging servers that it can reach. If the leader itself lags, it needs the rest of its
+    // group instead. Example: "as leader, sends Push(...) to server 2, 38 times in all".
     private IEnumerable<Evidence>? CallsOfLeader()
     {
         var leaders = lagging.Where(run.Index.HasPeers).Select(server => run.LeaderOf(server)).OfType<string>();
@@ -55,70 +63,77 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
         return null;
     }
 
-    // "sends Prepare(...) to servers 1 and 2, 20 times in all"
-    // A server whose peers disagree has come further than one that all of them refuse. So its obstacle is the one that counts.
+    // Describes the calls of the lagging server that has come closest to succeeding. That is taken to be the one with the most varied
+    // replies, because a server whose peers disagree has got further than one that all peers refuse. Example: "sends Prepare(...) to
+    // servers 1 and 2, 20 times in all".
     private IEnumerable<Evidence>? CallsOfLagging()
     {
-        var ofFurthest = run.Calls.Where(call => lagging.Contains(call.Caller) && run.OverlapsStall(call)).GroupBy(call => call.Caller)
-            .OrderBy(KindsOfAnswer)
+        var callsOfFurthest = run.Calls.Where(call => lagging.Contains(call.Caller) && run.OverlapsStall(call))
+            .GroupBy(call => call.Caller)
+            .OrderBy(CountDistinctOutcomes)
             .ThenBy(calls => calls.Last().Send.Id)
             .LastOrDefault();
-        if (ofFurthest?.Last() is not { } last)
+        if (callsOfFurthest?.Last() is not { } last)
             return null;
-        // A node may begin a new activity for each round, so its calls count together unless one activity is held up.
-        return _senders.LongWaitAround("", [.. ofFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
+        // If the activity (logical thread) behind the last call is in a long wait, report that. Otherwise take all the server's calls
+        // together, because it may start a new activity for each round.
+        return _senders.LongWaitAround("", [.. callsOfFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
             ?? (run.InSecondHalf(last.Send) ? _senders.AllCallsOf(last.Caller) : null);
 
-        int KindsOfAnswer(IEnumerable<TracedCall> calls) =>
+        int CountDistinctOutcomes(IEnumerable<TracedCall> calls) =>
             calls.Where(call => call.Answer is not null && run.InSecondHalf(call.Send)).DistinctBy(_tree.OutcomeKeyOf).Count();
     }
 
-    // "sends Push(...) to server 2, 38 times in all", of the last node that has reached a lagging server, unless it has fallen silent.
+    // Describes the calls of the node whose request was the last to reach a lagging server, unless that node has fallen silent. The lagging
+    // servers' own last call is shown first, as context.
     private IEnumerable<Evidence>? CallsToLagging()
     {
         var incoming = run.Calls.LastOrDefault(call => ArrivesAtLagging(call) && run.InLiveIncarnation(call.Send));
         if (incoming is null || !run.Calls.Any(call => call.Caller == incoming.Caller && run.InSecondHalf(call.Send)))
             return null;
         var outgoing = run.Calls.LastOrDefault(call => lagging.Contains(call.Caller));
-        Evidence[] ofLagging = outgoing is null ? [] : [_tree.Row([outgoing]).And("after that, it sends no request")];
-        var ofSender = _senders.CallsTo("", incoming.Caller, [incoming.Target]);
-        // The scenario expects nothing from a server that it has cut off.
+        Evidence[] laggingRows = outgoing is null ? [] : [_tree.Row([outgoing]).And("after that, it sends no request")];
+        var senderRows = _senders.CallsTo("", incoming.Caller, [incoming.Target]);
+        // The scenario has cut this link itself, so the sender is not to blame.
         if (!run.AreConnected(incoming.Caller, incoming.Target))
-            ofSender = ofSender.Select(StalledRun.AsCircumstance);
-        return ofLagging.Select(StalledRun.AsCircumstance).Concat(ofSender);
+            senderRows = senderRows.Select(StalledRun.AsCircumstance);
+        return laggingRows.Select(StalledRun.AsCircumstance).Concat(senderRows);
     }
 
-    // Nothing is under way for the lagging servers. The last call of their groups shows who acted last. If the rest of those groups
-    // doesn't matter or is still calling, only the calls of and to the lagging servers count, and the row says so.
-    private Evidence[] Silence(TraceEvent expected)
+    // The last resort, when nothing is under way for the lagging servers: show the last request sent in their groups, and say that none
+    // followed. If the rest of those groups is irrelevant or still calling, consider only calls from and to the lagging servers, and limit
+    // the claim accordingly.
+    private Evidence[] DescribeSilence(TraceEvent expected)
     {
         var groups = lagging.Select(TracedEvents.GroupOf).ToHashSet();
-        var ofGroups = run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();
-        var aboutLagging = ofGroups.FindAll(call => lagging.Contains(call.Caller) || ArrivesAtLagging(call));
+        var callsOfGroups = run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();
+        var aboutLagging = callsOfGroups.FindAll(call => lagging.Contains(call.Caller) || ArrivesAtLagging(call));
         // Nodes that don't call each other, such as workers, don't wait for the rest of their group.
-        if (!lagging.Any(run.Index.HasPeers) && ofGroups.Exists(call => !lagging.Contains(call.Caller)))
-            return LastRequests(aboutLagging, $" by {words.Names(lagging)}", expected);
-        if (ofGroups.Exists(call => run.InSecondHalf(call.Send)))
-            return LastRequests(aboutLagging, $" by {words.Names(lagging)}, or arrives there", expected);
-        return LastRequests(ofGroups, byWhom: "", expected);
+        if (!lagging.Any(run.Index.HasPeers) && callsOfGroups.Exists(call => !lagging.Contains(call.Caller)))
+            return DescribeLastRequests(aboutLagging, $" by {words.Names(lagging)}", expected);
+        if (callsOfGroups.Exists(call => run.InSecondHalf(call.Send)))
+            return DescribeLastRequests(aboutLagging, $" by {words.Names(lagging)}, or arrives there", expected);
+        return DescribeLastRequests(callsOfGroups, byWhom: "", expected);
     }
 
-    // "sends Push(...) to server 1", with the detail "after that, no request is sent"
-    private Evidence[] LastRequests(List<TracedCall> calls, string byWhom, TraceEvent expected)
+    // Describes the last call, together with the rest of its broadcast, and then any exception or wait that followed. 'byWhom' qualifies
+    // the claim "after that, no request is sent", as in " by server 1". It is empty if the claim holds for the whole groups.
+    private Evidence[] DescribeLastRequests(List<TracedCall> calls, string byWhom, TraceEvent expected)
     {
         if (calls is not [.., var last])
-            return NoRequest(byWhom, expected);
-        var batch = calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
-        var row = _tree.Row(batch).And($"after that, no request is sent{byWhom}");
-        var lastCalls = _senders.Targets.Of([.. batch]).Prepend(row).Select(StalledRun.AsCircumstance);
-        return [.. lastCalls, .. batch.Select(_senders.AfterLastCall).FirstOrDefault(rows => rows.Length > 0) ?? []];
+            return DescribeNoRequest(byWhom, expected);
+        var broadcast =
+            calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
+        var row = _tree.Row(broadcast).And($"after that, no request is sent{byWhom}");
+        var lastCalls = _senders.Targets.Of([.. broadcast]).Prepend(row).Select(StalledRun.AsCircumstance);
+        return [.. lastCalls, .. broadcast.Select(_senders.AfterLastCall).FirstOrDefault(rows => rows.Length > 0) ?? []];
     }
 
-    private Evidence[] NoRequest(string byWhom, TraceEvent expected)
+    private Evidence[] DescribeNoRequest(string byWhom, TraceEvent expected)
     {
         var events = run.Events.Where(happened => lagging.Contains(happened.Node) && run.InLiveIncarnation(happened));
         var thrown = ExceptionFinder.StallingIn(events) ?? [];
-        // A single server has no peer to call, and only a model has a leader without any call.
+        // Sending nothing is normal for a lone server, and for servers that run on a model. Only a model yields a leader without any call.
         bool needsNoCalls = run.Index.Nodes.Count == 1 || lagging.SelectMany(run.GroupOf).Any(run.Leads);
         return needsNoCalls ? thrown : [new($"no request is ever sent{byWhom}{words.AsFarAsKept}", expected), .. thrown];
     }

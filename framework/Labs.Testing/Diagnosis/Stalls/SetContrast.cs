@@ -2,10 +2,15 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>Describes several sets by the same few elements, which are chosen so that they tell all unequal sets apart.</summary>
+/// <summary>Describes several large sets briefly, but so that a reader can see how they differ.</summary>
+/// <remarks>The constructor picks a few example elements, such that any two unequal sets disagree on at least one of them. Each set is then
+/// described by its size, and by which of the examples it contains.</remarks>
 internal sealed class SetContrast
 {
+    // A set with at most this many elements is listed in full.
     private const int ListedMax = 2;
+
+    // A long element is shortened to this many characters from its start and its end.
     private const int HeadLength = 12;
     private const int TailLength = 6;
 
@@ -16,12 +21,13 @@ internal sealed class SetContrast
         List<HashSet<string>> sets = [.. collections.Select(elements => elements.ToHashSet())];
         foreach (var (one, other) in sets.SelectMany(_ => sets, (one, other) => (one, other)))
         {
+            // If the examples so far don't tell this pair apart, add an element from each side of their difference.
             if (_examples.All(example => one.Contains(example) == other.Contains(example)))
                 _examples.UnionWith([.. FirstOnlyIn(one, other), .. FirstOnlyIn(other, one)]);
         }
     }
 
-    /// <summary>Describes one of the sets, such as <c>of 4 elements, with "a", without "b"</c>. A small one is listed.</summary>
+    /// <summary>Describes one of the sets, such as <c>of 4 elements, with "a", without "b"</c>, or <c>{"a"}</c> for a small set.</summary>
     public string Describe(IReadOnlyList<string> elements)
     {
         if (elements.Count <= ListedMax)

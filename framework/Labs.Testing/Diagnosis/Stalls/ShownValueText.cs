@@ -3,33 +3,40 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Compares and writes the values that the suite shows of servers. Null stands for a server without that value.</summary>
+/// <summary>Compares and formats the values that the test suite records about servers, such as a term or a log, so that a failure report
+/// can show how the servers differ.</summary>
+/// <remarks>Long values must be shortened, but two different values must not end up looking the same. A null value stands for a server that
+/// doesn't have the value. The text of a log is its entries, separated by spaces.</remarks>
 internal static class ShownValueText
 {
     private const int LengthMax = 60;
     private const int LogEntriesMax = 3;
 
-    /// <summary>Returns a text that is equal for values that count as equal.</summary>
+    /// <summary>Returns a key that is the same for values that the report treats as equal.</summary>
     public static string ComparisonKeyOf(StateValue? value) => value switch
     {
         null => "",
+        // The order of a set doesn't matter. The length prefix keeps {"ab"} distinct from {"a", "b"}.
         { Elements: { } elements } => string.Concat(elements.Order(StringComparer.Ordinal).Select(one => $"{one.Length}:{one}")),
-        // Logs with the same last entries are equal, even if snapshots have replaced different parts of them.
+        // Compare only the last entries, because snapshots may have replaced different prefixes of equal logs.
         { Role: StateRole.Log } => string.Join(' ', value.Text.Split(' ').TakeLast(LogEntriesMax)),
         _ => value.Whole ?? value.Text,
     };
 
-    /// <summary>Writes one of several values briefly, but so that it looks different from each one that is different.</summary>
+    /// <summary>Formats a value briefly. If a different value in <paramref name="all"/> has the same short form, adds an excerpt from where
+    /// the two differ.</summary>
     public static string Among(StateValue? value, List<StateValue?> all)
     {
         if (value?.Elements is { } elements)
             return new SetContrast(all.Select(set => set?.Elements ?? [])).Describe(elements);
         string key = ComparisonKeyOf(value);
-        var twin = all.Find(other => Short(other) == Short(value) && ComparisonKeyOf(other) != key);
-        return twin is null ? Short(value) : $"{Short(value)} (containing {TraceText.Contrast(key, ComparisonKeyOf(twin))})";
+        var lookalike = all.Find(other => ShortForm(other) == ShortForm(value) && ComparisonKeyOf(other) != key);
+        return lookalike is null
+            ? ShortForm(value)
+            : $"{ShortForm(value)} (containing {TraceText.Contrast(key, ComparisonKeyOf(lookalike))})";
     }
 
-    private static string Short(StateValue? value)
+    private static string ShortForm(StateValue? value)
     {
         if (value is null or { Text: "" })
             return "none";
@@ -38,8 +45,9 @@ internal static class ShownValueText
         string text = isLongLog ? $"... {string.Join(' ', entries[^LogEntriesMax..])}" : value.Text;
         string shown = text.Length > LengthMax ? Shortening.InMiddle(text, LengthMax / 2, LengthMax / 3) : text;
 
-        // Without quotes, a text would look like a part of the sentence. A suite that combines several values quotes them itself.
-        bool isNumber = text.All(letter => char.IsDigit(letter) || letter == '-');
+        // Quote free text, which would otherwise blend into the sentence. Text that contains quotes is left alone, because a suite that
+        // combines several values quotes them itself.
+        bool isNumber = text.All(character => char.IsDigit(character) || character == '-');
         bool isRole = value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads;
         return isNumber || isRole || text.Contains('"', StringComparison.Ordinal) ? shown : $"\"{shown}\"";
     }

@@ -1,12 +1,16 @@
 namespace Labs.Testing;
 
-/// <summary>Names the reachable servers that a loop has skipped in the second half of its calls, if that may be the bug.</summary>
+/// <summary>Detects a retry loop that avoids a server it could reach, such as a client that never tries the leader, for the report of a run
+/// that made no progress.</summary>
+/// <remarks>A server is <i>skipped</i> if the caller can reach it, but has sent it no request of the loop's type since the middle of the
+/// loop's calls. Correct code skips servers too, so a skipped server is reported only where it could explain the stall.</remarks>
 internal sealed class SkippedServers(StalledRun run, Wording words)
 {
-    // Even a server that picks its peers at random rarely skips the same peer for this many calls.
+    // Even a server that picks its peers at random is unlikely to miss the same peer this many times in a row.
     private const int SkippingCallsMin = 40;
 
-    /// <summary>Returns rows for an operation's calls, such as "sends Put to server 0, but never to server 1, which leads".</summary>
+    /// <summary>Returns a report row for each request type with which an operation skips a server, such as "sends Put to server 0, but
+    /// never to server 1, which leads".</summary>
     public IEnumerable<Evidence> Rows(TracedCall[] calls) =>
         from ofType in calls.Where(run.OverlapsStall).GroupBy(call => call.Send.Type, (_, alike) => alike.ToArray())
         let skipped = Clause(ofType)
@@ -14,24 +18,26 @@ internal sealed class SkippedServers(StalledRun run, Wording words)
         let asked = words.Names(ofType[(ofType.Length / 2)..].Select(call => call.Target))
         select new Evidence($"sends {ofType[0].Send.Type} to {asked}, but {skipped}", ofType[0].Send) { At = run.End };
 
-    /// <summary>Returns a clause such as "no longer to servers 0 and 1, which it can reach"; null if no skipped server matters.</summary>
-    /// <param name="ofType">The calls of one node and one type, in order.</param>
+    /// <summary>Returns a clause such as "no longer to servers 0 and 1, which it can reach", or null if no skipped server
+    /// matters.</summary>
+    /// <param name="ofType">One or more calls of one node and one request type, in the order of sending.</param>
     public string? Clause(TracedCall[] ofType)
     {
         var first = ofType[0];
         string caller = first.Caller;
-        bool isWithinLedGroup = first.IsWithinGroup && run.LeaderOf(caller) is not null;
-        if (ofType.Length < CallChoice.RoundsMin || isWithinLedGroup)
+        bool isInGroupWithLeader = first.IsWithinGroup && run.LeaderOf(caller) is not null;
+        if (ofType.Length < CallChoice.RoundsMin || isInGroupWithLeader)
             return null;
 
-        // The node's other activities may have sent such requests, too.
+        // Consider all of the node's calls of this type, because code outside this loop may have asked the other servers.
         var sent = run.Calls.Where(call => call.Caller == caller && call.Send.Type == first.Send.Type && call.Send.Id >= first.Send.Id);
         var asked = sent.Where(call => call.Send.Id >= ofType[ofType.Length / 2].Send.Id).Select(call => call.Target).ToHashSet();
         string[] skipped = [.. run.GroupOf(ofType[^1].Target).Except([caller, .. asked]).Where(other => run.AreConnected(caller, other))];
         if (run.LeaderOf(ofType[^1].Target, caller) is { } leader && skipped.Contains(leader))
             return $"{NeverOrNoLonger([leader])} to {AsLeader(leader)}";
 
-        // A server must not skip a peer for long. A client may stay with any server that it can reach.
+        // Skipping the leader was handled above. Apart from that, a server must not skip a peer for long, whereas a client may stick with
+        // any server that it can reach.
         bool isNeglect = first.IsWithinGroup
             ? ofType.Length / 2 >= SkippingCallsMin
             : !asked.Any(target => run.AreConnected(caller, target));
@@ -40,7 +46,7 @@ internal sealed class SkippedServers(StalledRun run, Wording words)
         string NeverOrNoLonger(string[] servers) => sent.Any(call => servers.Contains(call.Target)) ? "no longer" : "never";
     }
 
-    // A leader that is cut off doesn't know that it has been replaced.
+    // A leader on the minority side of a partition may have been replaced without knowing it.
     private string AsLeader(string server) =>
         $"{words.Name(server)}, which {(run.IsInMinority(server) ? "believes that it leads" : "leads")}";
 }

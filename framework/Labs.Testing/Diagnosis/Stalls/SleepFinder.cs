@@ -2,8 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the oldest delay of a stalled node that has lasted for the whole second half of the stall, if the chain doesn't have it.
-/// Its row is, for example, "waits from now on for a delay of 60 s".</summary>
+/// <summary>Reports a suspiciously long sleep in a run that made no progress, such as "waits from now on for a delay of 60 s".</summary>
+/// <remarks><see cref="WaitChain"/> follows only what the late work is known to wait for, so it can miss a background loop that is asleep.
+/// This finder takes the oldest unfinished delay on the nodes most involved in the failure. It reports the delay if it spans the whole
+/// second half of the stall, and the chain doesn't already cover it.</remarks>
 internal static class SleepFinder
 {
     private const int NodesMax = 3;
@@ -12,6 +14,7 @@ internal static class SleepFinder
     {
         if (!scene.IsStall || scene.Chain is not { Run: { Expected: not null } run } chain)
             return [];
+        // The scene lists its nodes with the most relevant first. If it has none, fall back on the nodes of the run.
         var nodes = (scene.Nodes.Count > 0 ? scene.Nodes : scene.Index.Nodes).Take(NodesMax);
         var oldest = scene.Index.Events
             .Where(wait => wait is { Event: EventKind.Waits, Variant: EventVariant.ForDelay, Wait.Lasted: null })
@@ -19,8 +22,8 @@ internal static class SleepFinder
             .MinBy(wait => wait.At);
         if (oldest is null || run.InSecondHalf(oldest))
             return [];
-        // The chain has the delays that a late operation waits for.
-        bool isTold = chain.Clues.Any(clue => clue.Event == oldest) || oldest.Node == chain.Operation?.Begin.Node;
-        return isTold ? [] : [new Evidence(scene.Words.Waits(oldest), oldest)];
+        // On the node of a late operation, the chain has already picked the delays that hold the operation up.
+        bool isCoveredByChain = chain.Clues.Any(clue => clue.Event == oldest) || oldest.Node == chain.Operation?.Begin.Node;
+        return isCoveredByChain ? [] : [new Evidence(scene.Words.Waits(oldest), oldest)];
     }
 }

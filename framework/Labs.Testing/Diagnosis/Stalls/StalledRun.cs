@@ -2,12 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The facts of a stalled run: the time in which progress was due, its nodes at the end, and what their activities did.</summary>
-/// <remarks>Here, <i>the stall</i> is the time from <see cref="Begin"/> to <see cref="End"/>. The clues measure everything against it. In a
-/// stall from 2 s to 10 s, a wait of 1 s is long, and a node that has sent nothing since 6 s has fallen silent.</remarks>
+/// <summary>Answers the questions that come up in explaining why a run made no progress: when progress was due, what counts as a long wait,
+/// and which nodes were running, connected or leading at the end.</summary>
+/// <remarks>
+/// <para><i>The stall</i> is the period from <see cref="Begin"/> to <see cref="End"/>. Scenarios have different time limits, so "long" and
+/// "recent" are measured relative to this period. In a stall from 2 s to 10 s, a wait of 1 s is long, and a node that has sent nothing
+/// since 6 s has fallen silent.</para>
+/// <para>Event IDs increase through the run, so comparing IDs orders even events that happen at the same virtual time.</para>
+/// </remarks>
 internal sealed class StalledRun(RunIndex index)
 {
-    /// <summary>A wait is long if it lasts for at least the time that is looked at, divided by this number.</summary>
+    /// <summary>A wait is long if it lasts at least as long as the period under consideration, divided by this number.</summary>
     public const int LongWaitDivisor = 8;
 
     public RunIndex Index { get; } = index;
@@ -16,15 +21,17 @@ internal sealed class StalledRun(RunIndex index)
 
     public IReadOnlyList<TracedCall> Calls => Index.Calls;
 
-    /// <summary>The event at which the scenario began to wait; null if it is unknown.</summary>
+    /// <summary>The event at which the scenario began the wait that timed out, or null if that is unknown.</summary>
     public TraceEvent? Expected { get; } = index.Last(EventKind.Expects);
 
-    /// <summary>The protocol's event that has created an unmet demand; null if there is none, or if the trace has dropped it.</summary>
+    /// <summary>If a liveness property failed, the event that obliged a server to react. Null for other failures, or if the trace has
+    /// dropped the event.</summary>
     public TraceEvent? Demand => Expected?.Wait is { Event: > 0 and int demand } ? Index.Find(demand) : null;
 
     public TraceEvent Failure { get; } = index.Last(EventKind.Failure) ?? index.Events[^1];
 
-    /// <summary>The time from which progress was due.</summary>
+    /// <summary>The time from which progress was due. Usually that is when the scenario began to wait. The fallbacks are the start of the
+    /// call that it was awaiting, the last time that all links were restored, and the start of the run.</summary>
     public TimeSpan Begin { get; } = index.Last(EventKind.Expects)?.At
         ?? index.Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited)?.At
         ?? index.Last(EventKind.Heal)?.At
@@ -32,42 +39,51 @@ internal sealed class StalledRun(RunIndex index)
 
     public TimeSpan End => Failure.At;
 
-    /// <summary>The length from which a single wait has used a large part of the stall.</summary>
+    /// <summary>The minimum length of a wait that counts as long, because it takes up a large part of the stall.</summary>
     public TimeSpan LongWaitThreshold => (End - Begin) / LongWaitDivisor;
 
-    /// <summary>Takes back the claim that the late work waits for what a clue describes. An exception keeps its kind.</summary>
+    /// <summary>Downgrades a clue to mere context, which a report may show but won't blame. An exception that cut work short is not
+    /// downgraded.</summary>
     public static Evidence AsCircumstance(Evidence clue) =>
         clue.Kind == FactKind.StallingException ? clue : clue with { Kind = FactKind.Circumstance };
 
+    /// <summary>Whether an event is recent. This is the test for "still going on" as opposed to "has stopped".</summary>
     public bool InSecondHalf(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
 
-    /// <summary>Whether the live incarnation of a node has made a call that was not over before the stall.</summary>
+    /// <summary>Whether a call ended during the stall or is still open, and its caller is running and has not restarted since.</summary>
     public bool OverlapsStall(TracedCall call) => InLiveIncarnation(call.Send) && (call.End?.At ?? End) >= Begin;
 
-    /// <summary>Returns the last of a node's calls of one type that have no gap between them, so that their number is true from the time of
-    /// the first. A gap is a call that was over before progress became due, or the election of the node.</summary>
+    /// <summary>Trims a list of calls to its last unbroken series, so that a report can truthfully say how often the request has been sent
+    /// since the first call of that series.</summary>
+    /// <remarks>A series is broken by a call with the same caller, target and type that is missing from the list and doesn't overlap the
+    /// stall. A leader's calls to its peers are also broken by its election.</remarks>
+    /// <param name="calls">One or more calls of one node and one request type, in the order of sending.</param>
     public TracedCall[] LastSeries(TracedCall[] calls)
     {
         var last = calls[^1];
-        var given = calls.Select(call => call.Send.Id).ToHashSet();
+        var givenIds = calls.Select(call => call.Send.Id).ToHashSet();
         var routes = calls.Select(call => (call.Caller, call.Target, call.Send.Type)).ToHashSet();
-        var others = Calls.Where(call => routes.Contains((call.Caller, call.Target, call.Send.Type)) && !given.Contains(call.Send.Id));
-        int gap = others.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
+        var omitted = Calls.Where(call => routes.Contains((call.Caller, call.Target, call.Send.Type)) && !givenIds.Contains(call.Send.Id));
+        // This and the next two values are event IDs, with 0 for "none".
+        int gap = omitted.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
         int election = last.IsWithinGroup && Leads(last.Caller) ? LeadsSince(last.Caller) : 0;
         int begin = election < last.Send.Id ? Math.Max(gap, election) : gap;
         return Array.FindAll(calls, call => call.Send.Id > begin);
     }
 
-    /// <summary>Returns the time that a wait has lasted so far.</summary>
+    /// <summary>Returns how long a wait lasted. A wait that never ended counts until the end of the run.</summary>
     public TimeSpan LengthOf(TraceEvent wait) => wait.Wait?.Lasted ?? End - wait.At;
 
     public TimeSpan EndOf(TraceEvent wait) => wait.At + LengthOf(wait);
 
-    /// <summary>Returns all events that the code of an event's activity has made in that incarnation, in order.</summary>
+    /// <summary>Lists in order what the code of an event's activity did, in the same incarnation (lifetime) of its node. An <i>activity</i>
+    /// is a logical thread, such as a request handler or a background loop.</summary>
+    /// <remarks>The arrival of a reply and a timeout are left out, because they happen to the code rather than being done by it.</remarks>
     public IEnumerable<TraceEvent> ActivityOf(TraceEvent happened) =>
         Index.ActivityOf(happened.Activity, happened.Node).Where(other =>
             other is { Incarnation: > 0, Event: not (EventKind.Answer or EventKind.Timeout) } && other.Incarnation == happened.Incarnation);
 
+    /// <summary>Lists the events on the same node that an event led to, directly or indirectly, in any activity.</summary>
     public IEnumerable<TraceEvent> EffectsAtNode(TraceEvent begin) => Index.EffectsOf(begin).Where(effect => effect.Node == begin.Node);
 
     public TracedCall[] CallsOf(IEnumerable<TraceEvent> events) =>
@@ -76,14 +92,15 @@ internal sealed class StalledRun(RunIndex index)
     /// <summary>Whether a node is up and not paused at the end.</summary>
     public bool IsRunning(string node) => AtEnd(node) is not ({ IsDown: true } or { IsPaused: true });
 
-    /// <summary>Whether an event belongs to the incarnation that is running at the end.</summary>
+    /// <summary>Whether an event's node is running at the end, and has not restarted since the event.</summary>
     public bool InLiveIncarnation(TraceEvent happened) =>
         IsRunning(happened.Node) && happened.Id >= (AtEnd(happened.Node)?.Start?.Id ?? 0);
 
     /// <summary>Whether two nodes are running at the end, and messages get through in both directions.</summary>
     public bool AreConnected(string one, string other) => IsRunning(one) && IsRunning(other) && AtEnd(one)?.CutOff.Contains(other) != true;
 
-    /// <summary>Whether there is a cut between two nodes at the end, but a request has got through it in one direction.</summary>
+    /// <summary>Whether the link between two nodes is cut at the end, yet a request sent after the cut has arrived. This reveals a one-way
+    /// cut, which <see cref="AreConnected"/> can't tell from a complete one.</summary>
     public bool HasCrossedCut(string one, string other)
     {
         var cut = Events.LastOrDefault(happened => happened.Node == one && happened.CutOff is not null);
@@ -93,25 +110,28 @@ internal sealed class StalledRun(RunIndex index)
         return between.Any(call => call.Send.Id > cut.Id && call.Receive is not null);
     }
 
-    /// <summary>Returns the nodes of a node's group, including that node.</summary>
+    /// <summary>Lists the nodes of a node's group, including the node itself. For example, "raft/0" and "raft/2" are in one
+    /// group.</summary>
     public IEnumerable<string> GroupOf(string node) =>
         Index.Nodes.Where(other => TracedEvents.AreInSameGroup(other, node)).Order(Wording.ByNumber);
 
-    /// <summary>Whether a running server believes at the end that it leads a group of several.</summary>
+    /// <summary>Whether a running server believes at the end that it leads a group of several servers. It may be a deposed
+    /// leader.</summary>
     public bool Leads(string node) =>
         AtEnd(node)?.Role == StateRole.Leads && IsRunning(node) && !Index.IsInClientGroup(node) && GroupOf(node).Count() > 1;
 
     /// <summary>Whether a node can't reach a majority of its group at the end.</summary>
     public bool IsInMinority(string node) => GroupOf(node).Count(other => AreConnected(node, other)) * 2 <= GroupOf(node).Count();
 
-    /// <summary>Returns the newest leader of a node's group that can be reached; null if there is none.</summary>
-    /// <param name="from">The node that must reach the leader; by default <paramref name="node"/>.</param>
+    /// <summary>Returns the most recently elected of the reachable leaders of a node's group, or null if there is none.</summary>
+    /// <param name="from">The node that must be able to reach the leader; by default <paramref name="node"/>.</param>
     public string? LeaderOf(string node, string? from = null) => GroupOf(node)
         .Where(other => Leads(other) && AreConnected(from ?? node, other)).MaxBy(LeadsSince);
 
-    /// <summary>Returns the number of the event with which a leader has got its role.</summary>
+    /// <summary>Returns the ID of the event at which a node last became leader. The node must still have that role at the end.</summary>
     public int LeadsSince(string leader) =>
         Index.ConditionsOf(leader).Reverse().TakeWhile(condition => condition.Role == StateRole.Leads).Last().Since.Id;
 
+    /// <summary>Returns a node's condition at the end of the run, or null if the trace has no event of that node.</summary>
     public NodeCondition? AtEnd(string node) => Index.ConditionsOf(node) is [.., var last] ? last : null;
 }

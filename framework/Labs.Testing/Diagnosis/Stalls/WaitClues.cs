@@ -3,32 +3,39 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Describes one wait of an activity, such as "waits from now on for a lock", and then what should have ended it.</summary>
-/// <remarks>In each method, <c>begin</c> is the event from which the activity is followed, and <c>calls</c> are its calls that may explain
-/// the wait. An explanation that doesn't apply returns null, so that the next one is tried.</remarks>
+/// <summary>Explains one long wait in a run that made no progress: says what the code is waiting for, as in "waits from now on for a lock",
+/// and then looks for whatever should have ended the wait.</summary>
+/// <remarks>
+/// <para>A lock leads to its holder, a delay to the calls before it, and a task to the calls or other work that should complete it. The
+/// results are report rows that lead towards the cause. A helper whose explanation doesn't apply returns null, so that the next explanation
+/// is tried.</para>
+/// <para>Throughout, <c>begin</c> is the event from which the waiting activity (logical thread) is being followed, and <c>calls</c> are
+/// that activity's remote calls that may explain the wait. A wait is <i>open</i> if it had not ended when the run failed.</para>
+/// </remarks>
 internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues activities)
 {
     private readonly NodeClues _nodes = new(run, words);
 
     public static bool IsOpenWait(TraceEvent happened) => happened is { Event: EventKind.Waits, Wait.Lasted: null };
 
-    /// <param name="prefix">The words before the first verb, such as <c>as leader, </c>; often empty.</param>
+    /// <summary>Describes a wait and the reason for it.</summary>
+    /// <param name="prefix">Text to put before the first row's verb, such as "as leader, ". It is often empty.</param>
     public IEnumerable<Evidence> Of(string prefix, TraceEvent wait, TraceEvent begin, TracedCall[] calls)
     {
         var row = new Evidence(prefix + words.Waits(wait), wait);
         return wait.Variant switch
         {
-            EventVariant.ForLock => [row, .. LockHolder(wait)],
+            EventVariant.ForLock => [row, .. DescribeLockHolder(wait)],
             EventVariant.ForDelay => DelayAfterCalls(prefix, wait, calls) ?? [row],
-            _ => WaitForTask(row, begin, calls),
+            _ => DescribeTaskWait(row, begin, calls),
         };
     }
 
-    /// <summary>Describes a wait of an activity whose calls have their rows already.</summary>
+    /// <summary>Describes a wait without mentioning the activity's calls, for when those are already described.</summary>
     public IEnumerable<Evidence> WithoutCalls(TraceEvent wait, TraceEvent begin) => Of("", wait, begin, calls: []);
 
-    /// <summary>Follows the work that an activity has handed to other code of its node, and whose result it waits for.</summary>
-    /// <param name="wait">That wait; <paramref name="begin"/> if the trace has none.</param>
+    /// <summary>Explains a wait for work that the activity has handed to other code on its node, such as a background loop.</summary>
+    /// <param name="wait">The wait for the result, or <paramref name="begin"/> if the trace has no such wait.</param>
     public IEnumerable<Evidence> HandedOverWork(TraceEvent begin, TraceEvent wait)
     {
         var effects = run.EffectsAtNode(begin).ToList();
@@ -36,40 +43,44 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
         return ExceptionFinder.StallingIn(effects) ?? ObstacleOrContractCall(begin, wait) ?? OngoingIfAny(calls) ?? [];
     }
 
-    // "takes the lock, and never releases it"; "while it holds the lock, waits from now on for a delay of 60 s"
-    private IEnumerable<Evidence> LockHolder(TraceEvent wait)
+    // Explains a wait for a lock in one of three ways: the holder never releases it, many holders take turns, or one holder is itself held
+    // up, as in "while it holds the lock, waits from now on for a delay of 60 s".
+    private IEnumerable<Evidence> DescribeLockHolder(TraceEvent wait)
     {
+        // detail.Event is the ID of the event that took the lock, and detail.Held is how much of this wait that holder accounts for.
         if (wait.Wait is not { } detail || run.Index.Find(detail.Event) is not { } taken)
             return [];
         string handler = run.ActivityOf(taken).First() is { Event: EventKind.Receive } receive ? $"in its handler of {receive.Type}, " : "";
         string takes = $"{handler}takes the lock";
         var holder = new ActivitySpan(run, taken);
-        var ofHolder = holder.Events.Where(later => later.Id > taken.Id && !holder.QueuesAtBegin(later) && later != wait).ToList();
-        if (IsOpen(wait) && !ofHolder.Exists(IsOpenWait))
-            return [new($"{takes}, and never releases it", taken), .. ExceptionFinder.StallingIn(ofHolder) ?? []];
+        var holderEvents = holder.Events.Where(later => later.Id > taken.Id && !holder.QueuesAtBegin(later) && later != wait).ToList();
+        // If the lock is still taken but its holder is not waiting for anything, the holder has leaked the lock.
+        if (IsOpen(wait) && !holderEvents.Exists(IsOpenWait))
+            return [new($"{takes}, and never releases it", taken), .. ExceptionFinder.StallingIn(holderEvents) ?? []];
         bool isHeldMostlyByOthers = detail.Held * 2 < run.LengthOf(wait);
         if (isHeldMostlyByOthers)
             return [new("other callers hold the lock, one after the other", taken)];
         // What the holder does after the wait has ended can't have prolonged it.
-        var until = IsOpen(wait) ? null : ofHolder.FindLast(later => later.At <= run.EndOf(wait)) ?? taken;
+        var until = IsOpen(wait) ? null : holderEvents.FindLast(later => later.At <= run.EndOf(wait)) ?? taken;
         var whileHeld = activities.Follow("while it holds the lock, ", taken, until);
         return whileHeld.Prepend(new Evidence(takes, taken) { Relevance = Relevance.Aside });
     }
 
-    // "sends Put(...) to server 0; ...", and then "waits from now on for a delay of 60 s"
+    // A delay after calls is usually the pause before a retry, so show those calls first. Returns null if no call preceded the delay.
     private Evidence[]? DelayAfterCalls(string prefix, TraceEvent delay, TracedCall[] calls)
     {
         var earlier = Array.FindAll(calls, call => call.Send.Id < delay.Id);
         return earlier.Length == 0 ? null : [.. activities.Calls.Past(prefix, earlier), new(words.Waits(delay), delay)];
     }
 
-    // "waits from now on for Task.WhenAll", and then the calls that it waits for, or another reason.
-    private Evidence[] WaitForTask(Evidence row, TraceEvent begin, TracedCall[] calls)
+    // Explains a wait for any other task, such as a Task.WhenAll. Slow calls behind the task are the best explanation. Without those, tries
+    // the other reasons in turn.
+    private Evidence[] DescribeTaskWait(Evidence row, TraceEvent begin, TracedCall[] calls)
     {
         var wait = row.Event;
-        // The calls for which a task stands are sent at the same instant, before the wait begins.
+        // Assume that the task stands for the calls that were sent just before the wait began, at the same instant.
         var awaited = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
-        // A call is slow if it has no answer, or has taken at least half of the wait.
+        // A call is slow if its reply never arrived, or if it took at least half as long as the wait.
         var slow = Array.FindAll(awaited, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
         if (slow.Length > 0)
             return [row, .. activities.Calls.Awaited(awaited, slow)];
@@ -82,6 +93,7 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
         return [IsOpen(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
     }
 
+    // Returns a clause to append to the row of an open wait. On such a wait, Timeout is the time until a delay in the same activity is due.
     private static string WhyStillOpen(TraceEvent wait) => wait.Variant switch
     {
         _ when wait.Wait?.Timeout is { } time => $"; a delay that it has started is due only at {When(wait.At + time)}",
@@ -96,13 +108,14 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
     private Evidence[]? ObstacleOrContractCall(TraceEvent begin, TraceEvent wait) =>
         _nodes.Obstacle(wait.Node, wait) ?? ContractCall(begin, wait);
 
-    // If the work has led to a call of the lab's contract, such as the delivery of a command, only the last step is missing:
-    // "calls Apply(...), but that doesn't end the wait"
+    // If the work got as far as a local call into the test suite, such as the delivery of a command, only waking the waiter is missing:
+    // "calls Apply(...), but that doesn't end the wait".
     private Evidence[]? ContractCall(TraceEvent begin, TraceEvent wait)
     {
         var call = run.EffectsAtNode(begin).FirstOrDefault(effect => effect.Event == EventKind.Call);
         if (call is null || !IsOpen(wait))
             return null;
+        // If the call came before a wait for an ordinary task began, the waiter may have missed its wake-up.
         bool isEarly = wait is { Event: EventKind.Waits, Variant: EventVariant.None } && call.Id < wait.Id;
         string remark = isEarly ? "before the wait begins" : "but that doesn't end the wait";
         return [new($"calls {Message(call)}, {remark}", call)];

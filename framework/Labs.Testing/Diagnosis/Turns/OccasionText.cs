@@ -3,44 +3,51 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Says what made a turn's code run, such as <c>restarts</c>, or <c>gets no reply to Push from server 1</c>.</summary>
-/// <remarks>The text for a message has three optional parts: the receiver's term, whether it is a repetition, and its age. For example:
-/// <c>in term 3, gets Push(Number=7) from server 1 again, late: it was sent 200 ms earlier</c>.</remarks>
+/// <summary>Puts into words what made a node's code run in a <see cref="Turn"/>, such as <c>restarts</c> or <c>gets no reply to Push from
+/// server 1</c>, for a row of a failure report.</summary>
+/// <remarks>Many bugs involve stale or duplicate messages. So the text for a message has three optional parts: the receiver's epoch (its
+/// term, view or ballot), whether the message is a repeat, and its age. For example: <c>in term 3, gets Push(Number=7) from server 1 again,
+/// late: it was sent 200 ms earlier</c>.</remarks>
 internal sealed class OccasionText(FailureScene scene)
 {
-    // A message that takes less time is late only because a later one has overtaken it.
+    // A message that is marked as delayed but is younger than this was merely overtaken, so it is called "out of order" and not "late".
     private static readonly TimeSpan NoticeableAge = TimeSpan.FromMilliseconds(5);
 
     private readonly RunIndex _index = scene.Index;
 
     public string Of(Turn turn) => turn.Input switch
     {
-        null => WithoutInput(turn),
+        null => DescribeWithoutInput(turn),
         { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
         { Event: EventKind.Start, Variant: EventVariant.WithEmptyDisk } => "restarts with an empty disk",
         { Event: EventKind.Start } => "restarts",
         { Event: EventKind.Enter } call => $"runs {Message(call)}",
         { Event: EventKind.Timeout } call => $"gets no reply to {call.Type} from {scene.Words.Name(call.Peer!)}",
-        var message => $"{InEpoch(message)}gets {Message(message)} from {scene.Words.Name(message.Peer!)}{Again(turn)}{Age(message)}",
+        var message =>
+            $"{EpochPrefix(message)}gets {Message(message)} from {scene.Words.Name(message.Peer!)}{Again(turn)}{AgeSuffix(message)}",
     };
 
-    /// <summary>Names the contract's method with which a step began, such as <c>runs Apply("a")</c>.</summary>
+    /// <summary>Names the method of the lab's interfaces with which a recorded step began, such as <c>runs Apply("a")</c>.</summary>
     public static string OfMethod(FieldStep step) => $"runs {ShortText.Of($"{step.Method}({step.Arguments ?? "..."})")}";
 
-    private string WithoutInput(Turn turn)
+    // Describes a turn for which the trace shows no input, by falling back on the recorded changes of the node's fields (its steps).
+    private string DescribeWithoutInput(Turn turn)
     {
         var steps = turn.StepIndexes.Select(stepIndex => scene.Fields.Steps[stepIndex]).ToList();
-        // The suite's model of a lower lab passes commands on without any message.
+        // When the test suite stands in for a lower layer such as Raft, it delivers commands by direct calls, without any message. Applied
+        // is the log index that it delivered last, or 0 if there is none.
         if (steps.FindLast(step => step is { Method: not null, Applied: > 0 }) is { } command)
             return OfMethod(command);
-        // The trace may have dropped the event that began the turn.
+        // The trace of a long run may have dropped the restart's event, but the step still shows it.
         if (steps.Exists(step => step is { IsStart: true, Incarnation: > 1 }))
             return "restarts";
-        return scene.Words.HasGaps ? "runs" : AfterOtherInputs(turn);
+        // If events were dropped, the lack of an input proves nothing.
+        return scene.Words.HasGaps ? "runs" : GuessFromOtherInputs(turn);
     }
 
-    // Anything that has reached the node at that instant may have made its code run, for example through a queue.
-    private string AfterOtherInputs(Turn turn)
+    // Anything that reached the node at the same instant may have woken its code indirectly, for example through a queue. So be specific
+    // only if nothing arrived, or if the only arrival is a start or an earlier method call.
+    private string GuessFromOtherInputs(Turn turn)
     {
         var atInstant = _index.Events.Where(other => other.At == turn.At && other.Node == turn.Node);
         return atInstant.Where(other => other.Is(EventRoles.Input) || other.Event == EventKind.Enter).ToList() switch
@@ -52,8 +59,9 @@ internal sealed class OccasionText(FailureScene scene)
         };
     }
 
-    // A message means something only together with the term or view of its receiver.
-    private string InEpoch(TraceEvent message)
+    // Returns a prefix such as "as leader in term 3, ", or "". A message can be judged only against the epoch that its receiver had just
+    // before it arrived.
+    private string EpochPrefix(TraceEvent message)
     {
         var before = _index.ConditionAt(message.Node, message.Id - 1);
         if (EpochIn(before) is not { Text.Length: > 0 } epoch)
@@ -62,15 +70,18 @@ internal sealed class OccasionText(FailureScene scene)
         return $"{role}in {epoch.Name} {epoch.Text}, ";
     }
 
-    // A node without a role takes part in many rounds at once, or makes new views itself, which the suite sees only later.
+    // Returns a node's epoch, or null if it would mislead. After a restart with an empty disk, the recorded epoch is outdated. And a node
+    // without a role either takes part in many rounds at once, or creates new views itself, which the suite sees only later.
     private static StateValue? EpochIn(NodeCondition? condition) =>
         condition is { IsOutdated: false, RoleName: not null } ? condition.Epoch : null;
 
-    // A request comes again as the network's duplicate, or as a resend. A resend counts only if it changes something, unlike a heartbeat.
+    // Returns " again" if the request is a duplicate made by the network, or a resend of the caller's previous request. A resend counts
+    // only if it changes the receiver's state, so that ordinary heartbeats aren't marked.
     private string Again(Turn turn)
     {
         if (turn.Input is not { Event: EventKind.Receive } arrival || _index.CallOf(arrival) is not { } call)
             return "";
+        // Receive is the call's first arrival, so a later arrival is a duplicate.
         if (call.Receive!.Id < arrival.Id)
             return " again";
         var previous = _index.Calls
@@ -79,7 +90,9 @@ internal sealed class OccasionText(FailureScene scene)
         return previous?.Send.Content == call.Send.Content && scene.Turns.HasChanges(turn) ? " again" : "";
     }
 
-    private string Age(TraceEvent message)
+    // Returns a suffix on the age of a delayed message, or of a reply (an Answer event) to a request from another epoch. Otherwise returns
+    // "". Even for a reply, the age counts from when the request was sent.
+    private string AgeSuffix(TraceEvent message)
     {
         if (_index.CallOf(message) is not { } call)
             return "";

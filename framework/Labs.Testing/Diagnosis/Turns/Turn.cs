@@ -2,15 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>All that a node's code has done at one instant, because of one input.</summary>
-/// <param name="Input">The message, call or start that made the code run; null for a timer, and if it is unknown.</param>
-/// <param name="Event">The input, or else the event at which a picture shows the turn.</param>
-/// <param name="StepIndexes">The indexes of the turn's steps; none if it has changed no field.</param>
+/// <summary>Everything that a node's code did at one instant in reaction to one input, such as the handling of a request. A failure report
+/// shows a turn as one row.</summary>
+/// <param name="Input">The message, timeout, method call or start that made the code run. Null for a timer, or if it is unknown.</param>
+/// <param name="Event">The event that represents the turn in reports and diagrams. It is the input, if there is one.</param>
+/// <param name="StepIndexes">The turn's changes of fields, as indexes into <see cref="FieldHistory.Steps"/>. Empty if it made none.</param>
 internal sealed record Turn(string Node, TimeSpan At, TraceEvent? Input, TraceEvent Event, IReadOnlyList<int> StepIndexes)
 {
+    /// <summary>Whether the input is the arrival of a request or of a reply.</summary>
     public bool IsOfMessage => Input?.Event is EventKind.Receive or EventKind.Answer;
 
-    /// <summary>Returns the event that has sent the turn's message; null if it has no message, or if the trace lacks that event.</summary>
+    /// <summary>Returns the event that sent the turn's message, or null if the input is no message or the trace lacks that event.</summary>
     public TraceEvent? Sending(RunIndex index)
     {
         var sending = IsOfMessage ? index.CauseOf(Input!) : null;

@@ -2,26 +2,30 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the turn to which an event or a change of fields belongs.</summary>
-/// <remarks>A turn's <i>input</i> is a request, a reply, a timeout, a start, or a call of one of the node's methods; a timer's has none.
-/// The run doesn't record turns, so this class joins the events and steps that have the same node, time and input.</remarks>
+/// <summary>Reconstructs the <see cref="Turn"/> to which an event or a change of fields belongs, so that a failure report can say "on this
+/// input, the node changed these fields".</summary>
+/// <remarks>A run doesn't record turns. It records a trace of events and, separately, <i>steps</i>: the field changes that a node made
+/// without pausing. This class finds the <i>input</i> behind each, and joins those with the same node, virtual time and input. An input is
+/// a request, a reply, a timeout, the node's start, or a call of one of its methods. Code that a timer runs has none.</remarks>
 internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
 {
-    // An endless loop can have any number of events and steps at one instant.
+    // Bounds the searches below, because an endless loop can produce any number of events and steps at one instant.
     private const int LookBackMax = 500;
 
+    // Caches inputs by event ID. A null value means that the event has no input.
     private readonly Dictionary<int, TraceEvent?> _inputOfEvent = [];
 
+    // Summary steps are left out. They lump together all changes after the recording has filled up, and so belong to no single turn.
     private readonly ILookup<(string Node, TimeSpan At), int> _stepIndexes = Enumerable.Range(0, fields.Steps.Count)
         .Where(stepIndex => !fields.Steps[stepIndex].IsSummary)
         .ToLookup(stepIndex => (fields.Steps[stepIndex].Node, fields.Steps[stepIndex].At));
 
-    /// <summary>Returns the turn in which a node's event has happened.</summary>
-    /// <remarks>Only this method looks through a queue of requests. So <see cref="At"/> may give the same turn another input.</remarks>
+    /// <summary>Returns the turn in which a node's event happened.</summary>
+    /// <remarks>Only this method allows for queued requests, so <see cref="At"/> may attribute the same work to another input.</remarks>
     public Turn Of(TraceEvent happened)
     {
         var input = InputOf(happened);
-        return ThroughQueue(input, happened) ?? Create(happened.Node, happened.At, input, happened);
+        return TurnOfQueuedRequest(input, happened) ?? Create(happened.Node, happened.At, input, happened);
     }
 
     /// <summary>Returns the turn of a step.</summary>
@@ -31,7 +35,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return Create(step.Node, step.At, InputOf(step), index.Find(step.Event) ?? index.Events[0]);
     }
 
-    /// <summary>Lists a node's last turns that have changed a field before an event, the latest one first.</summary>
+    /// <summary>Lists a node's last turns before an event that changed a field, the latest first. Returns none if the recording of fields
+    /// stopped before the end of the run.</summary>
     public IEnumerable<Turn> Before(string node, TraceEvent happened)
     {
         if (!fields.IsWhole)
@@ -40,15 +45,16 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return stepIndexes.Reverse().Take(LookBackMax).DistinctBy(stepIndex => fields.Steps[stepIndex].Event).Select(At);
     }
 
-    /// <summary>Whether a turn has changed more than Booleans, times and tasks.</summary>
+    /// <summary>Whether a turn changed anything other than Booleans, times and tasks, which change all the time.</summary>
     public bool HasChanges(Turn turn) => FieldChange.In(turn, fields).Exists(change => !change.IsFlag);
 
-    // A handler may only put its request into a queue. The first request wakes the loop, which then handles all that have arrived. So if
-    // A and B arrive, and the loop then logs a line, the trace has A as that line's cause. The turn gets the last request of A's type, B,
-    // as its input, and all steps since A. Returns null if the event is the handler's own, or if no second request has arrived.
-    private Turn? ThroughQueue(TraceEvent? first, TraceEvent happened)
+    // Corrects the input for a server whose handlers only put requests into a queue. The first request wakes a loop, which then handles all
+    // that have arrived. So if A and B arrive and the loop then logs a line, the trace names A as the line's cause. The turn instead gets
+    // B, the last request of A's type, as its input, along with all steps since A. Returns null if the event is the handler's own, or if no
+    // second request has arrived.
+    private Turn? TurnOfQueuedRequest(TraceEvent? first, TraceEvent happened)
     {
-        // The trace may put a change of state before the arrival that has caused it.
+        // The IDs are compared because the trace may list a change of state before the arrival that caused it.
         if (first?.Event != EventKind.Receive || first.Activity == happened.Activity || happened.Id < first.Id)
             return null;
         var between = Enumerable.Range(first.Id + 1, Math.Min(happened.Id - first.Id, LookBackMax)).Select(index.Find);
@@ -60,13 +66,15 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return new Turn(first.Node, first.At, Input: last, Event: last, [.. stepIndexes]);
     }
 
+    // 'shown' is the event that represents the turn if it has no input.
     private Turn Create(string node, TimeSpan at, TraceEvent? input, TraceEvent shown)
     {
         var stepIndexes = _stepIndexes[(node, at)].Where(stepIndex => InputOf(fields.Steps[stepIndex])?.Id == input?.Id);
         return new Turn(node, at, input, input ?? shown, [.. stepIndexes]);
     }
 
-    // A step has the input of its event. Only the step that constructs the node belongs to a start.
+    // A step has the input of its event, provided that the step's own code produced that event (IsOfEvent). The node's start counts as an
+    // input only for the step that constructs the node.
     private TraceEvent? InputOf(FieldStep step)
     {
         if (!step.IsOfEvent || index.Find(step.Event) is not { } happened)
@@ -77,35 +85,36 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return input?.Event == EventKind.Start && !step.IsStart ? null : input;
     }
 
-    // The first of these that exists is the input: the event itself; the method that is running; the nearest input among the event's
-    // causes at the same node and instant.
+    // An event's input is the first of these that exists: the event itself, if it is an input; the call of the method that is running; the
+    // nearest input among the event's causes at the same node and instant.
     private TraceEvent? InputOf(TraceEvent happened)
     {
         if (IsInput(happened))
             return happened;
-        // The scenario's call returns directly after the method that it has called, and belongs to that method's turn.
+        // The scenario's call returns (Returned) right after the node's method does (Exit), and belongs to that method's turn.
         if (happened.Event == EventKind.Returned && index.Find(happened.Id - 1) is { Event: EventKind.Exit } exit)
             return InputOf(exit);
         var causes = index.CausesOf(happened).Take(LookBackMax).TakeWhile(cause => cause.At == happened.At && cause.Node == happened.Node);
         var input = EntryOfRunningMethod(happened) ?? causes.FirstOrDefault(IsInput);
-        // What a constructor's tasks and timers do is not a part of the start.
+        // Tasks and timers that a constructor starts are separate activities (logical threads), and are not part of the node's start.
         return input?.Event == EventKind.Start && input.Activity != happened.Activity ? null : input;
     }
 
     private static bool IsInput(TraceEvent happened) =>
         happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Timeout or EventKind.Start or EventKind.Enter;
 
-    // A method's Enter is not among the causes of its events. So this searches the scheduler's iteration for one without an Exit.
+    // Returns the Enter event of the method that is running, or null. An Enter is not among the causes of its method's events, so scan
+    // backwards through the current iteration of the event loop for an Enter that has no Exit yet. Type is the method's name.
     private TraceEvent? EntryOfRunningMethod(TraceEvent happened)
     {
-        HashSet<string?> returned = [];
-        for (int number = happened.Id - 1; number > happened.Id - LookBackMax; number--)
+        HashSet<string?> exitedMethods = [];
+        for (int id = happened.Id - 1; id > happened.Id - LookBackMax; id--)
         {
-            if (index.Find(number) is not { } earlier || earlier.Iteration != happened.Iteration)
+            if (index.Find(id) is not { } earlier || earlier.Iteration != happened.Iteration)
                 break;
             if (earlier.Event == EventKind.Exit)
-                returned.Add(earlier.Type);
-            if (earlier.Event == EventKind.Enter && earlier.Node == happened.Node && !returned.Contains(earlier.Type))
+                exitedMethods.Add(earlier.Type);
+            if (earlier.Event == EventKind.Enter && earlier.Node == happened.Node && !exitedMethods.Contains(earlier.Type))
                 return earlier;
         }
 

@@ -3,19 +3,23 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Makes the row of a turn or of one of its steps: what made the code run, what it changed, and the line that did so.</summary>
-/// <remarks>For example: <c>gets Push(Number=7) from server 1</c>, with the change <c>_highest: 3 -> 7</c>.</remarks>
+/// <summary>Builds the row of a failure report for a <see cref="Turn"/>: what made the node's code run, which fields it changed, and the
+/// source line that changed them.</summary>
+/// <remarks>For example: <c>gets Push(Number=7) from server 1</c>, with the change <c>_highest: 3 -> 7</c>. A turn consists of
+/// <i>steps</i>, each of which holds the changes made without a pause. A <i>path</i> is the number that identifies a field or a part of
+/// one. Both are indexes into the <see cref="FieldHistory"/>.</remarks>
 internal sealed class TurnText(FailureScene scene)
 {
     private const int PathsMax = 3;
 
-    // A request is "just before" a command if it has arrived within this time, and late if it was sent before that.
-    private static readonly TimeSpan JustBefore = TimeSpan.FromMilliseconds(60);
+    // A request is mentioned next to a command if it arrived within this time before the command ran, but was sent earlier than that.
+    private static readonly TimeSpan RecentArrivalWindow = TimeSpan.FromMilliseconds(60);
 
     private readonly RunIndex _index = scene.Index;
     private readonly FieldHistory _fields = scene.Fields;
 
-    /// <summary>Describes a turn with its changes. Times are left out, and so are tasks if the turn has a more telling change.</summary>
+    /// <summary>Describes a turn with its changes. Changed times are left out. So are changed tasks and channels, if the turn has a more
+    /// informative change.</summary>
     public Evidence Of(Turn turn)
     {
         var changes = FieldChange.In(turn, _fields).FindAll(change => !_fields.Paths[change.Path].IsTime);
@@ -24,20 +28,23 @@ internal sealed class TurnText(FailureScene scene)
         return Of(turn, changes);
     }
 
+    /// <summary>Describes a turn with only the given changes. The first change supplies the row's source line.</summary>
     public Evidence Of(Turn turn, IReadOnlyList<FieldChange> changes) => new(new OccasionText(scene).Of(turn), turn.Event)
     {
         At = turn.At,
         Node = turn.Node,
         Changes = changes,
         Paths = [.. changes.Take(PathsMax).Select(change => change.Path)],
-        Source = changes is [var first, ..] ? first.Line : AnyLineOf(turn),
+        Source = changes is [var first, ..] ? first.Line : FallbackLineOf(turn),
+        // These two default to the callers of the event's line, which need not be the line chosen above.
         Caller = null,
         Outer = null,
         IsOfTurn = true,
         Input = turn.Input,
     };
 
-    /// <summary>Adds its changes and their line to a clue of a chain of waits, if the clue stands for a whole turn.</summary>
+    /// <summary>Adds the turn's changes and their source line to a row of a <see cref="WaitChain"/>, if the row asks for that by setting
+    /// <see cref="Evidence.IsOfTurn"/>. The chain can't do this itself, because it sees only events and no fields.</summary>
     public Evidence WithChanges(Evidence clue)
     {
         if (!clue.IsOfTurn)
@@ -48,7 +55,10 @@ internal sealed class TurnText(FailureScene scene)
         return clue with { Changes = turn.Changes, Paths = turn.Paths, Source = turn.Source };
     }
 
-    /// <summary>Describes one step of a turn. If the step has executed a command, that says more than the turn's message.</summary>
+    /// <summary>Describes a single step of a turn. If the step executed a command of the replicated log, the row names that command, which
+    /// says more than the message that happened to start the turn.</summary>
+    /// <param name="details">Lines to show in place of the step's changes.</param>
+    /// <param name="paths">The values that the row is about. They determine its source line.</param>
     public Evidence OfStep(int stepIndex, IEnumerable<string> details, IReadOnlyList<int> paths)
     {
         var step = _fields.Steps[stepIndex];
@@ -68,7 +78,8 @@ internal sealed class TurnText(FailureScene scene)
         };
     }
 
-    // Any other call of a contract, such as the submission of a command, has nothing to do with the index that the node has reached.
+    // Whether a step executed the command at log index step.Applied. Applied is set on all later steps too, including unrelated calls such
+    // as the submission of a new command. So the step must also be the command's delivery, or change the state machine.
     private bool IsCommand(FieldStep step)
     {
         bool isDelivery = _index.Find(step.Event)?.Event == EventKind.Call;
@@ -76,9 +87,10 @@ internal sealed class TurnText(FailureScene scene)
         return step is { Method: not null, Applied: > 0 } && (isDelivery || changesMachine);
     }
 
-    // A handler gets the line of its reply, if it has made that now. Any other turn gets a line of its steps, or else that of the call
+    // Picks a source line for a turn that has no change to point to. A request handler gets the line of its reply, if it created the reply
+    // in this turn, and otherwise a line from its steps. Any other turn gets a line from its steps, or else the line that sent the request
     // whose reply or timeout it handles.
-    private SourceLine? AnyLineOf(Turn turn)
+    private SourceLine? FallbackLineOf(Turn turn)
     {
         var call = turn.Input is null ? null : _index.CallOf(turn.Input);
         var lineOfSteps = turn.StepIndexes.Select(stepIndex => _fields.Steps[stepIndex].Source).OfType<SourceLine>().FirstOrDefault();
@@ -88,13 +100,14 @@ internal sealed class TurnText(FailureScene scene)
         return reply?.At == turn.At && reply.Variant != EventVariant.MadeEarlier ? reply.Source : lineOfSteps;
     }
 
+    // Yields a remark if a long-delayed request led to this command just before it ran, because the command may then be a stale one.
     private IEnumerable<string> LateRequestBefore(FieldStep step)
     {
         if (!step.IsOfEvent || _index.Find(step.Event) is not { } happened)
             yield break;
-        var recent = _index.CausesOf(happened).Prepend(happened).TakeWhile(cause => step.At - cause.At < JustBefore);
+        var recent = _index.CausesOf(happened).Prepend(happened).TakeWhile(cause => step.At - cause.At < RecentArrivalWindow);
         var arrival = recent.FirstOrDefault(cause => cause.Event == EventKind.Receive && cause.Node == step.Node);
-        if (arrival is not null && _index.CallOf(arrival) is { } late && step.At - late.Send.At > JustBefore)
-            yield return $"just after a request that {scene.Words.Name(late.Caller)} sent at {When(late.Send)}";
+        if (arrival is not null && _index.CallOf(arrival) is { } call && step.At - call.Send.At > RecentArrivalWindow)
+            yield return $"just after a request that {scene.Words.Name(call.Caller)} sent at {When(call.Send)}";
     }
 }
