@@ -3,12 +3,15 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Writes the rows of folded actions.</summary>
+/// <summary>Words the rows of a failure report that describe an operation's calls and file accesses (its <i>actions</i>). One row covers a
+/// whole <see cref="Fold"/>, a run of repeated actions such as the retries of one request.</summary>
 /// <remarks>
-/// <para>A row of calls has the request, its targets, their fate, a late arrival, and the pauses between the calls. For example:
-/// <c>sends Get(Key="k") to server 0, 5 times in all, until 1.200 s; no reply after 100 ms: the target is down; pauses 200 ms</c>.
-/// A method for an optional part returns it with its leading punctuation, or else an empty text.</para>
-/// <para>A request that the previous row has written becomes <c>the same Get</c>. So an instance serves one operation, in order.</para>
+/// <para>A row of calls gives the request, its targets, what became of it (its <see cref="CallFate"/>), any late arrival, and the pauses
+/// between the calls. For example: <c>sends Get(Key="k") to server 0, 5 times in all, until 1.200 s; no reply after 100 ms: the target is
+/// down; pauses 200 ms</c>. A method that builds an optional clause returns it with its leading punctuation, or else an empty
+/// string.</para>
+/// <para>The class is stateful: a request that the previous row has spelled out is shortened to <c>the same Get</c>. So use one instance
+/// per list of actions, and ask for the rows in chronological order.</para>
 /// </remarks>
 internal sealed class ActionText(Wording words, Folding folding)
 {
@@ -17,10 +20,13 @@ internal sealed class ActionText(Wording words, Folding folding)
     private static readonly TimeSpan NoticeablePause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan SlowReply = TimeSpan.FromMilliseconds(100);
 
-    // The request that the last row has written in full; null if there is none, or if its calls had different requests.
+    // The request that was last spelled out. Null if there is none to refer back to, or if the requests of that row differed from each
+    // other.
     private TraceEvent? _lastRequest;
 
-    /// <summary>Returns the row of a fold. It has the time of the first action, and the line of the last.</summary>
+    /// <summary>Returns the row of a fold, with the time of its first action and the source line of its last.</summary>
+    /// <remarks>If the fold is a repeating cycle, such as "get, put, get, put", each position in the cycle is described below a
+    /// heading.</remarks>
     public Evidence Of(Fold fold)
     {
         var last = fold.Actions[^1];
@@ -36,11 +42,14 @@ internal sealed class ActionText(Wording words, Folding folding)
         };
     }
 
+    /// <summary>Makes the next row spell out its request, even if the previous row had the same request.</summary>
     public void ForgetLastRequest() => _lastRequest = null;
 
     /// <summary>Returns a row that only counts some actions, such as <c>sends Get twice in all; no reply to 2 of them</c>.</summary>
     public Evidence Summary(List<OperationAction> actions)
     {
+        // An event's Kind is a verb, such as "send" or "read". If the test suite sent the request on the student's behalf, the student's
+        // code only made a "call".
         var kinds = actions.GroupBy(action => action.IsOfSuite ? "call" : action.Event.Kind)
             .Select(alike => $"{alike.Key}s {CountsByType([.. alike])}");
         int unanswered = actions.Count(action => action is { Call.Answer: null });
@@ -51,7 +60,8 @@ internal sealed class ActionText(Wording words, Folding folding)
     private static string Until(List<OperationAction> actions) =>
         When(actions[^1].Event) == When(actions[0].Event) ? "" : $", until {When(actions[^1].Event)}";
 
-    private static string PluralOf(OperationAction action) => (action.Event.Event, action.Event.Variant) switch
+    // The plural noun for what a file action accesses, as in "4 missing files".
+    private static string FileNounOf(OperationAction action) => (action.Event.Event, action.Event.Variant) switch
     {
         (EventKind.Read, EventVariant.Listing) => "lists of names",
         (EventKind.Read, EventVariant.Incomplete) => "missing files",
@@ -59,18 +69,21 @@ internal sealed class ActionText(Wording words, Folding folding)
         _ => "files",
     };
 
-    private string FileUses(List<OperationAction> actions)
+    // For example: "reads a.txt and b.txt", or "writes 8 files: out-0, ..., out-7"
+    private string DescribeFileActions(List<OperationAction> actions)
     {
         List<string> names = [.. actions.Select(action => action.Event.Text).Distinct()];
         string files = names.Count > FilesMax
-            ? $"{names.Count} {PluralOf(actions[0])}: {names[0]}, ..., {names[^1]}"
+            ? $"{names.Count} {FileNounOf(actions[0])}: {names[0]}, ..., {names[^1]}"
             : TraceText.List(names);
         string times = names.Count == actions.Count ? "" : $", {words.Times(actions.Count)}{words.InAll}";
         string part = actions[0].IsOfPart ? ", with only a part of the text" : "";
         return $"{actions[0].Event.Kind}s {files}{times}{part}";
     }
 
-    private string Pauses(List<OperationAction> actions)
+    // For example: "; pauses 200 ms". If the test had paused the node during the longest of these gaps, PauseIn adds a remark, because the
+    // gap would otherwise look like a delay in the student's code.
+    private string PausesClause(List<OperationAction> actions)
     {
         List<TimeSpan> pauses = [.. actions.Select(action => action.Pause).OfType<TimeSpan>()];
         if (!pauses.Exists(pause => pause >= NoticeablePause))
@@ -89,8 +102,9 @@ internal sealed class ActionText(Wording words, Folding folding)
         return isWithinATenth ? $"about {Span(most)}" : $"up to {Span(most)}";
     }
 
-    // A request that arrives late, or twice, may be executed after its caller has gone on.
-    private static string LateArrival(List<OperationAction> actions)
+    // A request that arrives twice, or after its call has ended, may be executed when the caller has already moved on. Mention the last
+    // such arrival.
+    private static string LateArrivalClause(List<OperationAction> actions)
     {
         var unusual =
             from action in actions
@@ -117,14 +131,15 @@ internal sealed class ActionText(Wording words, Folding folding)
         return actions[0].Event.Wait?.Timeout is { } timeout ? $" yet (timeout: {Span(timeout)})" : " yet";
     }
 
-    // One line if all calls end alike. Otherwise a heading, and a line for each fate.
+    // Returns one line if all calls have the same outcome. Otherwise returns a heading and a line per outcome, for the latest fatesMax
+    // outcomes. "until" is a clause for the time of the last call, or empty.
     private List<string> LinesOf(List<OperationAction> actions, string until, int fatesMax)
     {
         if (actions[0].Call is null)
-            return [FileUses(actions)];
+            return [DescribeFileActions(actions)];
         bool isOncePerTarget = actions.Count == actions.DistinctBy(action => action.Event.Peer).Count();
         string times = isOncePerTarget ? "" : $", {words.Times(actions.Count)}{words.InAll}{until}";
-        string request = WriteRequest(actions);
+        string request = DescribeAndRememberRequest(actions);
         string sent = actions[0].IsOfSuite
             ? $"calls {request} on {Targets(actions)}{times}"
             : $"sends {request} to {Targets(actions)}{times}";
@@ -132,12 +147,12 @@ internal sealed class ActionText(Wording words, Folding folding)
         if (byFate.Count == 1)
         {
             string fate = actions[0].Fate == CallFate.None ? "" : $"; {Fate(actions)}";
-            return [$"{sent}{fate}{LateArrival(actions)}{Pauses(actions)}"];
+            return [$"{sent}{fate}{LateArrivalClause(actions)}{PausesClause(actions)}"];
         }
 
         var latest = byFate.OrderBy(alike => alike[^1].Event.Id).TakeLast(fatesMax).ToList();
         int leftOut = actions.Count - latest.Sum(alike => alike.Count);
-        List<string> lines = [$"{sent}{Pauses(actions)}:"];
+        List<string> lines = [$"{sent}{PausesClause(actions)}:"];
         if (leftOut > 0)
             lines.Add($"- {words.Times(leftOut)} with other results");
         return [.. lines, .. latest.Select(alike => LineOfFate(alike, isOncePerTarget))];
@@ -146,10 +161,10 @@ internal sealed class ActionText(Wording words, Folding folding)
     // For example: "- twice to server 1: no reply after 100 ms: the request is lost"
     private string LineOfFate(List<OperationAction> actions, bool isOncePerTarget)
     {
-        // Before several targets, a plain count would read as that of each.
+        // With several targets, a bare count could be misread as the count per target.
         string inAll = actions.Exists(action => action.Event.Peer != actions[0].Event.Peer) ? words.InAll : "";
         string times = isOncePerTarget ? "" : $"{words.Times(actions.Count)}{inAll} ";
-        return $"- {times}to {Targets(actions)}: {Fate(actions)}{LateArrival(actions)}";
+        return $"- {times}to {Targets(actions)}: {Fate(actions)}{LateArrivalClause(actions)}";
     }
 
     // For example: "ConfirmTerm twice, AppendEntries twice", or "4 missing files, 4 files"
@@ -157,25 +172,26 @@ internal sealed class ActionText(Wording words, Folding folding)
     {
         if (actions[0].Call is not null)
             return string.Join(", ", actions.CountBy(action => action.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"));
-        var kinds = actions.DistinctBy(action => action.Event.Text).GroupBy(PluralOf);
+        var kinds = actions.DistinctBy(action => action.Event.Text).GroupBy(FileNounOf);
         return string.Join(", ", kinds.Select(alike => alike.Count() == 1 ? alike.First().Event.Text : $"{alike.Count()} {alike.Key}"));
     }
 
     private static string Replies(List<OperationAction> actions) => MessageSeries.Text(actions.Select(action => action.Reply!));
 
-    // Remembers the request, so that the next text can refer to it. The order of the calls therefore matters.
-    private string WriteRequest(List<OperationAction> actions)
+    // Has a side effect: it remembers the request, so that the next line can say "the same Get".
+    private string DescribeAndRememberRequest(List<OperationAction> actions)
     {
         var first = actions[0].Event;
-        bool isConstant = actions.TrueForAll(action => action.Event.Content == first.Content);
-        if (isConstant && _lastRequest is not null && _lastRequest.Type == first.Type && _lastRequest.Content == first.Content)
+        bool areAllEqual = actions.TrueForAll(action => action.Event.Content == first.Content);
+        if (areAllEqual && _lastRequest is not null && _lastRequest.Type == first.Type && _lastRequest.Content == first.Content)
             return $"the same {first.Type}";
-        _lastRequest = isConstant ? first : null;
+        _lastRequest = areAllEqual ? first : null;
         return MessageSeries.Text(actions.Select(action => action.Event));
     }
 
     private string Targets(List<OperationAction> actions) => words.NamesInOrder(actions.Select(action => action.Event.Peer!));
 
+    // For example: "gets GetReply(...)", or "no reply after 100 ms: the target is down". The calls must all have the same outcome.
     private string Fate(List<OperationAction> actions)
     {
         if (actions[0].SuiteResult is { } result)
@@ -200,6 +216,7 @@ internal sealed class ActionText(Wording words, Folding folding)
             $"{Replies(actions)} arrives after {Durations(actions.ConvertAll(action => action.Call!.Late!.At - action.Event.At))}",
         CallFate.Late => $"{Replies(actions)} is too late",
         CallFate.Unanswered => "the handler doesn't answer",
+        // CallFate.UnderWay
         _ => actions[^1].Reply is null ? "the request has not arrived" : $"{Replies(actions)} is still on its way",
     };
 }

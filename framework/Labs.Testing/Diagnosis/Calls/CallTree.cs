@@ -2,20 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Makes the rows of an operation's actions, each with the actions of its handlers and the write that it has read.</summary>
+/// <summary>Builds the part of a failure report that shows what an operation did: its calls and file accesses (its <i>actions</i>), what
+/// the handlers of those calls did in turn, and who wrote the data that it read.</summary>
 /// <remarks>
-/// <para>A report lists the calls of one operation, <see cref="FailureScene.Followed"/>. <see cref="OperationActions"/> finds these calls
-/// and what became of each, <see cref="Folding"/> joins those that repeat, and <see cref="ActionText"/> puts them into words. The
-/// explanation of a timeout only chooses calls, and leaves their rows to this folder. <c>CallTreeTests</c> has the cases.</para>
-/// <para>For example, a clerk sends 50 requests to a server that is down, and then one that is answered. These are two <i>folds</i>, with
-/// one row each. Many folds in the middle of a list form a <i>stretch</i>. Its rows share a summary, <see cref="Evidence.CountedIn"/>,
-/// which a long report shows in their place.</para>
+/// <para>An operation can make thousands of calls, so the list is condensed in two stages. First, <see cref="Folding"/> merges repeated
+/// actions into <i>folds</i>, and <see cref="ActionText"/> words each fold as one row. For example, 50 requests to a server that is down,
+/// followed by a request that is answered, give two rows.</para>
+/// <para>Second, a long run of folds in the middle of the list forms a <i>stretch</i>. Its rows share one summary row,
+/// <see cref="Evidence.CountedIn"/>, which replaces them if the report would be too long. In the other direction,
+/// <see cref="Evidence.InFull"/> holds the less condensed rows for a verbose report.</para>
+/// <para>Timeouts are explained with these rows, too: that code only chooses the calls. The tests are in <c>CallTreeTests</c>.</para>
 /// </remarks>
 internal sealed class CallTree(RunIndex index, Wording words)
 {
     private const int HandlerDepthMax = 2;
     private const int FoldsByFateMax = 6;
-    private const int LastFoldsAlone = 3;
+    private const int LastFoldsOutsideStretch = 3;
     private const int FoldsInStretchMin = 4;
     private const int BroadcastFoldsMax = 2;
     private const int VerboseFoldsMax = 1000;
@@ -23,12 +25,13 @@ internal sealed class CallTree(RunIndex index, Wording words)
     private readonly OperationActions _actions = new(index);
     private readonly Folding _folding = new();
 
-    /// <summary>The calls whose handlers other rows follow.</summary>
+    /// <summary>Selects the calls whose handlers are described elsewhere in the report, and so get no rows here.</summary>
     public Predicate<TracedCall> IsFollowed { get; init; } = _ => false;
 
-    /// <summary>Returns the rows of some actions, the latest first, and then the rows of their handlers and of the writes that they read.
-    /// Of the background rows, <see cref="RowLimit"/> leaves out the last ones first.</summary>
-    /// <param name="depth">The number of handlers between the operation and these actions.</param>
+    /// <summary>Returns the rows of the actions, latest first, followed by the rows of their handlers and of the writes that they
+    /// read.</summary>
+    /// <remarks>The order matters: to shorten a report, <see cref="RowLimit"/> drops background rows from the end of the list.</remarks>
+    /// <param name="depth">How deeply the actions are nested: 0 for the operation's own, 1 for those of a handler that it called.</param>
     public List<Evidence> Rows(List<OperationAction> actions, int depth = 0)
     {
         var folds = FoldsOf(actions);
@@ -39,15 +42,15 @@ internal sealed class CallTree(RunIndex index, Wording words)
         {
             if (group is [var fold])
             {
-                bool isLast = fold == folds[^1];
+                bool isLastFold = fold == folds[^1];
                 foldRows.Add(RowOf(fold));
-                relatedRows.AddRange([.. HandlerRows(fold.Actions, depth + 1, isLast), .. WriterRows(fold.Actions, isLast)]);
+                relatedRows.AddRange([.. HandlerRows(fold.Actions, depth + 1, isLastFold), .. WriterRows(fold.Actions, isLastFold)]);
                 continue;
             }
 
             var summary = Summary([.. group.SelectMany(member => member.Actions)], depth);
             foldRows.AddRange(group.Select(member => RowOf(member) with { CountedIn = summary }));
-            // The next row must not refer to a request that may be left out.
+            // The summary may replace this stretch, so the next row must not refer back to it with "the same Get".
             text.ForgetLastRequest();
         }
 
@@ -57,16 +60,18 @@ internal sealed class CallTree(RunIndex index, Wording words)
         Evidence RowOf(Fold fold) => AtDepth(text.Of(fold), depth) with { InFull = VerboseRows(fold.Actions, depth) };
     }
 
-    /// <summary>Returns one row for a node's calls of one type, with their fates.</summary>
+    /// <summary>Returns a single row for calls of one type from one node, including what became of them.</summary>
     public Evidence Row(IEnumerable<TracedCall> calls) =>
         new ActionText(words, _folding).Of(new Fold([[.. calls.Select(_actions.OfCall)]]));
 
+    /// <summary>Returns a key that is equal for calls with the same kind of request and the same outcome.</summary>
     public object OutcomeKeyOf(TracedCall call) => _folding.OutcomeKeyOf(_actions.OfCall(call));
 
     private static Evidence AsBackground(Evidence row) =>
         row with { Relevance = Relevance.Background, CountedIn = row.CountedIn is { } summary ? AsBackground(summary) : null };
 
-    // Random losses break a loop into many short folds. Then the calls are folded by their type alone, if that gives fewer.
+    // Usually a change of outcome starts a new fold. But random message loss breaks a retry loop into many short folds. In that case, fold
+    // by the type of request alone, if that gives fewer folds.
     private List<Fold> FoldsOf(List<OperationAction> actions)
     {
         var byFate = _folding.ByFate(actions);
@@ -76,9 +81,9 @@ internal sealed class CallTree(RunIndex index, Wording words)
         return byType.Count < byFate.Count ? byType : byFate;
     }
 
-    // Cuts the folds into groups, each of which is a stretch or a single fold that stands alone.
-    // The first fold, the first doubtful one, the longest one and the last ones stand alone. The folds between two of these form one
-    // stretch if they are many, and otherwise stand alone, too. So ten folds may be cut into 1, 6, 1, 1 and 1.
+    // Splits the folds into groups, each of which is either a stretch or a single fold. The most informative folds are never part of a
+    // stretch: the first, the last few, the longest, and the first with an uncertain effect. The folds between two of these form a stretch
+    // if there are enough of them. For example, ten folds may give groups of 1, 6, 1, 1 and 1.
     private static List<Fold[]> Groups(List<Fold> folds)
     {
         var doubtful = folds.Find(fold => fold.Actions.Exists(action => action.IsDoubtful));
@@ -87,7 +92,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
         List<Fold> between = [];
         foreach (var (i, fold) in folds.Index())
         {
-            bool standsAlone = i == 0 || i >= folds.Count - LastFoldsAlone || fold == doubtful || fold == longest;
+            bool standsAlone = i == 0 || i >= folds.Count - LastFoldsOutsideStretch || fold == doubtful || fold == longest;
             if (!standsAlone)
             {
                 between.Add(fold);
@@ -105,6 +110,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
         return groups;
     }
 
+    // The rows for a verbose report, in which only identical actions are folded. It is an iterator, so the work is done only on demand.
     private IEnumerable<Evidence> VerboseRows(List<OperationAction> actions, int depth)
     {
         var text = new ActionText(words, _folding);
@@ -115,23 +121,25 @@ internal sealed class CallTree(RunIndex index, Wording words)
             yield return AtDepth(text.Of(fold), depth);
     }
 
-    // Marks the row of a handler's action as such. It becomes a circumstance, so it is never a cause.
+    // Marks a row as describing a handler's action. Such a row is only context: a Circumstance is never ranked as a cause of the failure.
     private static Evidence AtDepth(Evidence row, int depth) =>
         depth == 0 ? row : row with { Text = $"in its handler, {row.Text}", Depth = depth, Kind = FactKind.Circumstance };
 
-    // What the handlers have done is background, except in the last fold, if the last call that arrived there has led to an action.
-    private IEnumerable<Evidence> HandlerRows(List<OperationAction> actions, int depth, bool isLast)
+    // Describes what the handlers of a fold's calls did. These rows are usually background, which a long report drops. The exception is the
+    // last fold, if the last of its calls that arrived still made a handler act.
+    private IEnumerable<Evidence> HandlerRows(List<OperationAction> actions, int depth, bool isLastFold)
     {
         if (depth > HandlerDepthMax)
             return [];
         var calls = actions.Select(action => action.Call).OfType<TracedCall>().Where(call => !IsFollowed(call)).ToList();
         var servers = calls.SelectMany(_actions.OfHandlers).OrderBy(action => action.Event.Id).GroupBy(action => action.Event.Node);
         var rows = servers.SelectMany(server => RowsOfServer([.. server], depth));
-        bool isCurrent = isLast && calls.FindLast(call => call.Receive is not null) is { } last && _actions.OfHandlers(last).Any();
-        return isCurrent ? rows : rows.Select(AsBackground);
+        bool isRelevant = isLastFold && calls.FindLast(call => call.Receive is not null) is { } last && _actions.OfHandlers(last).Any();
+        return isRelevant ? rows : rows.Select(AsBackground);
     }
 
-    // One call of a broadcast says nothing about the others, so broadcasts that give many folds are only counted.
+    // Calls of one type at the same instant are taken to be a broadcast. Showing some calls of a broadcast would say nothing about the
+    // others, so broadcasts that need many rows are only counted.
     private List<Evidence> RowsOfServer(List<OperationAction> actions, int depth)
     {
         bool hasBroadcasts = actions.DistinctBy(action => (action.Event.At, action.Event.Type)).Count() < actions.Count;
@@ -143,31 +151,33 @@ internal sealed class CallTree(RunIndex index, Wording words)
     private Evidence Summary(List<OperationAction> actions, int depth) =>
         AtDepth(new ActionText(words, _folding).Summary(actions), depth) with { InFull = VerboseRows(actions, depth) };
 
-    // Tells who has written what the actions have read. A read of half a file says most, and then the read of the latest write.
-    private IEnumerable<Evidence> WriterRows(List<OperationAction> actions, bool isLast)
+    // Shows who wrote the data that a fold's actions read from others. Only one read is explained: a use of a half-written file if there is
+    // any, and otherwise the read of the most recent write.
+    private IEnumerable<Evidence> WriterRows(List<OperationAction> actions, bool isLastFold)
     {
         var reads = actions.Where(action => action.IsOfPart || action.Writes.Any(write => write.Activity != action.Event.Activity));
         if (reads.MaxBy(action => (action.IsOfPart, action.Writes[0].Id)) is not { } read)
             return [];
         if (read.Call is not null)
-            return [WriteInStore(read, isLast)];
+            return [StoreWriteRow(read, isLastFold)];
         if (read.IsOfPart)
-            return UnfinishedFileWrite(read);
-        return isLast ? [AsBackground(FileRow(read.Writes[0]))] : [];
+            return UnfinishedFileRows(read);
+        return isLastFold ? [AsBackground(FileRow(read.Writes[0]))] : [];
     }
 
-    // The request that has written the value which a call has read. Only the write behind the last fold can be a cause.
-    private Evidence WriteInStore(OperationAction read, bool isLast)
+    // Describes the request that wrote the value which a call read from a store of the test suite. This write can be a cause of the failure
+    // only if the read is in the last fold.
+    private Evidence StoreWriteRow(OperationAction read, bool isLastFold)
     {
         var row = new ActionText(words, _folding).Of(new Fold([[_actions.OfSend(read.Writes[0])]])) with
         {
             Details = [$"{words.Name(read.Event.Node)} finds this value at {Wording.When(read.Reply ?? read.Event)}"],
         };
-        return isLast ? row with { Kind = FactKind.LastWrite } : AsBackground(row) with { Kind = FactKind.Circumstance };
+        return isLastFold ? row with { Kind = FactKind.LastWrite } : AsBackground(row) with { Kind = FactKind.Circumstance };
     }
 
-    // The write of a file that was used too early, and the renames by others in between.
-    private IEnumerable<Evidence> UnfinishedFileWrite(OperationAction read)
+    // Describes the write of a file that was used while only half written, and any renames of that file by others in between.
+    private IEnumerable<Evidence> UnfinishedFileRows(OperationAction read)
     {
         string sequel = $"; {words.Name(read.Event.Node)} uses the file before the rest is written";
         var renames = read.Writes.SkipLast(1).Where(rename => rename.Activity != read.Event.Activity);

@@ -3,17 +3,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the operations that a failure is about, apart from the one whose result a check has refused.</summary>
+/// <summary>Finds the operations in a trace that are relevant to a failure, so that the report can list their calls.</summary>
+/// <remarks>When a check rejects a result, <see cref="FailedCheck"/> identifies the operation. This class covers other cases: a failed
+/// task, an exception, an exceeded budget, and the earlier write that a wrong result contradicts. Not all such work is recorded as an
+/// operation, so some of it is reconstructed from the events of an <i>activity</i>, which is one logical thread of a node.</remarks>
 internal static class FailedOperation
 {
-    /// <summary>Returns the task of a MapReduce worker that the check has cited; null if there is none.</summary>
+    /// <summary>Returns the task of a MapReduce worker that the failed check pointed to with <c>CiteTask</c>; null if there is
+    /// none.</summary>
     public static TracedOperation? CitedTask(RunIndex index, TraceEvent failure)
     {
         var note = index.Events.LastOrDefault(note => note.Variant == EventVariant.FailedTask && note.Id < failure.Id);
         return note is null || note.At != failure.At ? null : TaskUpTo(index, note);
     }
 
-    /// <summary>Returns the work of a client or a worker up to an exception; null if there is none, or if a server has thrown it.</summary>
+    /// <summary>Returns the work that a client or a MapReduce worker did up to an exception. Returns null if there is no exception, or if
+    /// it was thrown outside any activity or on a server.</summary>
+    /// <remarks>The roles are inferred from the trace: a server is a node that gets called, and a worker is an activity that reads
+    /// files.</remarks>
     public static TracedOperation? UpToException(RunIndex index, TraceEvent? thrown)
     {
         if (thrown is not { Activity: > 0 } || index.Calls.Any(call => call.Target == thrown.Node))
@@ -23,7 +30,7 @@ internal static class FailedOperation
         return isWorker ? TaskUpTo(index, thrown) : new TracedOperation(events.First()) { End = thrown };
     }
 
-    /// <summary>Returns the operation for which a client has sent a request, or has got a reply; null if there is none.</summary>
+    /// <summary>Returns the client operation that a request or reply belongs to; null if there is none.</summary>
     public static TracedOperation? OfMessage(RunIndex index, TraceEvent? message)
     {
         if (message is null || index.CallOf(message) is not { IsWithinGroup: false, Send: var send })
@@ -33,29 +40,32 @@ internal static class FailedOperation
             return null;
         var exit = events.LastOrDefault(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None });
         var operation = index.Operations.FirstOrDefault(known => known.Begin == begin) ?? new TracedOperation(begin) { End = exit };
-        // A loop that an operation has started may outlive it.
+        // A background loop that the operation started shares its activity, and may keep sending after the operation has returned.
         return operation.End?.Id < send.Id ? null : operation;
     }
 
-    /// <summary>Returns the operation that the scenario has awaited just before its check; null if there is none.</summary>
-    /// <remarks>A check of speed comes directly after the last operation that it has timed.</remarks>
+    /// <summary>Returns the operation whose return led directly to the failed check; null if there is none, or if the scenario failed in a
+    /// wait that never ended.</summary>
+    /// <remarks>This identifies the slow operation when a speed check fails, because such a check directly follows the last operation that
+    /// it timed.</remarks>
     public static TracedOperation? AwaitedJustBefore(RunIndex index, TraceEvent failure) => index.Last(EventKind.Expects) is null
         ? index.Operations.FirstOrDefault(operation => operation.End?.Id == failure.Cause && operation.End.At == failure.At)
         : null;
 
-    /// <summary>Returns the earlier write that a wrong result contradicts: the last operation that the check has marked, or else, for a
-    /// read, the last write of its key. Returns null if there is none.</summary>
+    /// <summary>Returns the earlier write that a wrong result contradicts; null if there is none.</summary>
+    /// <remarks>That is the last earlier operation that the check also marked as wrong. Failing that, for a read, it is the last write of
+    /// the same key. An event's <c>Type</c> holds the key.</remarks>
     public static TracedOperation? WriteBefore(RunIndex index, TracedOperation wrong)
     {
         var earlier = index.Operations.Where(other => other != wrong && other.End?.Id < wrong.End?.Id).ToList();
         var marked = earlier.FindLast(other => other.IsWrong);
         if (marked is not null || !wrong.IsRead)
             return marked;
-        return earlier.FindLast(other => other.Begin.Type == wrong.Begin.Type && HasWritten(other, wrong));
+        return earlier.FindLast(other => other.Begin.Type == wrong.Begin.Type && IsEffectiveWrite(other, wrong));
     }
 
-    // A write with an unknown result need not have happened, unless the read has got its value.
-    private static bool HasWritten(TracedOperation operation, TracedOperation read)
+    // A write whose result is Maybe need not have taken effect, so it counts only if the read returned its value.
+    private static bool IsEffectiveWrite(TracedOperation operation, TracedOperation read)
     {
         if (operation.End?.Operation is not { Kind: nameof(OperationKind.Put) or nameof(OperationKind.Append) } write)
             return false;
@@ -63,7 +73,8 @@ internal static class FailedOperation
         return write.Result == nameof(OperationResult.Ok) || (write.Result == nameof(OperationResult.Maybe) && isSeen);
     }
 
-    // A worker asks for a task, reads its input files, writes its output files, and asks again. The task begins with that first request.
+    // Reconstructs the task that a worker was doing at an event. A worker asks for a task, reads its input files, writes its output files,
+    // and asks again. So the task begins with the last call that was answered before its first read.
     private static TracedOperation TaskUpTo(RunIndex index, TraceEvent end)
     {
         var firstRead = FirstReadOfTask(index, end) ?? end;
@@ -73,7 +84,7 @@ internal static class FailedOperation
         return new TracedOperation(request ?? firstRead) { End = end, Activity = end.Activity };
     }
 
-    // Goes back from the end over the task's writes, and then over its reads. The write before those belongs to the previous task.
+    // Walks backwards over the task's writes, and then over its reads. Any write before those reads belongs to the previous task.
     private static TraceEvent? FirstReadOfTask(RunIndex index, TraceEvent end)
     {
         var latestFirst = index.ActivityOf(end.Activity, end.Node)

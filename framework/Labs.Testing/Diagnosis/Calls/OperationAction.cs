@@ -2,40 +2,48 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A call that an operation or a handler makes, or one of its reads, writes and renames of a file.</summary>
-/// <param name="Event">The event that sends the request, or that uses the file.</param>
+/// <summary>One thing that an operation or a request handler did, as listed in a failure report: a remote call, or a read, write or rename
+/// of a file.</summary>
+/// <remarks>The student's code can make a call itself, or through a method that the lab's test suite provides. Such a method may resend its
+/// request, but still counts as one action.</remarks>
+/// <param name="Event">The event that sends the request, or that accesses the file.</param>
 internal sealed record OperationAction(TraceEvent Event)
 {
-    /// <summary>The call; null for a file.</summary>
+    /// <summary>All events of the call; null for a file access.</summary>
     public TracedCall? Call { get; init; }
 
     public CallFate Fate { get; init; }
 
-    /// <summary>The reply that has reached the caller, or else the first one; null if there is none.</summary>
+    /// <summary>The event that sent the reply; null if none was sent. A duplicated request can get several replies. Then this is the reply
+    /// that completed the call, or else the first.</summary>
     public TraceEvent? Reply { get; init; }
 
-    /// <summary>The result of the suite's method that has made the call for the student's code; null if that code has made it.</summary>
+    /// <summary>The return of the suite's method that made the call on the student's behalf; null if the student's code made the call
+    /// itself.</summary>
     public TraceEvent? SuiteResult { get; init; }
 
-    /// <summary>The time from the end of the call to the next action; null if there is none, or if another call is open.</summary>
+    /// <summary>How long the caller was idle between the end of its calls so far and its next call. It is null if the next action is not a
+    /// call, if a call was still open at that time, or if the trace has a gap there.</summary>
     public TimeSpan? Pause { get; init; }
 
-    /// <summary>The time at which that pause begins.</summary>
+    /// <summary>The virtual time at which <see cref="Pause"/> begins.</summary>
     public TimeSpan IdleFrom { get; init; }
 
-    /// <summary>The events that have made what it reads, latest first: any renames, and then a write or a request.</summary>
+    /// <summary>The events that produced the data that this action reads, latest first. For a file, these are any renames and then the
+    /// write. For a call to a store of the suite, it is the request that wrote the value.</summary>
     public IReadOnlyList<TraceEvent> Writes { get; init; } = [];
 
-    /// <summary>Whether a method of the suite has sent its request.</summary>
+    /// <summary>Whether the request was sent by a method of the suite, and not by the student's code.</summary>
     public bool IsOfSuite => Event.Variant == EventVariant.FromSuite;
 
-    /// <summary>Whether it uses a file that has only a part of its text.</summary>
-    /// <remarks>A read that has found no file has no text at all.</remarks>
+    /// <summary>Whether the action reads or renames a file that is only partly written.</summary>
+    /// <remarks>On the action's own event, <c>Incomplete</c> means that a read found no file at all, which doesn't count.</remarks>
     public bool IsOfPart => Event.Variant != EventVariant.Incomplete && Writes is [.., { Variant: EventVariant.Incomplete }];
 
-    /// <summary>Whether its caller can't know if or when it was executed, or whether it has used only a part of a file.</summary>
+    /// <summary>Whether the action's effect is uncertain, which makes it worth showing: its request was delayed, or arrived without the
+    /// caller getting a reply, or it used a partly written file.</summary>
     public bool IsDoubtful => IsOfPart || Call is { Receive.Variant: EventVariant.Delayed } or { Receive: not null, Answer: null };
 
-    /// <summary>The line of the student's code.</summary>
+    /// <summary>The line of the student's code that caused the action; null if it is unknown.</summary>
     public SourceLine? Source => Event.Source ?? SuiteResult?.Source;
 }

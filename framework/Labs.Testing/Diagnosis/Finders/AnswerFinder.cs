@@ -3,9 +3,15 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Finds where a wrong result came from: the line that returned it, the calls before it, and the server that answered.</summary>
-/// <remarks>For example, the rows <c>GetAsync returns ""</c> of a client, and <c>answers Get with GetReply(Value=""), without asking
-/// another server</c> of a server. If the failure is not about a result, it only lists the calls of the followed operation.</remarks>
+/// <summary>Adds rows to a failure report that show where a wrong result came from: the line that returned it, the calls that led to it,
+/// and the server that answered.</summary>
+/// <remarks>
+/// <para>For example, the client gets the row <c>GetAsync returns ""</c>, and the server <c>answers Get with GetReply(Value=""), without
+/// asking another server</c>. The same is then shown for the earlier write that the result contradicts. If the failure is not about a
+/// result, the finder only lists the calls of the operation in question, <see cref="FailureScene.Followed"/>.</para>
+/// <para>A row of kind <see cref="FactKind.Result"/> may be marked as the likely bug. So code that merely forwards a value should not be
+/// blamed in this way. A row that <see cref="Evidence.IsCited"/> is needed to understand the failure's message.</para>
+/// </remarks>
 internal sealed class AnswerFinder(FailureScene scene)
 {
     private readonly RunIndex _index = scene.Index;
@@ -15,19 +21,22 @@ internal sealed class AnswerFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // The chain of a stall already lists the calls of its operation.
+        // If the run stalled, the explanation of the stall (scene.Chain) already lists the calls of the stuck operation.
         if (scene.Followed is not { } operation || operation == scene.Chain?.Operation)
             return [];
         bool hasWrongResult = scene.IsFailedCheck && scene.Operation?.End is not null;
         if (!hasWrongResult)
             return [.. Title(operation), .. _tree.Rows(_actions.Of(operation))];
 
-        List<Evidence> ofResult = [.. OfResult(operation)];
-        // A client's operation has a history of reads and writes. A direct call of the scenario has only the calls before it.
+        List<Evidence> resultRows = [.. ResultRows(operation)];
+        // For a client's operation, the recorded history of reads and writes identifies the earlier write. A method that the scenario
+        // called directly on a node has no such history, so the write is inferred from the earlier calls.
         bool isDirectCall = operation.Begin.Event == EventKind.Called;
-        return [.. ofResult, .. isDirectCall ? OfEarlierDirectCall(operation, ofResult) : OfEarlierWrite(operation)];
+        return [.. resultRows, .. isDirectCall ? EarlierDirectCallRows(operation, resultRows) : EarlierWriteRows(operation)];
     }
 
+    // For example: begins its put of "k", which takes 2 s. Work that doesn't begin with a method call, such as a worker's task, gets no
+    // title.
     private IEnumerable<Evidence> Title(TracedOperation operation)
     {
         string time = operation.End is { Event: EventKind.Return or EventKind.Exit } end
@@ -37,47 +46,50 @@ internal sealed class AnswerFinder(FailureScene scene)
         return isCalled ? [new($"begins {scene.Words.Operation(operation)}{time}", operation.Begin)] : [];
     }
 
-    private IEnumerable<Evidence> OfResult(TracedOperation operation)
+    // The rows for the operation's return, for the last reply that it got, and for its calls. If it sent nothing, the result of its last
+    // call into the test suite is shown instead.
+    private IEnumerable<Evidence> ResultRows(TracedOperation operation)
     {
         var actions = _actions.Of(operation);
         var events = _actions.EventsOf(operation);
         var lastCall = LastAnswered(actions);
         List<Evidence> rows = [];
         if (events.FindLast(IsExitOfStudent) is { } exit)
-            rows.Add(OfReturn(operation, exit, hasReply: lastCall is not null));
+            rows.Add(ReturnRow(operation, exit, hasReply: lastCall is not null));
         if (actions.Count == 0)
-            return [.. rows, .. events.Where(IsExitOfSuite).TakeLast(1).Select(OfExitOfSuite)];
+            return [.. rows, .. events.Where(IsExitOfSuite).TakeLast(1).Select(SuiteReturnRow)];
         if (lastCall is not null)
-            rows.Add(OfReply(operation, lastCall));
+            rows.Add(ReplyRow(operation, lastCall));
         return [.. rows, .. _tree.Rows(WithoutReplyOf(lastCall, actions))];
     }
 
-    private Evidence OfReturn(TracedOperation operation, TraceEvent exit, bool hasReply)
+    private Evidence ReturnRow(TracedOperation operation, TraceEvent exit, bool hasReply)
     {
         var row = new Evidence($"{exit.Type} {scene.Words.Returns(exit)}", exit) { Kind = FactKind.Result, IsCited = !operation.IsRead };
-        // A clerk only passes on the value that it reads.
+        // In a read, the client library merely forwards the server's reply, so its line is not worth showing.
         return operation.IsRead && hasReply ? row with { Relevance = Relevance.Background, Source = null } : row;
     }
 
-    private Evidence OfReply(TracedOperation operation, TracedCall call)
+    private Evidence ReplyRow(TracedOperation operation, TracedCall call)
     {
         var row = _replies.Of(call, call.Send.Type!);
-        // A server that has asked the others only passes on its state.
+        // The reply to a read is suspect if the server didn't first confirm with its peers. If it did, it merely reports its state.
         bool isSuspect = operation.IsRead && !_replies.IsConfirmed(call);
         return isSuspect ? row with { Kind = FactKind.Result } : row with { IsCited = true };
     }
 
-    private Evidence OfExitOfSuite(TraceEvent exit) => new($"its call of {exit.Type} {scene.Words.Returns(exit)}", exit);
+    private Evidence SuiteReturnRow(TraceEvent exit) => new($"its call of {exit.Type} {scene.Words.Returns(exit)}", exit);
 
-    // The reply to the write that the wrong result should have reflected, and that write's calls.
-    private IEnumerable<Evidence> OfEarlierWrite(TracedOperation wrong)
+    // The rows for the earlier write that the wrong result should have reflected: the reply to that write, and its calls.
+    private IEnumerable<Evidence> EarlierWriteRows(TracedOperation wrong)
     {
         if (FailedOperation.WriteBefore(_index, wrong) is not { } write)
             return [];
         var actions = _actions.Of(write);
         if (LastAnswered(actions) is not { } lastCall)
             return [];
-        // A write is of little interest if it has arrived once, and its server waited for the others.
+        // One background row is enough if the write arrived exactly once, the check didn't object to it, and the server waited for its
+        // peers. Unanswered attempts count as arrivals too, because they may have been executed.
         int arrivals = actions.Where(action => action.Call?.Send == lastCall.Send || action.Fate != CallFate.Answered)
             .Sum(action => action.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
         bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(lastCall);
@@ -87,8 +99,9 @@ internal sealed class AnswerFinder(FailureScene scene)
         return [reply, .. _tree.Rows(WithoutReplyOf(lastCall, actions))];
     }
 
-    // A call with a result reads. The node's last call without a result can only have made a change, which the wrong call has then read.
-    private IEnumerable<Evidence> OfEarlierDirectCall(TracedOperation wrong, List<Evidence> shownRows)
+    // A method that returns a value is taken to be a read. A method without a result can only have been called to change something, so the
+    // node's last such call is taken to be the write that the wrong call should have seen.
+    private IEnumerable<Evidence> EarlierDirectCallRows(TracedOperation wrong, List<Evidence> shownRows)
     {
         bool hasResult = _actions.EventsOf(wrong).FindLast(IsExitOfStudent)?.Value is not null;
         if (!hasResult)
@@ -101,14 +114,15 @@ internal sealed class AnswerFinder(FailureScene scene)
         return rows.Prepend(new Evidence($"{exit.Type} returns", exit) { IsCited = true });
     }
 
-    // The call that was answered last. Null also if the suite has made it: the student knows only the result of the suite's method.
+    // Returns the call that was answered last; null if there is none. It is also null if a method of the test suite made that call, because
+    // the student's code then saw only that method's result.
     private TracedCall? LastAnswered(List<OperationAction> actions)
     {
         var last = actions.Where(action => action.Fate == CallFate.Answered).MaxBy(action => action.Call!.Answer!.Id);
         return last is { SuiteResult: null } ? last.Call!.AsAnswered(_index) : null;
     }
 
-    // The reply to this call has a separate row, so the row of the call leaves it out.
+    // The reply to "call" gets a row of its own. Clear the call's fate, so that its row doesn't repeat the reply.
     private static List<OperationAction> WithoutReplyOf(TracedCall? call, List<OperationAction> actions) =>
         actions.ConvertAll(action => action.Event == call?.Send ? action with { Fate = CallFate.None } : action);
 

@@ -2,16 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the offsets and jumps of the time of day on nodes that read it, and the drift of clocks.</summary>
+/// <summary>Adds rows to a failure report about clocks that the test has disturbed, because code that trusts a clock can fail for no other
+/// visible reason.</summary>
+/// <remarks>Offsets between the nodes' wall clocks (the <i>time of day</i>) and jumps of those clocks are reported only for nodes whose
+/// code reads the time of day. Drift, a clock that runs fast or slow, is reported separately, as background. Below, the <i>failing
+/// nodes</i> are <see cref="FailureScene.Nodes"/>: those involved in the failure, the most important first.</remarks>
 internal static class ClockFinder
 {
     private const int NodesMax = 3;
     private const int JumpsMax = 3;
     private const int ClocksMax = 5;
 
+    /// <summary>Finds the initial offsets and the jumps of the time of day.</summary>
     public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Offsets(scene), .. Jumps(scene)];
 
-    // No event shows that the clocks begin at different times, but code that compares the times of two nodes fails for that reason.
+    // The nodes' clocks differ from the start, which breaks code that compares times from two nodes. No event records this, so the row is
+    // attached to the trace's first event, with that event's time, node and line overridden.
     private static IEnumerable<Evidence> Offsets(FailureScene scene)
     {
         var offsets = scene.Fields.Log.TimeOfDayOffsets;
@@ -19,9 +25,9 @@ internal static class ClockFinder
         var shown = failingFirst.Take(ClocksMax).OrderBy(node => offsets[node]).ToList();
         if (shown is not [var earliest, .., var latest] || offsets[earliest] == offsets[latest])
             yield break;
-        var leads = shown.Skip(1).Select(node => $"{Wording.Span(offsets[node] - offsets[earliest])} on {scene.Words.Name(node)}");
+        var aheadBy = shown.Skip(1).Select(node => $"{Wording.Span(offsets[node] - offsets[earliest])} on {scene.Words.Name(node)}");
         string text = "the code reads the time of day, which differs between nodes from the start: "
-            + $"compared with {scene.Words.Name(earliest)}, it is ahead by {string.Join(", ", leads)}";
+            + $"compared with {scene.Words.Name(earliest)}, it is ahead by {string.Join(", ", aheadBy)}";
         yield return new Evidence(text, scene.Index.Events[0])
         {
             At = TimeSpan.Zero,
@@ -31,17 +37,18 @@ internal static class ClockFinder
         };
     }
 
-    // For example: its time of day jumps by -60000 ms
-    // A time can be saved or sent, so a jump may take effect much later, and on another node.
+    // For example: "its time of day jumps by -60000 ms". A timestamp can be saved or sent, so a jump may do its harm much later, and on
+    // another node. All earlier jumps on all nodes that read the time are therefore candidates.
     private static List<Evidence> Jumps(FailureScene scene)
     {
-        var readers = scene.Fields.Log.TimeOfDayReaders;
+        var nodesThatReadTime = scene.Fields.Log.TimeOfDayReaders;
         var jumps = scene.Index.Events
-            .Where(jump => jump.Event == EventKind.Clock && jump.Id < scene.FocusEvent.Id && readers.Contains(jump.Node))
+            .Where(jump => jump.Event == EventKind.Clock && jump.Id < scene.FocusEvent.Id && nodesThatReadTime.Contains(jump.Node))
             .ToList();
+        // Keep each node's latest jump in each direction.
         var latest = jumps.AsEnumerable().Reverse().DistinctBy(jump => (jump.Node, jump.Variant)).ToList();
         var ofFailingNode = latest.Where(jump => jump.Node == scene.Nodes.ElementAtOrDefault(0)).Take(1);
-        // More code breaks if the time goes back.
+        // Prefer backward jumps, which break more code, but always include the latest jump of the first failing node.
         var shown = latest.OrderByDescending(jump => jump.Variant == EventVariant.Backward).Take(JumpsMax).Union(ofFailingNode).ToList();
         var rows = shown.ConvertAll(jump => new Evidence($"its time of day {jump.Text}", jump) { Origin = EvidenceOrigin.Suite });
         if (jumps.Count > shown.Count)
@@ -53,7 +60,8 @@ internal static class ClockFinder
         return rows;
     }
 
-    /// <summary>Finds the drifting clocks in the failing nodes' groups. The row is about a failing node if one of them drifts.</summary>
+    /// <summary>Returns at most one row about the drifting clocks in the failing nodes' groups. Its subject is a failing node if any of
+    /// them drifts, and other clocks follow in a detail line.</summary>
     public static IEnumerable<Evidence> Drift(FailureScene scene)
     {
         var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);

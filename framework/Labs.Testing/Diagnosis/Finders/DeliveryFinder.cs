@@ -2,39 +2,50 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>After an unmet demand, finds whether its value has reached the lagging server, and where that server holds it.</summary>
-/// <remarks>For example: <c>no message with 7 has reached server 1; server 0 sent it 17 times, last at 28.509 s</c>.</remarks>
+/// <summary>Explains a server that failed to react to a value in time, by showing whether the value ever reached the server, and which of
+/// its fields hold the value.</summary>
+/// <remarks>
+/// <para>A <i>demand</i> is what a liveness property requires of a server after a protocol event, such as "deliver 7" after a broadcast of
+/// 7. If the demand is not met, the student needs to know whether the sender or the receiver is at fault. So one row shows the value's
+/// first arrival, or else says, for example, <c>no message with 7 has reached server 1; server 0 sent it 17 times, last at 28.509
+/// s</c>.</para>
+/// <para>The value is recognized only by its text, and the trace may be incomplete. So claim that it never arrived only if the trace proves
+/// that.</para>
+/// </remarks>
+/// <param name="lagging">The address of the server that has not met the demand.</param>
 internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, string lagging)
 {
     private const int HoldersMax = 2;
-    private const int HolderLength = 100;
+    private const int HolderTextLength = 100;
 
     private IEnumerable<TraceEvent> Arrivals =>
         scene.Index.Events.Where(arrival => arrival.Node == lagging && arrival.Event is EventKind.Receive or EventKind.Answer);
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        // A protocol's event has its value as its type, and the first node of a stall is the one that lags.
+        // A protocol event stores its value in Type. In a stalled run, the first of scene.Nodes is the node that is late.
         if (scene is not { Demand: { Variant: EventVariant.Declared, Type: { } text }, Nodes: [var lagging, ..] })
             return [];
         if (DemandedValue.Of(text, scene.Index) is not { } value)
             return [];
         var finder = new DeliveryFinder(scene, value, lagging);
-        Evidence?[] rows = [finder.FirstArrival() ?? finder.WhyNotArrived(), finder.Holders()];
+        Evidence?[] rows = [finder.FirstArrival() ?? finder.WhyNotArrived(), finder.HoldersRow()];
         return rows.OfType<Evidence>();
     }
 
+    // Describes what the server did with the first message that carried the value; null if there is no such message.
     private Evidence? FirstArrival() => Arrivals.FirstOrDefault(value.IsIn) is { } first
         ? new TurnText(scene).Of(scene.Turns.Of(first)) with { Kind = FactKind.Delivery }
         : null;
 
-    // Returns null unless the trace proves that the value is missing. If no request shows it, the messages may encode it.
+    // Returns null unless the trace proves that the value never arrived. If no request at all shows the value, the student's messages may
+    // encode it in a way that isn't recognized.
     private Evidence? WhyNotArrived()
     {
         var sent = scene.Index.Calls.Where(call => value.IsIn(call.Send)).ToList();
         if (sent.Count == 0 || scene.Words.HasGaps || Arrivals.Any(value.MayBeIn))
             return null;
-        // If the value comes from the lagging server itself, that server waits for the others to get it.
+        // If the value originated at the lagging server, that server is waiting for the others to get it, so look at its outgoing requests.
         return lagging == scene.Demand!.Node
             ? LostFromLagging(sent.FindAll(call => call.Caller == lagging))
             : LostToLagging(sent.FindAll(call => call.Target == lagging));
@@ -51,7 +62,7 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
 
     private Evidence? LostToLagging(List<TracedCall> attempts)
     {
-        // A lost request may have had the value in a part that the trace has left out.
+        // The trace truncates long messages. A truncated request may have carried the value, so the count below could be wrong.
         if (scene.Index.Calls.Any(call => call.Target == lagging && RecordText.IsShortened(call.Send.Value ?? "")))
             return null;
         string name = scene.Words.Name(lagging);
@@ -62,15 +73,16 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
         return new Evidence($"{text}, last at {Wording.When(last.Send)}", scene.FailureEvent);
     }
 
-    // For example: ends with _log[0] = (Number=7)
-    private Evidence? Holders()
+    // Shows the server's fields that hold the value at the end, such as "ends with _log[0] = (Number=7)". Returns null if there are none,
+    // if the server is down, or if the recording of fields stopped early.
+    private Evidence? HoldersRow()
     {
         var state = scene.StateOf(lagging);
         List<int> holders = [.. value.HoldersIn(state)];
         if (holders.Count == 0 || !scene.IsUp(lagging) || !scene.Fields.IsWhole)
             return null;
         var places = holders.DistinctBy(scene.Fields.FieldOf).Take(HoldersMax)
-            .Select(path => $"{scene.Fields.NameOf(path)} = {state.Describe(path, HolderLength)}");
+            .Select(path => $"{scene.Fields.NameOf(path)} = {state.Describe(path, HolderTextLength)}");
         return new Evidence($"ends with {string.Join(" and ", places)}", scene.FailureEvent) { Node = lagging, Paths = holders };
     }
 }

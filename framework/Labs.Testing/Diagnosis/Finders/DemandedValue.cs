@@ -2,30 +2,34 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Recognizes the value of a protocol's event in the student's messages and fields.</summary>
-/// <remarks>A value such as 4711 is recognized anywhere. A short one such as 7 also occurs by chance, for example as the number of a
-/// server. So it counts only in the member that carries such values, as in <c>Number = 7</c>.</remarks>
-/// <param name="Member">The name of that member; null if the value is long enough by itself.</param>
+/// <summary>Recognizes a value that a server should have reacted to, such as a broadcast number, in the student's messages and fields, so
+/// that a failure report can say how far the value got.</summary>
+/// <remarks>Students design their own messages, so this is a text search. A long value such as 4711 is accepted anywhere. A short value
+/// such as 7 also occurs by chance, for example as the number of a server. So it counts only in the message member that carries the
+/// protocol's values, as in <c>Number = 7</c>. That member is inferred from the trace.</remarks>
+/// <param name="Member">The name of that member; null if the value is long enough to be recognized anywhere.</param>
 internal sealed record DemandedValue(string Text, string? Member)
 {
-    private const int UniqueLengthMin = 3;
+    private const int UnambiguousLengthMin = 3;
     private const int SamplesMax = 10;
 
     /// <summary>Returns null if the value is short, and it is not clear which member carries it.</summary>
     public static DemandedValue? Of(string text, RunIndex index)
     {
-        if (text.Length >= UniqueLengthMin)
+        if (text.Length >= UnambiguousLengthMin)
             return new DemandedValue(text, Member: null);
         return MembersThatCarryValues(index) is [var member] ? new DemandedValue(text, member) : null;
     }
 
+    /// <summary>Whether a message visibly carries the value.</summary>
     public bool IsIn(TraceEvent message) => HasWord(message, Member is null ? Text : $"{Member} = {Text}");
 
-    /// <summary>Whether a message has the value in any member, or may have it in a part that the trace has left out.</summary>
+    /// <summary>Whether a message could carry the value: it has the text in any member, or the trace has truncated the message.</summary>
     public bool MayBeIn(TraceEvent message) => HasWord(message, Text) || RecordText.IsShortened(message.Value ?? "");
 
-    /// <summary>Lists the paths that hold the value: as a key, <c>_seen[4711]</c>, or as a value. For a value inside an item, such as
-    /// <c>_log[0].Number</c>, that is the item.</summary>
+    /// <summary>Lists the places in a node's fields (as <see cref="FieldHistory"/> paths) that hold the value, either as a value or as a
+    /// key, as in <c>_seen[4711]</c>. For a value inside a collection item, such as <c>_log[0].Number</c>, it lists the whole
+    /// item.</summary>
     public IEnumerable<int> HoldersIn(NodeState state)
     {
         var fields = state.History;
@@ -39,7 +43,8 @@ internal sealed record DemandedValue(string Text, string? Member)
         }
     }
 
-    // Takes the run's first values, and returns the members in which each of them is sent, if it is sent at all.
+    // Samples the values of the run's first protocol events, finds for each the request members in which it appears, and intersects these
+    // sets, which removes chance matches. Values that appear in no request are skipped. A protocol event stores its value in Type.
     private static List<string> MembersThatCarryValues(RunIndex index)
     {
         var values = index.Events.Where(happened => happened.Variant == EventVariant.Declared).Select(happened => happened.Type);
@@ -53,7 +58,7 @@ internal sealed record DemandedValue(string Text, string? Member)
         }
     }
 
-    // Whether a message has a text with no letter or digit next to it. So 17 doesn't count as 7.
+    // A whole-word search: a match must have no letter or digit next to it, so that 17 doesn't count as 7.
     private static bool HasWord(TraceEvent message, string word)
     {
         string text = message.Value ?? "";

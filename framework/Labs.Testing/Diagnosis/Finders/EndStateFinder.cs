@@ -2,15 +2,18 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds how the servers differ at the end of a stalled run.</summary>
+/// <summary>Adds rows to the report of a stalled run that show how the servers differ at the end, which often reveals who is stuck and
+/// why.</summary>
 /// <remarks>
-/// <para>It makes up to four independent rows:</para>
+/// <para>There are up to four independent rows:</para>
 /// <list type="number">
-/// <item>The numbers in the student's fields: <c>ends with _highestSeen = 20 (server 1: 0)</c>.</item>
-/// <item>Who lags, and who can't help: <c>server 2 lags behind server 0; in a group of 3, server 1 is down</c>.</item>
-/// <item>The suite's own summary of all servers, which it has noted when its wait timed out.</item>
-/// <item>The states that the servers show to the suite: <c>servers 0 and 1: instance 3 "promised 20"</c>.</item>
+/// <item>The numbers in the student's fields that differ between two servers: <c>ends with _highestSeen = 20 (server 1: 0)</c>.</item>
+/// <item>Who lags, and which peers can't help: <c>server 2 lags behind server 0; in a group of 3, server 1 is down</c>.</item>
+/// <item>The summary of all servers that the lab's test suite recorded when its wait timed out.</item>
+/// <item>The states that the suite observes on the servers: <c>servers 0 and 1: instance 3 "promised 20"</c>.</item>
 /// </list>
+/// <para>Servers differ in correct runs, too. So a row that says little about this failure gets a lower <see cref="Relevance"/>: a long
+/// report drops <c>Background</c> rows, and only a verbose report shows <c>Aside</c> rows.</para>
 /// </remarks>
 internal sealed class EndStateFinder(FailureScene scene)
 {
@@ -20,11 +23,11 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // The rows matter more if the scenario has waited for a state of the servers, and not for a client's operation.
+        // The rows matter more if the scenario was waiting for the servers to reach some state, and not for a client's operation.
         bool isAboutServers = scene.Operation is null && scene.Chain?.Run.Expected is not null;
-        if (DifferentNumbers() is { } numbers)
+        if (DifferentNumbersRow() is { } numbers)
             yield return numbers with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
-        if (isAboutServers && LagAndFaults(scene.Chain!.Run) is { } lag)
+        if (isAboutServers && LagAndFaultsRow(scene.Chain!.Run) is { } lag)
             yield return lag;
         var summary = SummaryOfSuite();
         if (summary is not null)
@@ -33,7 +36,8 @@ internal sealed class EndStateFinder(FailureScene scene)
             yield return states with { Relevance = summary is null ? Relevance.Supporting : Relevance.Aside };
     }
 
-    // A wait that times out leaves up to two notes: a text about all servers, and the servers that were not late, in Wait.Nodes.
+    // A wait that times out records up to two notes. The note without a Wait is a text about all servers. The other note lists, in
+    // Wait.Nodes, the servers that were on time.
     private IEnumerable<TraceEvent> NotesOfTimeout() =>
         scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.FailureEvent.At);
 
@@ -46,8 +50,9 @@ internal sealed class EndStateFinder(FailureScene scene)
         return lines.Count == 0 ? null : new Evidence(lines[0], scene.FailureEvent) { Details = [.. lines.Skip(1)] };
     }
 
-    private Evidence? LagAndFaults(StalledRun run)
+    private Evidence? LagAndFaultsRow(StalledRun run)
     {
+        // Expected is the event at which the scenario began the wait that timed out. Its Nodes are the servers that were late.
         if (run.Expected?.Wait?.Nodes is not [var firstLagging, ..] lagging)
             return null;
         var onTime = NotesOfTimeout().LastOrDefault(note => note.Wait is not null)?.Wait?.Nodes;
@@ -59,22 +64,24 @@ internal sealed class EndStateFinder(FailureScene scene)
         return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.FailureEvent) { IsCited = onTime is not null };
     }
 
-    // Tells which servers of its group can't help a lagging one; null if all can.
+    // Says which servers of the group can't help the lagging server because they are down, paused or cut off from it; null if there are
+    // none.
     private string? FaultsInGroupOf(string lagging, StalledRun run)
     {
         var group = run.GroupOf(lagging).ToList();
-        if (group.Count > 2 && group.TrueForAll(RunsAlone))
+        if (group.Count > 2 && group.TrueForAll(IsIsolated))
             return $"no two of {scene.Words.Names(group)} are connected";
 
+        // If a request got through a cut, the cut is one-way, and a plain "cut off" would mislead.
         string direction = group.Exists(node => run.HasCrossedCut(node, lagging)) ? " in at least one direction" : "";
-        // The clause about a cut ends with a list of nodes, so no "and" may follow it.
+        // The clause about a cut ends with a list of nodes, so an "and" after it would be ambiguous. Put it last, and join with semicolons.
         var clauses = group.OrderBy(run.IsRunning).GroupBy(FaultOf).Where(nodes => nodes.Key is not null)
             .Select(nodes => $"{scene.Words.Names(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
         return clauses.Count == 0 ? null : $"in a group of {group.Count}, {string.Join("; ", clauses)}";
 
-        // Each running node is connected to itself.
-        bool RunsAlone(string node) => run.IsRunning(node) && group.Count(other => run.AreConnected(node, other)) == 1;
+        // A running node counts as connected to itself, so a count of 1 means that it reaches nobody else.
+        bool IsIsolated(string node) => run.IsRunning(node) && group.Count(other => run.AreConnected(node, other)) == 1;
 
         string? FaultOf(string node) => run.AtEnd(node) switch
         {
@@ -86,8 +93,9 @@ internal sealed class EndStateFinder(FailureScene scene)
         };
     }
 
-    // Compares the first two running nodes of a stall, and shows the numbers and sizes that are furthest apart.
-    private Evidence? DifferentNumbers()
+    // Compares the two most important running nodes of the stall, if they are peers, and shows the numbers and collection sizes that are
+    // furthest apart. A "path" is an index that identifies one value in the recorded fields.
+    private Evidence? DifferentNumbersRow()
     {
         if (!scene.IsStall || scene.Demand is not null)
             return null;
@@ -97,7 +105,7 @@ internal sealed class EndStateFinder(FailureScene scene)
         var state = scene.StateOf(node);
         var peerState = scene.StateOf(peer);
         var paths = _fields.Fields.Where(_fields.IsOfTestedLab).SelectMany(Members)
-            .Where(path => IsVariable(path) && Distance(state, peerState, path) > 0)
+            .Where(path => IsWorthComparing(path) && Distance(state, peerState, path) > 0)
             .OrderByDescending(path => Distance(state, peerState, path))
             .Take(NumbersMax)
             .Order()
@@ -110,21 +118,21 @@ internal sealed class EndStateFinder(FailureScene scene)
         return new Evidence(text, scene.FailureEvent) { Node = node, Paths = paths };
     }
 
-    // An object is a part of the server, such as its log. Its fields count like those of the server.
+    // A field that holds an object, such as a log class, is replaced by that object's fields. Any other field stands for itself.
     private IEnumerable<int> Members(int field) => _fields.PartsOf(field).Where(part => !_fields.IsItem(part)).DefaultIfEmpty(field);
 
-    // Returns how far the sizes of a value on two servers are apart; 0 if one of them has no size.
+    // Returns the absolute difference between a value's sizes on two servers; 0 if one of the servers has no size for it.
     private decimal Distance(NodeState one, NodeState other, int path) => Math.Abs((SizeOf(one, path) - SizeOf(other, path)) ?? 0);
 
-    // Returns a number, or the length of a list or table; null for other values, and for an empty collection.
+    // Returns a number itself, or the length of a list or dictionary. Returns null for other values, and for an empty collection.
     private decimal? SizeOf(NodeState state, int path)
     {
         int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && !state.IsMember(item));
         return items > 0 ? items : FieldChange.NumberIn(state, path);
     }
 
-    // A field that only constructors set is a setting.
-    private bool IsVariable(int path) =>
+    // Skips times, and values that change only while a node starts. The latter are configuration, such as the server's own number.
+    private bool IsWorthComparing(int path) =>
         !_fields.Paths[path].IsTime
         && _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, path)).Any(stepIndex => !_fields.Steps[stepIndex].IsStart);
 }

@@ -2,8 +2,11 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the last exception that a node has caught or never awaited.</summary>
-/// <remarks>For example: <c>throws KeyNotFoundException, which is caught or never awaited</c>.</remarks>
+/// <summary>Adds a row to a failure report about the last exception that was swallowed, because the student would otherwise never learn of
+/// it. For example: <c>throws KeyNotFoundException, which is caught or never awaited</c>.</summary>
+/// <remarks>Correct code catches exceptions too, so there are three levels. An exception that suggests a bug, and that cut work short in a
+/// stalled run, is a possible cause. Any other unusual exception is background. A routine one, such as a timeout, appears only in a verbose
+/// report.</remarks>
 internal static class ExceptionFinder
 {
     // Correct code catches these all the time.
@@ -24,26 +27,30 @@ internal static class ExceptionFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
+        // An exception that failed the run is already the subject of the report.
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
             return [];
-        // The code that has failed a check runs on to its next wait, and so does the suite's.
+        // Ignore later events: after a check has failed, the student's code and the test's code both run on until their next wait.
         var events = scene.Index.Events.Where(happened => happened.Id <= scene.FailureEvent.Id).ToList();
         if (scene.IsStall && scene.Chain?.Run is { } run)
         {
-            // An earlier exception counts only if the chain leads to it.
-            var due = events.Where(happened => happened.At >= run.Begin && scene.Nodes.Contains(happened.Node)
+            // Consider only exceptions since progress became due, on involved nodes that haven't crashed since. An earlier exception counts
+            // only if the analysis of the stall (WaitChain) leads to it.
+            var duringStall = events.Where(happened => happened.At >= run.Begin && scene.Nodes.Contains(happened.Node)
                 && run.InLiveIncarnation(happened));
-            if (StallingIn(due) is { } stalling)
+            if (StallingIn(duringStall) is { } stalling)
                 return stalling;
         }
 
         if (LastIn(events.Where(happened => !Expected.Contains(happened.Type))) is { } unexpected)
             return [Describe(unexpected) with { Relevance = Relevance.Background }];
-        return LastIn(events) is { } expected ? [Describe(expected) with { Relevance = Relevance.Aside }] : [];
+        return LastIn(events) is { } routine ? [Describe(routine) with { Relevance = Relevance.Aside }] : [];
     }
 
-    /// <summary>Describes the last exception among some events that has cut a node's work short; null if there is none.</summary>
-    /// <remarks>Code that catches an exception on purpose goes on to send, reply or save at the same instant.</remarks>
+    /// <summary>Returns a single row for the last exception among the events that suggests a bug and cut a node's work short; null if there
+    /// is none.</summary>
+    /// <remarks>Code that catches an exception on purpose goes on to send, reply or save at the same instant. So an exception counts only
+    /// if its activity (its logical thread) produces no such output afterwards at that instant.</remarks>
     public static Evidence[]? StallingIn(IEnumerable<TraceEvent> events)
     {
         var instants = events.GroupBy(happened => (happened.Node, happened.Activity, happened.At));
@@ -58,9 +65,10 @@ internal static class ExceptionFinder
         var thrown = events.Where(happened => happened.Event == EventKind.Throw).ToList();
         if (thrown is not [.., var last])
             return null;
-        // Each 'await' on its way throws the exception again. Only the first time shows the line that threw it.
-        var same = thrown.Where(one => one.Node == last.Node && one.At == last.At && one.Type == last.Type);
-        return same.MinBy(one => one.Source is null);
+        // Each await that the exception passes through throws it again, but the original line is wanted. False sorts before true, so this
+        // takes the first throw that has a source line, or else simply the first.
+        var throwsOfLast = thrown.Where(one => one.Node == last.Node && one.At == last.At && one.Type == last.Type);
+        return throwsOfLast.MinBy(one => one.Source is null);
     }
 
     private static Evidence Describe(TraceEvent thrown) =>

@@ -1,18 +1,21 @@
 namespace Labs.Testing;
 
-/// <summary>Tells which value each server has for the failure's key: <c>_table["k"] is absent on server 0; "a" on server 1</c>.</summary>
-/// <param name="trail">A trail with at least one change.</param>
+/// <summary>Builds the row of a failure report that shows how the servers disagree about the key of a wrong result, such as <c>_table["k"]
+/// is absent on server 0; "a" on server 1</c>.</summary>
+/// <remarks>An <i>entry</i> is the key's item in one of the student's collections, identified by its <see cref="FieldHistory"/> path. The
+/// servers are compared at <see cref="FailureScene.FocusEvent"/>, which is usually the wrong reply.</remarks>
+/// <param name="trail">The history of the key's entries. It must contain at least one change.</param>
 internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
 {
     private const int ValuesMax = 3;
 
     private readonly List<string> _running = [.. scene.Fields.Nodes.Where(scene.IsUp)];
 
-    // The first entries that a running node holds, or else the one that has changed last.
+    // The first few entries that exist on some running node. If there is none, the entry that changed last.
     private List<int> ShownEntries => field ??=
-        [.. trail.Entries.Where(IsHeld).DefaultIfEmpty(trail.Changes[^1].Entry).Take(KeyTrail.EntriesPerRowMax)];
+        [.. trail.Entries.Where(IsOnRunningNode).DefaultIfEmpty(trail.Changes[^1].Entry).Take(KeyTrail.EntriesPerRowMax)];
 
-    /// <summary>Returns the row; null if all servers hold the same.</summary>
+    /// <summary>Returns the row; null if all compared servers hold the same value.</summary>
     public Evidence? Row()
     {
         var clauses = ClausePerValue([.. ServersToCompare().Select(scene.StateOf)]);
@@ -25,20 +28,22 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
             Source = null,
             Paths = trail.Entries,
             Origin = EvidenceOrigin.TestedLab,
-            // The result of a write is often wrong although all servers are right, so their values say less about it.
+            // A write often returns a wrong result although all servers hold correct data, so only a verbose report shows their values
+            // then.
             Relevance = scene.Operation!.IsWrite ? Relevance.Aside : Relevance.Background,
         };
     }
 
-    private bool IsHeld(int entry) => _running.Exists(node => scene.StateOf(node).Has(entry));
+    private bool IsOnRunningNode(int entry) => _running.Exists(node => scene.StateOf(node).Has(entry));
 
-    // The running nodes of the groups that have these tables, which clients don't. The server that answered comes first.
-    // Any other is left out if its state machine has restarted, and has not changed the key since.
+    // Lists the running servers of the groups that store the key, which excludes clients. The server that answered comes first. Any other
+    // server is left out if its state machine has restarted and not changed the key since, because it is merely catching up.
     private IEnumerable<string> ServersToCompare()
     {
         string first = trail.AnswererOrLastWriter;
         var changes = trail.Changes.Where(change => ShownEntries.Contains(change.Entry));
         var groups = changes.Select(change => TracedEvents.GroupOf(change.Node)).ToHashSet();
+        // The first server's group may never have had the key. It still counts if the server has a collection in which the key would be.
         if (ShownEntries.Select(scene.Fields.FieldOf).Any(scene.StateOf(first).Has))
             groups.Add(TracedEvents.GroupOf(first));
         return _running.Where(node => groups.Contains(TracedEvents.GroupOf(node)))
@@ -48,14 +53,16 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
         bool IsCatchingUp(string node) => trail.Changes.FindLast(change => change.Node == node) is { IsRestartOfMachine: true };
     }
 
-    // For example: "7 on servers 0 and 2". If two values differ only in a part that their short text hides, their clauses name it.
+    // Returns a clause for each distinct value, such as "7 on servers 0 and 2". Long values are abbreviated, so two different values can
+    // print alike. Their clauses then also name a part in which they differ.
     private List<string> ClausePerValue(List<NodeState> states)
     {
-        var holders = states.GroupBy(state => states.First(first => AreEqual(first, state))).ToList();
-        return holders.ConvertAll(equal =>
+        // Group equal states, with the first state of each group as its key.
+        var statesByValue = states.GroupBy(state => states.First(first => AreEqual(first, state))).ToList();
+        return statesByValue.ConvertAll(equal =>
         {
-            var twin = holders.Find(other => other != equal && LookAlike(other.Key, equal.Key));
-            string part = twin is null ? "" : $" ({HiddenPart(equal.Key, twin.Key)})";
+            var lookAlike = statesByValue.Find(other => other != equal && LookAlike(other.Key, equal.Key));
+            string part = lookAlike is null ? "" : $" ({DescribeHiddenDifference(equal.Key, lookAlike.Key)})";
             return $"{Values(equal.Key)}{part} on {scene.Words.Names(equal.Select(state => state.Node))}";
         });
     }
@@ -70,9 +77,9 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
     private string Values(NodeState state) =>
         ShownEntries.Exists(state.Has) ? string.Join(" and ", ShownEntries.Select(entry => state.Describe(entry))) : "absent";
 
-    private string HiddenPart(NodeState state, NodeState twin)
+    private string DescribeHiddenDifference(NodeState state, NodeState lookAlike)
     {
-        int path = Differences(state, twin).Min();
-        return $"{scene.Fields.NameOf(path)} is {state.DescribeBeside(path, twin)}";
+        int path = Differences(state, lookAlike).Min();
+        return $"{scene.Fields.NameOf(path)} is {state.DescribeBeside(path, lookAlike)}";
     }
 }

@@ -3,8 +3,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the events that have last changed, removed or overwritten the key of a wrong result.</summary>
-/// <remarks>For example, a get has missed a put, and a row shows the command that has made <c>_table["k"]: "b" -> "a"</c>.</remarks>
+/// <summary>Explains a wrong result by showing what happened to its key in the servers' fields: where the key was last changed, removed or
+/// overwritten.</summary>
+/// <remarks>
+/// <para>For example, a get misses a put, and a row shows the command that caused <c>_table["k"]: "b" -> "a"</c>. <see cref="KeyTrail"/>
+/// supplies the key's changes, and decides which of them is a <i>loss</i>: a removal, or a return to an older value. This class chooses the
+/// rows. Appends and transactions have specialized rows, which take precedence.</para>
+/// <para>A row's <see cref="FactKind"/> decides whether it can be ranked as a cause of the failure, and its <see cref="Relevance"/> decides
+/// how readily the report drops it.</para>
+/// </remarks>
 internal sealed class KeyFinder(FailureScene scene)
 {
     private KeyTrail Trail => field ??= new KeyTrail(scene, upTo: scene.FocusEvent);
@@ -13,38 +20,39 @@ internal sealed class KeyFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
+        // If the recording of fields stopped early, the last changes of the key are unknown.
         if (scene.Shape != FailureShape.WrongResult || !scene.Fields.IsWhole)
             return [];
         var execution = ExecutionOfRefusedPut();
-        var ofAppend = AppendRows.Of(scene);
+        var appendRows = AppendRows.Of(scene);
         if (Trail.Changes.Count == 0)
-            return [.. execution, .. ofAppend];
-        List<Evidence> ofTransactions = [.. TransactionRows.Of(scene, Trail)];
-        if (ofTransactions.Count > 0)
-            return ofTransactions;
-        return [.. execution, .. ofAppend, .. HistoryOfKey(isExecutionShown: execution.Length > 0, ofAppend)];
+            return [.. execution, .. appendRows];
+        List<Evidence> transactionRows = [.. TransactionRows.Of(scene, Trail)];
+        if (transactionRows.Count > 0)
+            return transactionRows;
+        return [.. execution, .. appendRows, .. HistoryOfKey(isExecutionShown: execution.Length > 0, appendRows)];
     }
 
-    // The step that has executed the failing put, although its client was not told so.
+    // If the failing operation is a put that did not report success, returns a row for the change that stored its value anyway, if any.
     private Evidence[] ExecutionOfRefusedPut()
     {
         if (Failing.End?.Operation is not { Kind: nameof(OperationKind.Put), Value: { } value, Result: not nameof(OperationResult.Ok) })
             return [];
-        // A late copy of the put may be executed after the refusal.
+        // A delayed copy of the put may be executed after the refusal. Trail usually ends at the reply, so use a trail up to the failure.
         var upToEnd = new KeyTrail(scene, upTo: scene.FailureEvent);
         var store = new WriteTrail(scene, upToEnd.OncePerCommand(), Failing.Begin, value).FindStore();
         return store is null ? [] : [upToEnd.RowOf(store)];
     }
 
-    // Up to four rows: a loss, a lost request, the last change, and how the servers disagree. The rows of an append
-    // already show its loss.
-    private IEnumerable<Evidence> HistoryOfKey(bool isExecutionShown, List<Evidence> ofAppend)
+    // Returns up to four rows: a loss, a lost request, the last change, and how the servers disagree. If there are rows about an append,
+    // they already show the loss.
+    private IEnumerable<Evidence> HistoryOfKey(bool isExecutionShown, List<Evidence> appendRows)
     {
-        bool isWriteShown = ofAppend.Exists(row => row.Kind is FactKind.Loss or FactKind.LastWrite);
-        var loss = ofAppend.Count > 0 || IsWrongOnlyByReturning() ? null : Trail.LastLoss();
+        bool isWriteShown = appendRows.Exists(row => row.Kind is FactKind.Loss or FactKind.LastWrite);
+        var loss = appendRows.Count > 0 || IsWrongOnlyByReturning() ? null : Trail.LastLoss();
         if (loss is not null)
             yield return Trail.RowOf(loss) with { Kind = FactKind.Loss };
-        if (LostRequest() is { } lostRequest)
+        if (LostRequestRow() is { } lostRequest)
             yield return lostRequest;
 
         var last = FindLastChange(loss);
@@ -60,8 +68,9 @@ internal sealed class KeyFinder(FailureScene scene)
             yield return disagreement;
     }
 
-    // An operation can be wrong because it has returned at all. It then has no result, or it has read the value that was last written. For
-    // example, a server that is cut off from the majority answers a get, although it should let it wait.
+    // Whether the operation's only mistake is that it returned at all, in which case no loss of the key explains the failure. For example,
+    // a server that is cut off from the majority answers a get that it should leave waiting. This is assumed if a read got the last value
+    // written, or if another operation has no result.
     private bool IsWrongOnlyByReturning()
     {
         if (Failing.IsRead)
@@ -74,17 +83,19 @@ internal sealed class KeyFinder(FailureScene scene)
         return exit is { Value: null };
     }
 
+    // Prefers the last change on the server that gave the wrong answer, then the loss, and then the last change on any node.
     private EntryChange FindLastChange(EntryChange? loss)
     {
         var lastOfAnswerer = Trail.Changes.FindLast(change => change.Node == Trail.Answerer && !change.IsRestartOfMachine);
         return Trail.OriginOf(lastOfAnswerer ?? loss ?? Trail.Changes[^1]);
     }
 
-    // If the server that answered never had the key: the requests of one type that a holder of the key has sent to it, all in vain.
-    private Evidence? LostRequest()
+    // If the server that answered never had the key, the requests that would have brought it may have been lost. Looks for a node that had
+    // the key, and a type of request that it sent to this server without any of them arriving.
+    private Evidence? LostRequestRow()
     {
         var holders = Trail.Changes.Select(change => change.Node).ToHashSet();
-        // A state machine gets its keys from a log, which makes up for lost requests.
+        // A replicated state machine gets its keys from a log, which makes up for lost requests.
         bool isInMachine = scene.Fields.MainObjectOf(Trail.Changes[0].Entry).IsMachine;
         if (Trail.Answerer is not { } answerer || holders.Contains(answerer) || isInMachine)
             return null;

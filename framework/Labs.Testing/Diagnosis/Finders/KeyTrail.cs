@@ -2,43 +2,57 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The changes of the failure's key on all nodes, up to some event. It tells which of them have lost a value.</summary>
-/// <remarks>A key has an <i>entry</i>, a path, in each table that holds it, such as <c>_values["k"]</c> and <c>_locks["k"]</c>.</remarks>
+/// <summary>The history of a failed operation's key in the fields of all nodes, up to a given event. It serves to find the moment at which
+/// a value was lost.</summary>
+/// <remarks>
+/// <para>The key has an <i>entry</i> in each collection that holds it, such as <c>_values["k"]</c> and <c>_locks["k"]</c>. An entry is
+/// identified by its <see cref="FieldHistory"/> path. A <i>step</i> is the changes that one node's code made without a pause.</para>
+/// <para>A <i>loss</i> is a change that removes an entry or sets it back to an older value. Correct code does both, for example when it
+/// releases a lock or moves a shard. Much of this class therefore filters out harmless losses, so that a report doesn't blame correct
+/// code.</para>
+/// </remarks>
 internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
 {
     public const int EntriesPerRowMax = 2;
 
     private const int ChangesPerEntryMax = 200;
     private const int LaterChangesMax = 3;
+
+    // A length limit that never abbreviates a value, but leaves room for arithmetic without overflow.
     private const int UnlimitedLength = int.MaxValue / 4;
 
     private readonly FieldHistory _fields = scene.Fields;
 
-    /// <summary>The key's entries, except those in a collection that was cut, where an entry comes and goes with the limit.</summary>
+    /// <summary>The key's entries. Those in a collection that was too large to record in full are left out, because they can seem to come
+    /// and go without any real change.</summary>
     public List<int> Entries => field ??=
         [.. _fields.AllPaths.Where(path => scene.Key?.IsEntry(path) == true && _fields.IsReadWhole(path))];
 
-    /// <summary>The latest changes of each entry on each node, oldest first.</summary>
+    /// <summary>The changes of all entries on all nodes, oldest first. Only the latest changes of each entry on each node are
+    /// kept.</summary>
     public List<EntryChange> Changes => field ??=
         [.. _fields.Nodes.SelectMany(node => Entries.SelectMany(entry => ChangesOf(node, entry))).OrderBy(change => change.StepIndex)];
 
-    /// <summary>The server that has given the wrong answer; null if it is unknown.</summary>
+    /// <summary>The server that gave the wrong answer; null if it is unknown.</summary>
     public string? Answerer => scene.Reply?.Node;
 
-    /// <summary>That server, or else the node with the last change. There must be a change.</summary>
+    /// <summary><see cref="Answerer"/>, or else the node that made the last change, in which case <see cref="Changes"/> must not be
+    /// empty.</summary>
     public string AnswererOrLastWriter => Answerer ?? Changes[^1].Node;
 
-    /// <summary>Lists the changes without their repetitions: all replicas execute a command, and again after each restart.</summary>
+    /// <summary>Lists the changes without repetitions. Every replica executes each command of the log, and does so again after a restart,
+    /// so only the first execution is kept, separately for losses and other changes.</summary>
     public List<EntryChange> OncePerCommand() =>
         [.. Changes.Where(change => !change.IsRestartOfMachine).DistinctBy(change => (change.Command, change.IsLoss))];
 
     /// <summary>Returns the last loss that can explain the wrong answer; null if there is none.</summary>
     public EntryChange? LastLoss() => OncePerCommand().FindLast(change => change.IsLoss && IsRecent(change) && !IsHarmless(change));
 
-    /// <summary>If a snapshot has made a change, returns the first change in the group that gave the entry that value, which says more.
-    /// Returns any other change as it is.</summary>
+    /// <summary>Traces a change that came from restoring a snapshot back to the first change in the group that gave the entry that value,
+    /// which is more informative. Any other change, and any loss, is returned as it is.</summary>
     public EntryChange OriginOf(EntryChange change)
     {
+        // Restored and Applied are log indexes: that of the node's last snapshot (0 for none), and the last that the node has reached.
         bool isBySnapshot = change.Step.Restored != 0 && change.Step.Restored >= change.Step.Applied;
         if (change.IsLoss || !isBySnapshot)
             return change;
@@ -52,7 +66,7 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
         var ofStep = Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change).Take(EntriesPerRowMax);
         var details = ofStep.Select(other => new FieldChange(other.Entry, other.Before, other.After).ToString());
         var row = new TurnText(scene).OfStep(change.StepIndex, details, [change.Entry]);
-        // An earlier write may have the same value, and would then be taken for the failing one.
+        // An earlier write may have the same value as the failing write, and readers would confuse the two without this remark.
         bool isEarlierWrite = scene.Operation is { IsWrite: true } failing && row.At < failing.Begin.At;
         return isEarlierWrite ? row with { Sequel = ", before the failing operation begins" } : row;
     }
@@ -71,7 +85,8 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
         }
     }
 
-    // A loss that many other changes of the key have followed is history, such as a lock that was released.
+    // A loss is probably unrelated if the key went on changing afterwards, as after the release of a lock. A few later changes are
+    // tolerated on the server that answered, and none on other nodes.
     private bool IsRecent(EntryChange loss)
     {
         int laterChanges = Changes.Count(other => other.Node == loss.Node && other.StepIndex > loss.StepIndex);
@@ -81,12 +96,12 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     private bool IsHarmless(EntryChange loss)
     {
         string server = Answerer ?? loss.Node;
-        return IsKeptInAnotherTable(loss) || HasKeyReturned(loss, server) || HasGotLostValue(loss, server)
+        return IsKeptInAnotherTable(loss) || HasKeyReturned(loss, server) || HasReceivedLostValue(loss, server)
             || IsHarmlessRestart(loss, server);
     }
 
-    // Correct code loses a write that it hasn't revealed yet, or that it can execute again. And the restart of another server can't
-    // explain the answer while a third one still has the value.
+    // Even correct code loses a write in a crash if nobody else could have seen the write yet, or if the node can execute it again. And if
+    // the restarted node is not "server", the node that answered, the restart can't explain the answer while any node still has the value.
     private bool IsHarmlessRestart(EntryChange loss, string server)
     {
         if (Restart.At(scene, loss.StepIndex) is not { } restart)
@@ -100,15 +115,16 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     // A key may leave one table, such as that of the locks, and keep its value in another.
     private bool IsKeptInAnotherTable(EntryChange loss) => loss.IsRemoval && Entries.Exists(loss.After.Has);
 
-    // A shard that has moved away and back has removed its keys in between.
+    // If a shard moves to another group and back, a command removes its keys in between, but the server has the key again at the end.
     private bool HasKeyReturned(EntryChange loss, string server)
     {
         bool isRemovedByCommand = loss.IsRemoval && loss.Step.Applied > 0;
         return isRemovedByCommand && TracedEvents.AreInSameGroup(server, loss.Node) && scene.StateOf(server).Has(loss.Entry);
     }
 
-    // Whether the server holds the lost value now, or has got it after the loss. Another group may also have got it before, by a move.
-    private bool HasGotLostValue(EntryChange loss, string server)
+    // Whether the server has the lost value at the time of the wrong answer, or got it at some point after the loss. If the server is in
+    // another group, an earlier time counts too, because a shard's new group gets the value before the old group removes it.
+    private bool HasReceivedLostValue(EntryChange loss, string server)
     {
         bool isInOtherGroup = !TracedEvents.AreInSameGroup(server, loss.Node);
         var changes = Changes.Where(other => other.Node == server && (other.StepIndex > loss.StepIndex || isInOtherGroup));
@@ -119,9 +135,11 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     private static bool AreEqualIn(int entry, NodeState state, NodeState other) => !state.Differences(entry, other).Any();
 }
 
+/// <summary>A change of one entry of the key, made by one step of one node.</summary>
 internal sealed record EntryChange(FieldHistory Fields, string Node, int Entry, int StepIndex)
 {
-    /// <summary>Whether it removes the entry, or sets it back to a value that it had earlier in the same incarnation.</summary>
+    /// <summary>Whether the change removes the entry, or sets it back to a value that it has already had since the node last
+    /// started.</summary>
     public bool IsLoss { get; init; }
 
     public FieldStep Step => Fields.Steps[StepIndex];
@@ -132,9 +150,11 @@ internal sealed record EntryChange(FieldHistory Fields, string Node, int Entry, 
 
     public bool IsRemoval => !After.Has(Entry);
 
-    /// <summary>Whether the start of a state machine has made it. A machine is empty until it has got its snapshot and its log.</summary>
+    /// <summary>Whether the change is due to the start of a replicated state machine. Such a change is normal, because a machine is empty
+    /// until it has been given its snapshot and its log.</summary>
     public bool IsRestartOfMachine => Fields.MainObjectOf(Entry).IsMachine && Step.IsStart;
 
-    /// <summary>The command that has made it, as a group and an index of its log. Without a log, each step stands for itself.</summary>
+    /// <summary>Identifies the command that caused the change by its group and log index, which are the same on all replicas. Without a
+    /// log, each step counts as a command of its own.</summary>
     public (string Executor, int Number) Command => Step.Applied > 0 ? (TracedEvents.GroupOf(Node), Step.Applied) : (Node, StepIndex);
 }

@@ -2,8 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the rows that the failed check has written itself, such as the saves of a disk that is too full.</summary>
-/// <remarks>For example: <c>has no snapshot on its disk, or only an empty one</c>.</remarks>
+/// <summary>Turns the remarks that a failed check recorded with <c>SimulatedNode.Remark</c> into rows of the failure report.</summary>
+/// <remarks>A check may know things that the trace doesn't show. For example, the check of a disk's size remarks <c>has no snapshot on its
+/// disk, or only an empty one</c>. If a remark is about a save, one more row names the node's largest collections, as a hint at what fills
+/// the disk.</remarks>
 internal static class RemarkFinder
 {
     private const int CollectionsMax = 3;
@@ -19,17 +21,20 @@ internal static class RemarkFinder
 
     private static Evidence Row(FailureScene scene, TraceEvent note)
     {
+        // A remark is recorded when the check fails, and reuses WaitDetail for its subject: Nodes[0] is the node, Lasted is how long ago it
+        // happened, and Event is the ID of the event in question, or 0.
         var about = note.Wait!;
         string node = about.Nodes![0];
         var at = note.At - about.Lasted!.Value;
-        var named = scene.Index.Find(about.Event);
-        var shown = named ?? scene.Index.Events.LastOrDefault(one => one.At == at && one.Node == node) ?? note;
-        // One small method usually makes all saves, so its caller says more.
-        var line = named?.Caller ?? named?.Source;
-        return new Evidence(note.Value!, shown) { At = at, Node = node, Source = line, Caller = null, Origin = EvidenceOrigin.Suite };
+        var citedEvent = scene.Index.Find(about.Event);
+        var rowEvent = citedEvent ?? scene.Index.Events.LastOrDefault(one => one.At == at && one.Node == node) ?? note;
+        // All saves usually go through one small helper method, so the line that called the helper is more informative.
+        var line = citedEvent?.Caller ?? citedEvent?.Source;
+        return new Evidence(note.Value!, rowEvent) { At = at, Node = node, Source = line, Caller = null, Origin = EvidenceOrigin.Suite };
     }
 
-    // The bytes of each field are not known, but a disk is usually full of the field with the most values.
+    // The saved size of each field is unknown, so assume that the collections with the most values take the most space. Returns null if the
+    // node is down, or has no collection with several items.
     private static Evidence? LargestCollections(FailureScene scene, string node)
     {
         var fields = scene.Fields;
@@ -41,6 +46,7 @@ internal static class RemarkFinder
         string text = $"ends with {string.Join(", ", largest.Select(path => $"{fields.NameOf(path)} = {state.TextOf(path)}"))}";
         return new Evidence(text, scene.FailureEvent) { Node = node, Paths = largest, Origin = EvidenceOrigin.TestedLab };
 
+        // Descends through plain objects, and stops at each collection.
         IEnumerable<int> Outermost(int path) =>
             state.PartsOf(path).Exists(fields.IsItem) ? [path] : state.PartsOf(path).SelectMany(Outermost);
     }
