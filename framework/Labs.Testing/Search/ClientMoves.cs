@@ -63,8 +63,7 @@ internal sealed class ClientMoves<TClient>(
         if (point.IsIdle)
             return;
 
-        // At most one of these moves happens: the client loses its reply, another operation begins and races with the work in progress, an
-        // old request of the same type arrives again, or the caller gets the reply to a duplicate of its request.
+        // At most one of these moves happens at a point. ClientOdds explains which bugs each of them finds.
         if (IsAnswerToClient(message) && (message.To == NextToBeCutOff?.Node || dice.Chance(_percents.LostAnswer)))
         {
             LoseAnswerAndCutOff(message.To);
@@ -132,8 +131,8 @@ internal sealed class ClientMoves<TClient>(
     /// <summary>Delivers a few old messages to a node: duplicates of earlier requests, or messages that are still being held.</summary>
     public void DrawOldMessages(SimulatedNode node)
     {
-        int copiesLeft = dice.Pick(ClientOdds.OldMessageCounts);
-        for (; copiesLeft > 0 && _randomFaults.OldMessage(node, dice.Pick(ClientOdds.OldMessageAges)) is { } old; copiesLeft--)
+        int messagesLeft = dice.Pick(ClientOdds.OldMessageCounts);
+        for (; messagesLeft > 0 && _randomFaults.OldMessage(node, dice.Pick(ClientOdds.OldMessageAges)) is { } old; messagesLeft--)
             _messages.Deliver(old);
     }
 

@@ -3,8 +3,7 @@ namespace Labs.Testing;
 /// <summary>The tuning values with which <see cref="RandomFaults"/> chooses where a search injects faults, and for how long.</summary>
 /// <remarks>
 /// <para>Values are probabilities in percent, unless the name says otherwise. From an array, one entry is picked at random. A <i>point</i>
-/// (<see cref="SearchPoint"/>) is a moment within a step at which a fault can be injected. A <i>style</i> is a random choice of fault kinds
-/// and rates that holds for many steps.</para>
+/// is a <see cref="SearchPoint"/>, and a <i>style</i> is a random choice of fault kinds and rates that holds for many steps.</para>
 /// <para>Changing a value changes the plans that seeds generate, and so how often the searches find each bug.</para>
 /// </remarks>
 internal static class FaultOdds

@@ -41,10 +41,7 @@ public abstract class PlanSearch
     private readonly Cluster _cluster;
     private readonly PlanRun _run;
     private readonly SearchInterceptor _interceptor;
-
-    // Lets the nodes' clocks agree exactly in some trials, to find ids that are taken from a clock.
     private readonly SearchTies _ties;
-
     private readonly List<(NodeHandle Client, Task Done)> _operations = [];
     private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreachedSituations = [];
     private readonly Dictionary<string, bool> _wasReached = [];
@@ -56,7 +53,7 @@ public abstract class PlanSearch
     {
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
-        // Deviations lists what shrinking may remove from a run. In a search, that is whole steps, and not the faults within them.
+        // Make shrinking remove whole steps, and not single faults or operations within a step.
         World.Kernel.Deviations?.IsPlanned = true;
         _run = new PlanRun(World, DrawAllAt, World.Kernel.Checks.IsProbed ? CheckCoverage : null);
         _interceptor = new SearchInterceptor(World, _run);
@@ -156,8 +153,9 @@ public abstract class PlanSearch
 
     /// <summary>Lists the steps that an exhaustive search tries at a point, by calling each of them. Here, a call only adds the step to the
     /// list, and doesn't run it.</summary>
-    /// <remarks>By default, these are the faults that the model allows, each for an instant or for one and a half times
-    /// <see cref="RandomFaults.Timeout"/>. While the clocks stand still, the longer faults last forever.</remarks>
+    /// <remarks>By default, these are the losses, delays, duplicates, crashes and pauses that the model allows. They last for an instant,
+    /// or for one and a half times <see cref="RandomFaults.Timeout"/>. While the clocks stand still, the longer faults last
+    /// forever.</remarks>
     protected virtual void ListAt(SearchPoint point)
     {
         ArgumentNullException.ThrowIfNull(point);

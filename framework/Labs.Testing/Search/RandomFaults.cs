@@ -67,7 +67,7 @@ public sealed class RandomFaults
     /// <summary>The chance of a fault at an average point, in thousandths; 0 until a style is drawn.</summary>
     public int PerMille { get; set; }
 
-    /// <summary>The number of faults that may still be injected at points. Set it to 0 to inject no more.</summary>
+    /// <summary>The number of faults that may still be injected at points. An <see cref="Ambush"/> goes on even if it is 0.</summary>
     public int Left { get; set; }
 
     /// <summary>The kinds of fault at points. One that is listed twice is twice as likely.</summary>
@@ -204,8 +204,8 @@ public sealed class RandomFaults
     private static bool Involves(SearchPoint point, SimulatedNode? node) =>
         node is not null && (point.Node == node || point.Message?.From == node);
 
-    // Returns the chance of a fault at this point. Each kind of point gets its random weight when the style first sees it. As a side
-    // effect, a point that involves the chain's node uses up one of the chain's points.
+    // Each kind of point gets its random weight when the style first sees it. As a side effect, a point that involves the chain's node uses
+    // up one of the chain's points.
     private int DrawPerMilleAt(SearchPoint point)
     {
         var kind = (point.What, point.Message is { IsReply: true });

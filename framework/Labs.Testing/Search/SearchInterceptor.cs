@@ -34,7 +34,7 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
     /// <summary>Whether no message counts as idle. This is for stopped clocks, where steps cause all messages.</summary>
     public bool IsEveryMessageNew { get; set; }
 
-    /// <summary>The number of effects so far, not counting idle ones. As long as it grows, the nodes are still doing real work.</summary>
+    /// <summary>The number of effects so far, not counting idle ones.</summary>
     public int Activity { get; private set; }
 
     /// <summary>Makes the next messages from and to a node count as new, even if they repeat earlier ones.</summary>
