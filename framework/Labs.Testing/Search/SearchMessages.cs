@@ -4,10 +4,10 @@ namespace Labs.Testing;
 
 /// <summary>Defines the steps with which a search (a randomized test) loses, delays, duplicates and delivers single messages.</summary>
 /// <remarks>
-/// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. Invoking one of the delegates here records a step
-/// and runs it. Plans are shrunk and edited, so a step must do nothing if it doesn't apply, or if the lab's fault model forbids it.</para>
+/// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. The delegates here are such steps. Plans are
+/// shrunk and edited, so a step must do nothing if it doesn't apply, or if the lab's fault model forbids it.</para>
 /// <para>The moment just before a message arrives is its <i>point</i>, where the search may insert steps. Such a step <i>takes</i> the
-/// message if it loses or holds it. Usually, every message that is not taken then arrives.</para>
+/// message if it loses or holds it. A message that is not taken arrives when its point is over.</para>
 /// <para>A search may instead stop all clocks. A message then reaches its point only as part of an <see cref="Exchange"/>. Any other
 /// message is held until a step delivers it, and has no point.</para>
 /// </remarks>
@@ -66,8 +66,9 @@ public sealed class SearchMessages
     /// <summary>Lets a lab narrow its fault model: returns whether a step may delay or duplicate a message. The default is yes.</summary>
     public Func<SearchMessage, bool> CanBeLate { get; set; } = _ => true;
 
-    /// <summary>All messages that have become due at their receiver, oldest first, including those that were then lost or held.</summary>
-    /// <remarks>If a step of <see cref="SearchScale"/> loses many messages in a row, only the first of them is listed.</remarks>
+    /// <summary>The messages that the search has intercepted, oldest first, including those that were then lost or held.</summary>
+    /// <remarks>Messages to a node that is down, and replies that nobody waits for, are not intercepted. If a step of
+    /// <see cref="SearchScale"/> loses many messages in a row, only the first of them is listed.</remarks>
     public IReadOnlyList<SearchMessage> All => _all;
 
     /// <summary>The messages that are being held, oldest first.</summary>
@@ -136,7 +137,7 @@ public sealed class SearchMessages
         end();
     }
 
-    // The interceptor calls this for each message that is due. True lets the message go on to its point.
+    // Returns whether the message may go on to its point.
     private bool TryAdmit(SearchMessage message)
     {
         _all.Add(message);

@@ -23,8 +23,8 @@ internal sealed record SearchParts(
     public bool HasBadLinks { get; set; }
 
     /// <summary>Repairs the links that the trial's last phase keeps cut, slow or lossy.</summary>
-    /// <remarks>Call it only in that phase. It removes the kernel's interceptor, which is then at most a <see cref="LossyLinks"/>, but
-    /// earlier is the search's own.</remarks>
+    /// <remarks>Call it only in that phase. It removes the kernel's interceptor in order to end <see cref="LossyLinks"/>. During the plan,
+    /// it would remove the search's own interceptor instead.</remarks>
     public void RepairLinks()
     {
         World.Kernel.Interceptor = null;

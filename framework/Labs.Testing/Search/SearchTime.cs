@@ -8,9 +8,8 @@ namespace Labs.Testing;
 /// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. Time may pass only inside a step, or a replay would
 /// differ. Some methods here are steps themselves, and the others are building blocks for a lab's steps.</para>
 /// <para><see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> run the simulation, and work in any search. The other methods
-/// are for a search that has stopped the nodes' clocks, to choose itself whose timer fires next. Messages still travel then. A <i>short
-/// wait</i>, a timer of up to 30 ms such as a disk's delay, counts as part of a node's work, so <see cref="Settle"/> fires it
-/// automatically.</para>
+/// are for a search that has stopped the nodes' clocks, so that its steps choose whose timer fires next. A <i>short wait</i>, a timer of up
+/// to 30 ms such as a disk's delay, counts as part of a node's work, so <see cref="Settle"/> fires it automatically.</para>
 /// <para>A step can be interrupted by another at a <see cref="SearchPoint"/>, where no time passes. At the point before a message, these
 /// methods run only the events that are ready at that instant. At the point after a node's effect, such as a save, they run none.</para>
 /// </remarks>
@@ -98,7 +97,7 @@ public sealed class SearchTime
 
     /// <summary>Fires a node's timers one by one, until the node sends a request or the time is over. Call it inside a step, while the
     /// clocks are stopped.</summary>
-    /// <remarks>The other nodes' clocks don't move. It also ends if the node restarts, is paused, or has no timer left.</remarks>
+    /// <remarks>The other nodes' clocks don't move.</remarks>
     public void TimeOut(SimulatedNode node, TimeSpan atMost)
     {
         ArgumentNullException.ThrowIfNull(node);

@@ -53,8 +53,8 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
     }
 
     /// <summary>Moves the stopped clocks of a group in lockstep, from timer to timer, while its nodes exchange messages.</summary>
-    /// <remarks>All other new messages are lost instead of held. The list of held messages is bounded, and they would push out the earlier
-    /// ones.</remarks>
+    /// <remarks>New messages from or to other nodes are lost instead of held. The list of held messages is bounded, and they would push out
+    /// the earlier ones.</remarks>
     public void RunTogether(IReadOnlyList<SimulatedNode> group, TimeSpan duration, Func<bool> mayGoOn)
     {
         _runningGroup = group;

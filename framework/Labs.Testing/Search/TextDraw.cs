@@ -1,12 +1,9 @@
 namespace Labs.Testing;
 
 /// <summary>Generates the random keys and values for the client operations of one trial.</summary>
-/// <remarks>
-/// <para>Most bugs need several operations on the same key, so keys come from a small pool, and the last key is often reused. Different
+/// <remarks>Most bugs need several operations on the same key, so keys come from a small pool, and the last key is often reused. Different
 /// bugs need different values: unique values show which operation was lost or repeated, while equal values expose servers that recognize
-/// duplicates by their content. So each trial first picks a <i>style</i> (swarm testing).</para>
-/// <para>The probabilities are percentages from <see cref="ClientOdds"/>.</para>
-/// </remarks>
+/// duplicates by their content. So each trial first picks a <i>style</i> (swarm testing).</remarks>
 internal sealed class TextDraw(Dice dice)
 {
     private const int KeysMax = 6;

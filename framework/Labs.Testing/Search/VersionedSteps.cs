@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// if it names the key's current version.</summary>
 /// <remarks>
 /// <para>Each operation is a step of the search's replayable plan. Shrinking removes steps, which changes the keys' versions. So a step
-/// names its version relative to the newest one that any client has seen, as in "the previous version", and not as a number.</para>
+/// names its version relative to the newest one that any client has seen, as in "the previous version". The only fixed version is 0.</para>
 /// <para><see cref="VersionedHistory"/> checks each result. <see cref="ClerkRules"/> also checks that the clerk, the submission's client
 /// library, claims neither more nor less than it can know.</para>
 /// <para>A put must name either a version that the key has had, or one that it never reaches. That way, a late copy of a refused put can't

@@ -6,9 +6,9 @@ namespace Labs.Testing;
 /// test).</summary>
 /// <remarks>
 /// <para>After its random steps, every trial has the <i>usual end</i>: it repairs all faults, sends a new operation, and demands progress.
-/// That can hide a bug, because the new operation or a returning node may get a stuck system going again. An ending demands progress
-/// without such help, for example while a minority stays down. A lab's search defines, in its constructor, the endings in which its handout
-/// promises progress.</para>
+/// That can hide a bug, because the new operation or a returning node may get a stuck system going again. An ending demands more, such
+/// as progress without a new operation, or while a minority stays down. A lab's search defines, in its constructor, the endings in which
+/// its handout promises progress.</para>
 /// <para>The choice of an ending is recorded as a step at the end of the trial's plan, so it is shrunk and replayed with the other steps.
 /// That step only selects a check. After the plan come the repair and the selected check, then the usual end, and last the check of
 /// <see cref="HealthyAgain"/>, if that was selected.</para>

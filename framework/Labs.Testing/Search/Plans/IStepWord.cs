@@ -17,7 +17,7 @@ internal interface IStepWord
     /// <summary>Whether the values contain strings that <see cref="ChangeTexts"/> can replace.</summary>
     bool HasTexts { get; }
 
-    /// <summary>Whether the value is a key: it names the only part of a service's state that the operation touches.</summary>
+    /// <summary>Whether the value is a key. An operation that has keys touches only the state that belongs to them.</summary>
     bool IsKey { get; }
 
     /// <summary>Whether the word stands for the number of the client that calls an operation.</summary>

@@ -226,8 +226,8 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
 
-    // Adds a step to the run's deviations: the list of things that shrinking can remove, from which the plan is saved. If the run keeps no
-    // such list, the step only appears in the trace.
+    // Adds a step to the run's deviations, from which the plan is saved and shrunk. If the run keeps no deviations, the step only appears
+    // in the trace.
     private void Record(int number, string text, StepRole role)
     {
         string traceText = _kernel.IsTraced ? $"step {number}: {text}" : "";
