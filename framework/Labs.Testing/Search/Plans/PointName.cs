@@ -8,8 +8,8 @@ namespace Labs.Testing;
 /// moment.</summary>
 /// <remarks>
 /// <para>There is a point just after an <i>effect</i> of a node, such as 'the 2nd save of raft/1', and just before a message arrives, such
-/// as 'the 1st reply to Put from server/0 to client/1'. Points are counted within their step, so removing other steps from a plan doesn't
-/// renumber them.</para>
+/// as 'the 1st reply to Put from server/0 to client/1'. Points are counted within their step, so a name usually still fits after other
+/// steps have been removed from the plan.</para>
 /// <para>These names are stored in plan files. <see cref="Read"/> must parse everything that <see cref="ToString"/> writes.</para>
 /// </remarks>
 /// <param name="What">For a message, the type of the request, even if the message is the reply. For an effect, its name, such as

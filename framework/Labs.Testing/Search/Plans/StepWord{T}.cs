@@ -21,8 +21,8 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
 
     /// <summary>Applies a function to each free-form string within a value, and returns the new value; <see langword="null"/> if the type
     /// contains no such strings.</summary>
-    /// <remarks>Large trials (stress tests) use it to make strings long, or different in each repetition. They take the first string for
-    /// the data that a write stores. So if a value holds both data and a key, apply the function to the data first.</remarks>
+    /// <remarks>Large trials (stress tests) use it to make strings long, or different in each repetition. They assume that the first
+    /// string is the data that a write stores. So if a value holds both data and a key, apply the function to the data first.</remarks>
     public Func<T, Func<string, string>, T>? ChangeTexts { get; init; }
 
     /// <summary>Whether the argument is a key of a declared service, which means that the operation touches only the state that belongs to

@@ -5,10 +5,10 @@ namespace Labs.Testing;
 /// <summary>Detects livelock in a large trial (a stress test): the faults are over and the solution keeps working, but the scenario gets no
 /// answer.</summary>
 /// <remarks>
-/// <para>An ordinary trial catches this with a timeout. But a large trial extends its timeouts by minutes of virtual time, and a polling
-/// loop would reach <see cref="WorkCap"/>'s limit first, which would leave the trial inconclusive. So this class limits the <i>work</i>
-/// between two answers, as measured by <see cref="WorkMeter"/>. An <i>answer</i> is an operation that returns, or any other completion that
-/// the kernel counts.</para>
+/// <para>An ordinary trial catches this with a timeout. But a large trial can extend its timeouts by minutes of virtual time, and a
+/// polling loop would reach <see cref="WorkCap"/>'s limit first, which would leave the trial inconclusive. So this class limits the
+/// <i>work</i> between two answers, as measured by <see cref="WorkMeter"/>. An <i>answer</i> is an operation that returns, or any other
+/// completion that the kernel counts.</para>
 /// <para>Some trials keep links slow or lossy during their final checks (<i>bad links</i>). A correct solution may make no progress over
 /// those links, so reaching a limit then repairs the links instead of failing the trial.</para>
 /// </remarks>
@@ -54,7 +54,6 @@ internal sealed class AnswerWatch(SearchParts search)
     /// <summary>Whether a client is waiting for an operation to return.</summary>
     public bool HasPendingOperation => search.Pending() > 0;
 
-    // Describes what the scenario is waiting for, for a failure message.
     private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.Progress.WaitingFor ?? "an operation to return";
 
     /// <summary>Fails the trial if too much work has been done since the last answer. If links are still bad, it repairs them

@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>Each is a single line of the trial's plan, such as "repeat the last step 500 times, with new values", so a large trial can be
 /// replayed and shrunk like any other. The steps work for every lab, because they know only the types of the arguments of the lab's steps.
-/// The sentences are stored in plan files, so they must keep their meaning. <see cref="LargeTrial"/> chooses when to use the steps.</para>
+/// The sentences are stored in plan files, so they must keep their meaning. <see cref="LargeTrial"/> places most of the steps.</para>
 /// <para>A long step must stop early once <see cref="WorkCap.MayGrow"/> is false. A step that leaves the solution more to catch up on calls
 /// <see cref="SearchScale.Grow"/>, which extends the later timeouts.</para>
 /// <para>Some searches stop the nodes' clocks, so that only steps fire timers. The steps that let time pass handle that mode

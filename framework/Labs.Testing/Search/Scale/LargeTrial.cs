@@ -10,8 +10,8 @@ namespace Labs.Testing;
 /// <para>The trial grows in a single dimension, and usually gets one large step. The lab's steps are generated one at a time, so the place
 /// can't be chosen in advance. Instead, each step has a chance of being chosen, which is higher where a bug is more likely to show. Losses
 /// begin at a random message instead.</para>
-/// <para>To <i>draw</i> is to choose at random. This class runs only while a plan is generated, and not in a replay, so it must change the
-/// world only through <paramref name="steps"/>.</para>
+/// <para>This class runs only while a plan is generated (<i>drawn</i>), and not in a replay, so it must change the world only through
+/// <paramref name="steps"/>.</para>
 /// </remarks>
 /// <param name="repetitionsMax">The lab's limit on how often steps are repeated.</param>
 internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
@@ -56,8 +56,8 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
     // Whether a run of losses has begun, and still needs the step that waits for its end.
     private bool _mustAwaitLosses;
 
-    /// <summary>Draws a number between a hundredth of <paramref name="most"/> and <paramref name="most"/>, which counts as at least
-    /// 4.</summary>
+    /// <summary>Draws a number of up to <paramref name="most"/>, and of at least a hundredth of that. An upper bound below 4 is raised
+    /// to 4.</summary>
     public static int DrawSize(Dice dice, int most) => DrawOftenNearMax(dice, Math.Max(1, most / 100), Math.Max(4, most));
 
     public static TimeSpan DrawTime(Dice dice, TimeSpan most) =>

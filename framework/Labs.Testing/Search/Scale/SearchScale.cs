@@ -33,8 +33,6 @@ public sealed class SearchScale
     private readonly SearchParts _search;
     private readonly WorkCap _cap;
     private readonly Dice _dice;
-
-    // Null until Allow is called.
     private LargeSteps? _steps;
 
     // These two are set only while the plan is being generated, and only in the trials that use them.
@@ -123,7 +121,8 @@ public sealed class SearchScale
     }
 
     /// <summary>Pauses some nodes for a random time, to find state that wrongly expires.</summary>
-    /// <remarks>It works in any trial, large or not, and costs almost nothing if no other node is running.</remarks>
+    /// <remarks>If the clocks are stopped, the clocks of these nodes jump ahead instead. It works in any trial, large or not, and costs
+    /// almost nothing if no other node is running.</remarks>
     /// <param name="most">The longest time. The shortest is a hundredth of it.</param>
     public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => Steps.LetTimePass(LargeTrial.DrawTime(_dice, most), nodes);
 
@@ -170,8 +169,8 @@ public sealed class SearchScale
         _transferFaults?.At(point);
     }
 
-    // Long strings are never repeated. With hundreds of them, a correct solution that copies its state a few times would reach the limits
-    // on processor time or memory.
+    // A trial that was chosen for long strings repeats nothing. With hundreds of long strings, a correct solution that copies its state a
+    // few times would reach the limits on processor time or memory.
     private void Repeat(int steps, int times, LargeSteps.Change change)
     {
         if (Drawn != Dimensions.Lengths)

@@ -63,7 +63,7 @@ internal sealed class StepRepeater(SearchParts search, SearchScale scale, WorkCa
                 search.Time.WaitUntil(AnswerWait, () => search.Pending() <= pendingBefore);
         }
 
-        // The first string is the stored value, which every kind of change varies. The other strings are usually keys.
+        // In a write, the first string is the stored value, and the others are usually keys.
         bool GetsSuffix(int textIndex) => change == Change.KeysAndValues || (textIndex == StepCall.FirstText && change != Change.Nothing);
     }
 
