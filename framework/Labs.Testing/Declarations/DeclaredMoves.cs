@@ -25,7 +25,6 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
     /// <summary>Records which combinations of faults and loads the trial has covered. Call it when the plan has ended.</summary>
     public void NotePairs() => new PairLog(Context).Note();
 
-    /// <summary>Draws the whole plan.</summary>
     public void Draw()
     {
         Calls.DrawStyle();

@@ -107,8 +107,8 @@ internal static class DeclaredOdds
     // The longest time for which all nodes are paused together. This finds state that expires.
     public const int SleepSecondsMax = 1000;
 
-    // The chance, at each send, delivery or other effect, to begin another operation. A fault-free scenario with concurrent clients has no
-    // other way to provoke bugs.
+    // In a fault-free scenario with concurrent clients: the chance, at each delivery, send or other effect, to begin another operation that
+    // races with the work in progress.
     public static readonly int[] RaceWithoutFaults = [10, 30, 70];
 
     // The number of pairs of stresses in a trial. A later pair can repair the damage of an earlier one, so some trials have only a few.

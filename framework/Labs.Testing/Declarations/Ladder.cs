@@ -81,13 +81,14 @@ internal sealed class Ladder(DeclaredSystem system, Func<IDeclaresScenarios, Run
 
 /// <summary>The settings that distinguish one generated scenario from the others.</summary>
 /// <param name="Faults">The faults of the scenario. A node suffers only those that are also declared for it.</param>
+/// <param name="Clients">The largest number of clients that call operations at once.</param>
 internal sealed record Rung(Harm Faults, int Clients = int.MaxValue)
 {
     /// <summary>Whether the scenario also uses the custom steps that the lab's author has defined.</summary>
     public bool HasOwnSteps { get; init; }
 
-    /// <summary>Whether this is the final search. Only its trials can be large (see <see cref="SearchScale"/>), and can get any of the
-    /// extra checks for progress at their end (see <see cref="SearchEndings"/>).</summary>
+    /// <summary>Whether this is the final search. Only that scenario picks trials to be large (see <see cref="SearchScale"/>). In a
+    /// service, it also has more kinds of extra check at the end of a trial (see <see cref="SearchEndings"/>).</summary>
     public bool IsSearch { get; init; }
 
     /// <summary>Whether some trials use the <see cref="Pairs"/> strategy, which combines two faults or loads. The scenarios with one kind

@@ -4,8 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>Generates random patterns of faults for protocols that have only servers and no clients, such as broadcast or membership, and
 /// for servers that stop for good (crash-stop).</summary>
-/// <remarks>Each public method runs one pattern as steps of the trial, using the helpers of <see cref="Moves"/>. In a protocol, the test
-/// gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers.</remarks>
+/// <remarks>In a protocol, the test gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers.</remarks>
 internal sealed class PeerMoves(MoveContext context) : Moves(context)
 {
     private const int AbsenceTimeoutsMax = 40;
@@ -19,7 +18,7 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         if (stoppedBefore >= Faults.StopsMax)
             return;
 
-        // A request may finish before the moment chosen for the stop, so try several requests. Otherwise, stop a server between requests.
+        // A request may finish before the moment chosen for the stop, so try several requests before stopping between requests.
         int attempts = Dice.OneOf(0, 4, 4, 4);
         for (int i = 0; i < attempts && StoppedCount == stoppedBefore; i++)
             StopDuringWork();
@@ -27,16 +26,16 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
             RandomFaults.Stop(Target());
     }
 
-    /// <summary>Partitions off at most half of the servers, and gives one of them a request. After a long time they rejoin, or they stop
-    /// for good and take with them what only they know.</summary>
+    /// <summary>Partitions off at most half of the servers, and gives one of them a request. After a random wait they rejoin, or they
+    /// stop for good and take with them what only they know.</summary>
     public void Split()
     {
         var servers = Dice.Shuffled(Calls.Clients);
         int half = Servers.Count / 2;
-        var minority = servers[..Dice.OneOf(1, half, half)];
-        SimulatedNode[] nodes = [.. minority.Select(server => server.Node)];
+        var smallSide = servers[..Dice.OneOf(1, half, half)];
+        SimulatedNode[] nodes = [.. smallSide.Select(server => server.Node)];
         Faults.Separate(nodes, [.. Servers.Except(nodes)], Forever);
-        Calls.Draw(Dice.Pick(minority));
+        Calls.Draw(Dice.Pick(smallSide));
         Times(Dice.Between(0, 3), Work);
         WaitLong();
         if (Can(Harm.Stop) && Dice.Chance(50))

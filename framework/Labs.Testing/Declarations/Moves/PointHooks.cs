@@ -17,8 +17,8 @@ internal sealed class PointHooks
     }
 
     /// <summary>Adds a hook for each message that is about to arrive, and that no step has lost or held yet.</summary>
-    /// <param name="hook">Gets the message and whether it is new. A message that repeats an earlier one, as a heartbeat does, is
-    /// not.</param>
+    /// <param name="hook">Gets the message and whether it is new. A message that repeats an earlier one, as a heartbeat does, is not
+    /// new.</param>
     public Scope OnMessage(Action<SearchMessage, bool> hook) => OnPoint(point =>
     {
         if (point.Message is { IsTaken: false } message)

@@ -2,8 +2,7 @@ namespace Labs.Testing;
 
 /// <summary>Generates random situations in which a client's request arrives twice or late, to test that a service executes each operation
 /// only once.</summary>
-/// <remarks>Each public method runs one situation as steps of the trial, using the helpers of <see cref="Moves"/>. The test can't make a
-/// client retry. It loses or holds messages, and the submission's own client code then retries.</remarks>
+/// <remarks>The test can't make a client retry. It loses or holds messages, and the submission's own client code then retries.</remarks>
 internal sealed class RetryMoves(MoveContext context) : Moves(context)
 {
     /// <summary>Loses a reply, and lets the servers fail over or restart before the client can retry.</summary>

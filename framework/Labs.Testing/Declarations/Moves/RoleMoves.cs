@@ -5,9 +5,9 @@ namespace Labs.Testing;
 /// <summary>Generates random patterns of faults that make servers take over each other's roles, to find bugs such as stale reads from an
 /// old leader, or writes that a failover loses.</summary>
 /// <remarks>
-/// <para>Each public method runs one pattern as steps of the trial, using the helpers of <see cref="Moves"/>. The patterns must suit any
-/// solution, so they never know who really leads: <c>Busiest</c> guesses the leader, and <c>Target</c> usually returns that guess.
-/// <c>SendAway</c> partitions, crashes or pauses a server, and <c>Observe</c> reads a key of the latest write.</para>
+/// <para>The patterns must suit any solution, so they never know who really leads: <c>Busiest</c> guesses the leader, and <c>Target</c>
+/// usually returns that guess. <c>SendAway</c> partitions, crashes or pauses a server, and <c>Observe</c> reads a key of the latest
+/// write.</para>
 /// <para>A fault that lasts <c>Forever</c> ends when <c>Faults.Recover</c> is called for its node. For a partition, that is the first node
 /// of the first group. Some patterns leave faults in force for the following steps.</para>
 /// </remarks>

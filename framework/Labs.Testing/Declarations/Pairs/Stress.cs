@@ -2,9 +2,9 @@ namespace Labs.Testing;
 
 /// <summary>A kind of fault, such as a long crash, or a kind of load, such as many requests, that generated tests combine in
 /// pairs.</summary>
-/// <remarks>Some bugs appear only when two things go wrong together. The <see cref="Pairs"/> strategy picks two stresses,
-/// <see cref="StressMoves"/> applies them, and <see cref="PairLog"/> recognizes them afterwards, so a new stress must be handled by the
-/// last two. Changing a weight or the order of <see cref="All"/> changes the steps that a seed produces.</remarks>
+/// <remarks>Some bugs appear only when two things go wrong together. So the <see cref="Pairs"/> strategy picks two stresses at a time.
+/// For a new stress, extend <see cref="StressMoves"/> to apply it, and <see cref="PairLog"/> to recognize it afterwards. Changing a weight
+/// or the order of <see cref="All"/> changes the steps that a seed produces.</remarks>
 /// <param name="Name">The name in the coverage table of <c>labs soak</c>. It must be unique.</param>
 /// <param name="Fault">The kind of fault, or <see cref="Harm.None"/> for a load.</param>
 /// <param name="Weight">How often it is picked, relative to the others. Most short faults have low weights, because the other strategies

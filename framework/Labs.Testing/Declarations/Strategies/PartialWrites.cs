@@ -124,7 +124,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
             Faults.Pause(client.Node, Dice.Between(Reaction / 2, 2 * Reaction));
         return acceptor;
 
-        // The latest request that the client has sent to an available server during this operation.
+        // The latest request that the client has sent during this operation to any server but _absentServer.
         SearchMessage? LastRequest() => Messages.All.Skip(earlierMessages)
             .LastOrDefault(message => message.From == client.Node && Servers.Contains(message.To) && message.To != _absentServer);
     }

@@ -102,15 +102,15 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         return table.Where(row => row.IsAllowed).SelectMany(row => row.Moves);
     }
 
-    // Delays the messages on one link of a server, so that they are reordered, and sometimes forces a failover meanwhile.
+    // Delays some messages on one link of a server, so that they are reordered, and sometimes forces a failover meanwhile.
     private void SlowLink()
     {
         var server = Target();
         var other = Dice.Pick([.. Nodes.Where(node => !node.IsClient), Calls.Clients[0].Node]);
         var (from, to) = Dice.OneOf((server, other), (other, server));
         ClientMoves.DrawSlowLink(from, to);
+        // An ambush holds the peer's messages, and delivers them just when the server is handling a request from a third node.
         if (!other.IsClient && Dice.Chance(30))
-            // Hold the peer's messages, and deliver them just when the server is handling a request from a third node.
             RandomFaults.Ambush(other, server);
         Times(Dice.Between(1, 3), Work);
         if (Dice.Chance(50))

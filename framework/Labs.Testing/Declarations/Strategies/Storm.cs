@@ -23,7 +23,7 @@ internal sealed class Storm : Moves, IStrategy
         : base(context)
     {
         _latePercent = Dice.OneOf(30, 50, 80);
-        // If the scenario doesn't allow late messages, losses must do the job, so their rate is never 0.
+        // If the scenario doesn't allow late messages, losses must do the job, so their rate can't be 0 there.
         _lostPercent = Faults.Allowed.HasFlag(Harm.Hold) ? Dice.OneOf(0, 0, 10, 25) : 25;
         _duplicatePercent = Dice.OneOf(0, 0, 20);
         _restartAtReplyPercent = Dice.OneOf(0, 10, 30);
@@ -63,7 +63,7 @@ internal sealed class Storm : Moves, IStrategy
     }
 
     // Called just before each message arrives, and injects at most one fault. isNew is false if the message repeats an earlier one, as a
-    // heartbeat does.
+    // heartbeat does. A reply can't be duplicated, so ReplyToCopy holds it and repeats its request, whose second reply then arrives first.
     private void Disturb(SearchMessage message, bool isNew)
     {
         if (!isNew || _messagesLeft == 0)
@@ -76,7 +76,6 @@ internal sealed class Storm : Moves, IStrategy
         else if (!message.IsReply && Hits(_duplicatePercent, Harm.Duplicate, message.Caller))
             Messages.Duplicate(AnyTime(_delayMin, 4 * _delayMax));
         else if (message.IsReply && Hits(_duplicatePercent, Harm.Duplicate, message.Caller))
-            // A reply can't be duplicated. Hold it and repeat its request, so that the caller first gets the reply to the duplicate.
             RandomFaults.ReplyToCopy(message);
         else if (Hits(_latePercent, Harm.Hold, message.Caller))
             Messages.Hold(AnyTime(_delayMin, _delayMax));
