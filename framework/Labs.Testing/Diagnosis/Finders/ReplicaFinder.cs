@@ -1,8 +1,14 @@
 namespace Labs.Testing;
 
-/// <summary>Finds where two state machines of a group first differ, although they have reached the same index of the log.</summary>
-/// <remarks>For example: <c>_used[3] is false, but at the same index it was true on server 0</c>. This also finds a field that a snapshot
-/// lacks, because a machine that has restored the snapshot then differs from the one that has made it.</remarks>
+/// <summary>Finds, for the failure report, the first point at which two replicas of a state machine differ at the same log index.</summary>
+/// <remarks>
+/// <para>Replicas that have executed the same commands must have equal fields, so the first difference is usually much closer to the bug
+/// than the failed check is. A row of the report says, for example, <c>_used[3] is false, but at the same index it was true on server
+/// 0</c>. This also exposes a field that is missing from snapshots, because the replica that restores a snapshot then differs from the
+/// replica that made it.</para>
+/// <para>This class guesses which of the student's fields are replicated, and words the result. <see cref="ReplicaGroup"/> does the
+/// comparison. For <i>paths</i> (single values within fields) and <i>steps</i> (recorded changes), see <see cref="FieldHistory"/>.</para>
+/// </remarks>
 internal sealed class ReplicaFinder(FailureScene scene)
 {
     private const int OtherPathsMax = 2;
@@ -16,15 +22,16 @@ internal sealed class ReplicaFinder(FailureScene scene)
         List<int> fields = [.. _fields.Fields.Where(IsReplicated)];
         if (FirstDifferenceIn(fields) is not { } first)
             yield break;
-        yield return RowOf(first) with { Kind = FactKind.Divergence };
+        yield return DescribeDifference(first) with { Kind = FactKind.Divergence };
 
-        // That difference may be harmless, such as a counter, so the first one in the other fields follows.
+        // The first difference may be harmless, as in a counter, and hide the real one. So search the remaining fields, too.
         if (FirstDifferenceIn([.. fields.Except(first.Paths.Select(_fields.FieldOf))]) is { } second)
-            yield return RowOf(second);
+            yield return DescribeDifference(second);
     }
 
-    // One class may be both server and machine. Its number never changes, and its waiting callers come and go in other code. So a field
-    // is replicated only if it holds no task, and if calls of the contract, such as commands, make over two thirds of its changes.
+    // The student may use one class as both server and state machine, so some of its fields are local: the server's id, which never
+    // changes, or the waiting callers, which change outside of commands. A field therefore counts as replicated only if it holds no task,
+    // and if over two thirds of its changes happen in methods of the lab's interface (step.Method), such as the one that executes commands.
     private bool IsReplicated(int field)
     {
         bool holdsTask = _fields.TreeOf(field).Any(path => _fields.Paths[path].IsWait);
@@ -35,12 +42,13 @@ internal sealed class ReplicaFinder(FailureScene scene)
         return 3 * sinceFirstIndex.Count(step => step.Method is not null) > 2 * sinceFirstIndex.Count;
     }
 
+    // Returns the earliest difference in these fields within any group of servers, or null if the replicas agree.
     private Difference? FirstDifferenceIn(List<int> fields)
     {
         if (fields.Count == 0)
             return null;
-        var compared = fields.SelectMany(_fields.TreeOf).Where(path => !_fields.Paths[path].IsTime).ToHashSet();
-        var groups = _fields.Nodes.GroupBy(TracedEvents.GroupOf, (_, servers) => new ReplicaGroup(scene, servers, compared));
+        var comparedPaths = fields.SelectMany(_fields.TreeOf).Where(path => !_fields.Paths[path].IsTime).ToHashSet();
+        var groups = _fields.Nodes.GroupBy(TracedEvents.GroupOf, (_, servers) => new ReplicaGroup(scene, servers, comparedPaths));
         var first = groups.Select(group => group.FirstDivergence()).OfType<DivergentStates>().MinBy(states => states.Later.StepIndex);
         if (first is null)
             return null;
@@ -54,36 +62,37 @@ internal sealed class ReplicaFinder(FailureScene scene)
     private bool IsAboutFailure(int path) =>
         scene.Key is { } key && _fields.AncestryOf(path).Any(outer => key.IsEntry(outer) || key.IsEntryOfShard(outer));
 
-    // The row of the step that has led to the later state.
-    private Evidence RowOf(Difference difference)
+    // Makes the row for the step that led to the later of the two states.
+    private Evidence DescribeDifference(Difference difference)
     {
         var (earlier, later, paths) = difference;
         int path = paths[0];
         string where = earlier.Node == later.Node ? "before its restart" : $"on {scene.Words.Name(earlier.Node)}";
         string comparison = $"{_fields.NameOf(path)} is {later.DescribeBeside(path, earlier)}, "
-            + $"but at the same index it was {earlier.DescribeBeside(path, later)} {where}{AfterSnapshot(earlier)}";
-        var row = new TurnText(scene).OfStep(later.StepIndex, [comparison, .. OtherPaths(paths)], [path]);
-        string text = HowReached(later, row.Text);
+            + $"but at the same index it was {earlier.DescribeBeside(path, later)} {where}{SnapshotClause(earlier)}";
+        var row = new TurnText(scene).OfStep(later.StepIndex, [comparison, .. NameOtherPaths(paths)], [path]);
+        string text = DescribeHowReached(later, row.Text);
         return row with { Text = text, StepIndex = later.StepIndex, Input = null, Origin = EvidenceOrigin.TestedLab };
     }
 
-    private string HowReached(NodeState state, string textOfStep) => _fields.Steps[state.StepIndex] switch
+    private string DescribeHowReached(NodeState state, string textOfStep) => _fields.Steps[state.StepIndex] switch
     {
         var step when step.Restored == step.Applied => $"restores a snapshot of index {step.Restored}",
-        { Method: null } step => $"reaches index {step.Applied}{AfterSnapshot(state)}",
-        _ => textOfStep + AfterSnapshot(state),
+        { Method: null } step => $"reaches index {step.Applied}{SnapshotClause(state)}",
+        _ => textOfStep + SnapshotClause(state),
     };
 
-    private string AfterSnapshot(NodeState state) =>
+    private string SnapshotClause(NodeState state) =>
         _fields.Steps[state.StepIndex].Restored is > 0 and int index ? $", after a snapshot of index {index}" : "";
 
-    // Another field says more than the same field of another item.
-    private IEnumerable<string> OtherPaths(List<int> paths)
+    // Names further differences, one for each member: after _items[0].Count, another field is more informative than _items[1].Count.
+    private IEnumerable<string> NameOtherPaths(List<int> paths)
     {
         List<string> names = [.. paths.DistinctBy(_fields.ShapeOf).Skip(1).Take(OtherPathsMax).Select(_fields.NameOf)];
         return names.Count == 0 ? [] : [$"also different: {TraceText.List(names)}"];
     }
 
-    /// <param name="Paths">The values that differ, those of the failure's key or shard first.</param>
+    /// <summary>Two states at the same log index, in the order in which the run reached them.</summary>
+    /// <param name="Paths">The values that differ, starting with those that belong to the failed operation's key or shard.</param>
     private sealed record Difference(NodeState Earlier, NodeState Later, List<int> Paths);
 }

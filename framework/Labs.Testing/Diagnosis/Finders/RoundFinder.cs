@@ -2,17 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>If a quorum's votes have led to the failure, finds a peer that has voted wrongly, and the turn of that vote.</summary>
+/// <summary>Explains a wrong decision that a node based on a quorum, such as an election, by finding a peer that voted wrongly.</summary>
 /// <remarks>
-/// <para>A <i>round</i> is a request that a node sends to several peers at once, and a <i>vote</i> is one of the equal replies after which
-/// it decides. A row is, for example, <c>gets RequestVote(Term=2, ...) from server 1; answers VoteGranted=true</c>.</para>
-/// <para>The check's other citations tell which vote is suspect. One without a value is a rival decision, such as a second leader of the
-/// term: then a peer has voted twice. One with a value, such as a command that the new leader lacks, points at a voter that held it.</para>
+/// <para>The protocol's messages are unknown here, so votes are recognized by their pattern. A <i>round</i> is one request that a node
+/// sends to several peers at the same instant, and the <i>votes</i> are the identical replies after which the node decides. A vote is
+/// represented by its whole call. Its row in the failure report is, for example, <c>gets RequestVote(Term=2, ...) from server 1; answers
+/// VoteGranted=true</c>.</para>
+/// <para>The failed check cites the events that it is about, and the citations other than the decision tell which vote is suspect. A
+/// citation without a value is a rival decision, such as a second leader in the same term, so some peer has voted twice. A citation with a
+/// value, such as a command that the new leader lacks, points to a voter that held this value.</para>
+/// <para>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input, such as a message.</para>
 /// </remarks>
 internal sealed class RoundFinder(FailureScene scene)
 {
-    // A field that changes more often between two requests doesn't hold a vote. It may count the ticks of a timer.
-    private const int ChangesOfVoteMax = 3;
+    // A field that changes more often than this between two votes is not taken to store the vote. It may count timer ticks, for example.
+    private const int VoteFieldChangesMax = 3;
 
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
@@ -27,27 +31,30 @@ internal sealed class RoundFinder(FailureScene scene)
             return [];
 
         var suspectVotes = scene.Citations.Where(citation => citation.Event != decision).SelectMany(other => other.Value is { } value
-            ? VoteOfHolder(ElectionBefore(decision) ?? round, value)
-            : DoubleVote(round, rivalDecision: other.Event));
-        // Without a suspect vote, the last one is shown. A late reply can't be understood without its request.
+            ? HolderVoteRows(ElectionBefore(decision) ?? round, value)
+            : DoubleVoteRows(round, rivalDecision: other.Event));
+        // If no vote is suspect, show the last vote. It matters more if it arrived late, because the reader can't make sense of a late
+        // reply without seeing which request it answers.
         var lastVote = round[^1];
         var relevance = lastVote.Answer!.Variant == EventVariant.Delayed ? Relevance.Supporting : Relevance.Background;
         return suspectVotes.DefaultIfEmpty(RowOf(lastVote) with { Relevance = relevance });
     }
 
-    // The votes that have led to an event, in the order of their arrival; none if the node's last input before it was not a reply.
+    // Returns the votes that led to an event, in order of arrival. The list is empty if the node's last input before the event was not the
+    // arrival of a reply (an Answer). Equal Content means an equal request and an equal reply.
     private List<TracedCall> RoundBefore(TraceEvent happened)
     {
         var input = scene.Turns.Of(happened).Input
             ?? scene.Index.Events.LastOrDefault(one => one.Id < happened.Id && one.Node == happened.Node && one.Is(EventRoles.Input));
         if (input?.Event != EventKind.Answer || scene.Index.CallOf(input)?.AsAnswered(scene.Index) is not { } last)
             return [];
-        var together = scene.Index.Calls.Where(call => call.Caller == last.Caller && call.Send.At == last.Send.At);
-        var answered = together.Select(call => call.AsAnswered(scene.Index)).OfType<TracedCall>();
+        var sentTogether = scene.Index.Calls.Where(call => call.Caller == last.Caller && call.Send.At == last.Send.At);
+        var answered = sentTogether.Select(call => call.AsAnswered(scene.Index)).OfType<TracedCall>();
         return [.. answered.Where(call => call.Answer!.Id <= input.Id && call.Content == last.Content).OrderBy(call => call.Answer!.Id)];
     }
 
-    // A leader that lacks a value may have got its role in an earlier round. Returns that round; null if the node doesn't lead.
+    // Returns the round that elected the deciding node, or null if that node is not a leader. If a leader lacks a value, the wrong vote may
+    // be in its election, and not in the round just before the decision.
     private List<TracedCall>? ElectionBefore(TraceEvent decision)
     {
         var conditions = scene.Index.ConditionsOf(decision.Node).Where(condition => condition.Since.Id <= decision.Id);
@@ -55,28 +62,30 @@ internal sealed class RoundFinder(FailureScene scene)
         return elected is null ? null : RoundBefore(elected);
     }
 
-    // The vote of a peer that held the value when it voted, or else of one that had held it before.
-    private IEnumerable<Evidence> VoteOfHolder(List<TracedCall> round, string value)
+    // Shows the vote of a peer that supported the candidate although it held a value that the candidate lacked. If there is no such peer,
+    // shows the vote of a peer that had held the value and lost it.
+    private IEnumerable<Evidence> HolderVoteRows(List<TracedCall> round, string value)
     {
         var trail = new ValueTrail(_fields, value);
         var vote = round.Find(call => trail.IsIn(StateOfVoter(call)))
             ?? round.Find(call => HasLostRevealedValue(trail, StateOfVoter(call)));
-        // If the caller held the value, too, then the vote is not suspect.
+        // If the candidate held the value, too, then the voter was right to support it.
         if (vote is null || trail.IsIn(_fields.At(vote.Caller, vote.Send)))
             return [];
         var voter = StateOfVoter(vote);
         if (trail.PlacesIn(voter) is [int place, ..])
             return [SuspectRowOf(vote).And($"still holds {_fields.NameOf(place)} = {voter.Describe(place)}")];
 
-        return [RowOf(vote).And($"it held {trail.Name} until {DescribeTimeOf(trail.GainsAndLossesUpTo(voter)[^1])}")];
+        return [RowOf(vote).And($"it held {trail.Name} until {DescribeLossTime(trail.GainsAndLossesUpTo(voter)[^1])}")];
     }
 
-    // A value that the voter has got just before a crash doesn't count, because correct code loses it, too.
+    // Whether the voter lost the value before it voted. A loss in a crash counts only if the voter held the value when it last
+    // communicated, because correct code also loses what it has received just before a crash.
     private bool HasLostRevealedValue(ValueTrail trail, NodeState voter) => trail.GainsAndLossesUpTo(voter) is [.., int lossIndex]
         && (Restart.At(scene, lossIndex) is not { } restart || trail.IsIn(restart.LastRevealed));
 
-    // The fields show a loss only at the restart, but the node has lost the value when it crashed.
-    private string DescribeTimeOf(int lossIndex)
+    // The recorded fields show a loss at the restart, but the node really lost the value when it crashed.
+    private string DescribeLossTime(int lossIndex)
     {
         var loss = _fields.Steps[lossIndex];
         if (Restart.At(scene, lossIndex) is { } restart)
@@ -86,8 +95,8 @@ internal sealed class RoundFinder(FailureScene scene)
 
     private NodeState StateOfVoter(TracedCall vote) => _fields.At(vote.Target, vote.Reply!);
 
-    // The first voter of the round that has also supported the rival, with the turn that made it forget the earlier of its votes.
-    private IEnumerable<Evidence> DoubleVote(List<TracedCall> round, TraceEvent rivalDecision)
+    // Shows the first voter of the round that also supported the rival, and the turn that made it forget the earlier of its two votes.
+    private IEnumerable<Evidence> DoubleVoteRows(List<TracedCall> round, TraceEvent rivalDecision)
     {
         string candidate = round[0].Caller;
         var rivalRound = RoundBefore(rivalDecision)
@@ -99,46 +108,49 @@ internal sealed class RoundFinder(FailureScene scene)
             if (rivalRound.Find(other => other.Target == vote.Target) is { } forRival)
             {
                 var (first, second) = forRival.Receive!.Id > vote.Receive!.Id ? (vote, forRival) : (forRival, vote);
-                return [.. Forgetting(firstVote: first.Reply!, second.Receive!), SuspectRowOf(second), SuspectRowOf(first)];
+                return [.. ResetRows(firstVote: first.Reply!, second.Receive!), SuspectRowOf(second), SuspectRowOf(first)];
             }
 
-            // The rival has voted for itself when it sent its requests.
+            // The rival implicitly voted for itself when it sent its own requests.
             if (vote.Target == rivalDecision.Node)
-                return [.. Forgetting(firstVote: rivalRound[0].Send, vote.Receive!), SuspectRowOf(vote)];
+                return [.. ResetRows(firstVote: rivalRound[0].Send, vote.Receive!), SuspectRowOf(vote)];
         }
 
-        // The candidate may itself have supported its rival.
+        // No voter supported both, but the candidate itself may have voted for its rival.
         return rivalRound.Where(call => call.Target == candidate).Select(RowOf);
     }
 
-    // Of the voter's turns between its votes, the one that has changed most of the fields which may hold a vote. That is a guess, so a
-    // restart wins a tie, and is shown in any case. But a restart that has kept the vote is never taken for the reset.
-    private IEnumerable<Evidence> Forgetting(TraceEvent firstVote, TraceEvent secondRequest)
+    // Guesses which turn between a peer's two votes made it forget the first: the turn that changed the most fields that may store a vote.
+    // Since that is only a guess, a restart wins a tie, and is shown even if another turn is chosen. But a restart that preserved the vote
+    // is never blamed as the reset.
+    private IEnumerable<Evidence> ResetRows(TraceEvent firstVote, TraceEvent secondRequest)
     {
-        var voteFields = FieldsOfVote(firstVote, secondRequest);
+        var voteFields = LikelyVoteFields(firstVote, secondRequest);
         var between = scene.Turns.Before(secondRequest.Node, secondRequest).TakeWhile(turn => turn.Event.Id > firstVote.Id).ToList();
-        var reset = between.Where(turn => ChangesOfVote(turn).Count > 0).MaxBy(turn => (ChangesOfVote(turn).Count, IsRestart(turn)));
+        var reset = between.Where(turn => VoteChanges(turn).Count > 0).MaxBy(turn => (VoteChanges(turn).Count, IsRestart(turn)));
         if (reset is not null)
-            yield return _text.Of(reset, ChangesOfVote(reset)) with { Kind = FactKind.Reset };
+            yield return _text.Of(reset, VoteChanges(reset)) with { Kind = FactKind.Reset };
         if ((reset is null || !IsRestart(reset)) && between.Find(IsRestart) is { } restart)
             yield return _text.Of(restart);
 
-        List<FieldChange> ChangesOfVote(Turn turn) => FieldChange.In(turn, _fields)
+        List<FieldChange> VoteChanges(Turn turn) => FieldChange.In(turn, _fields)
             .FindAll(change => voteFields.Contains(change.Path) && (!IsRestart(turn) || RestoresEarlierValue(change, firstVote)));
 
         static bool IsRestart(Turn turn) => turn.Input?.Event == EventKind.Start;
     }
 
-    // A restart that loses a vote sets its field back to a value from before the vote. A new value, such as a random timeout, is no loss.
+    // A restart that loses a vote clears the field, or sets it back to a value from before the vote. A brand-new value, such as a random
+    // timeout, is not a loss.
     private bool RestoresEarlierValue(FieldChange change, TraceEvent vote) => change.After.IsNullOrAbsent(change.Path)
         || _fields.ChangesOf(vote.Node, change.Path).Where(stepIndex => _fields.Steps[stepIndex].Event <= vote.Id)
             .Any(stepIndex => !_fields.After(stepIndex).Differences(change.Path, change.After).Any());
 
-    // The fields that may hold a vote, such as _votedFor: the second request changes them, and they have rarely changed since the first.
-    private List<int> FieldsOfVote(TraceEvent firstVote, TraceEvent secondRequest)
+    // Guesses which fields store a vote, such as _votedFor: the second request changes them, and they have rarely changed since the first
+    // vote. Times and tasks are excluded (IsFlag covers those and Booleans).
+    private List<int> LikelyVoteFields(TraceEvent firstVote, TraceEvent secondRequest)
     {
         var changes = FieldChange.In(scene.Turns.Of(secondRequest), _fields).Where(change => change.IsBoolean || !change.IsFlag);
-        return [.. changes.Select(change => change.Path).Where(path => CountChangesBetween(path) <= ChangesOfVoteMax)];
+        return [.. changes.Select(change => change.Path).Where(path => CountChangesBetween(path) <= VoteFieldChangesMax)];
 
         int CountChangesBetween(int path) => _fields.ChangesOf(secondRequest.Node, path).Select(stepIndex => _fields.Steps[stepIndex].At)
             .Count(time => time > firstVote.At && time < secondRequest.At);
@@ -146,6 +158,7 @@ internal sealed class RoundFinder(FailureScene scene)
 
     private Evidence SuspectRowOf(TracedCall vote) => RowOf(vote) with { Kind = FactKind.Vote };
 
+    // Describes the turn in which the voter handled the request. Of the reply, it quotes only the flags, such as VoteGranted=true.
     private Evidence RowOf(TracedCall vote)
     {
         var turn = _text.Of(scene.Turns.Of(vote.Receive!));

@@ -2,9 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds what the groups and the client hold for the shard of the failure's key, and the commands that last changed it.</summary>
-/// <remarks>For example, one row says <c>the key "k" is in shard 3</c>, with the detail <c>client 0 has _owners[3] = 101</c>. Another one
-/// shows the command that has made <c>_shards[3].IsFrozen: false -> true</c>. Each group is represented by one of its servers.</remarks>
+/// <summary>Shows, in the failure report of a sharded store, what each replica group and the client believe about the shard of the failed
+/// operation's key, and which commands last changed that shard's status.</summary>
+/// <remarks>
+/// <para>For example, one row says <c>the key "k" is in shard 3</c>, with the detail <c>client 0 has _owners[3] = 101</c>. Another row
+/// shows the command that made the change <c>_shards[3].IsFrozen: false -> true</c>. To keep the report short, each group is represented by
+/// one of its servers.</para>
+/// <para>The student's field names are unknown, so the shard's data is recognized as items of collections that are indexed by shard number.
+/// For <i>paths</i> (single values within fields) and <i>steps</i> (recorded changes), see <see cref="FieldHistory"/>.</para>
+/// </remarks>
 internal sealed class ShardFinder(FailureScene scene)
 {
     private const int GroupsMax = 3;
@@ -13,11 +19,12 @@ internal sealed class ShardFinder(FailureScene scene)
 
     private readonly FieldHistory _fields = scene.Fields;
 
-    // The shard's items in the tested lab's collections, such as _shards[3].
+    // The paths of the shard's items, such as _shards[3], except those in the code of a lab that this lab builds on.
     private List<int> Entries => field ??=
         [.. _fields.AllPaths.Where(path => scene.Key!.IsEntryOfShard(path) && !_fields.MainObjectOf(path).IsOfLowerLab)];
 
-    // The flags and numbers of these entries. The shard's keys are left out, because each put changes them.
+    // The shard's status: the entries that are simple values, and the simple members of the others, such as _shards[3].IsFrozen. The
+    // shard's keys and values are left out, because every put changes them.
     private List<int> StatusPaths => field ??=
     [
         .. Entries.SelectMany(entry => _fields.PartsOf(entry).Where(part => !_fields.IsItem(part)).Prepend(entry))
@@ -34,7 +41,8 @@ internal sealed class ShardFinder(FailureScene scene)
         yield return HoldingsRow(key, [.. servers, scene.Operation!.Begin.Node]);
     }
 
-    // The groups that take part in the failure come first, and then those that have changed the shard last.
+    // Picks one running server from each of the most relevant groups: first the groups involved in the failure, then those that changed the
+    // shard most recently.
     private List<string> Representatives()
     {
         var groups = _fields.Nodes.Where(node => scene.IsUp(node) && LogIndexOf(node) > 0).GroupBy(TracedEvents.GroupOf);
@@ -42,16 +50,17 @@ internal sealed class ShardFinder(FailureScene scene)
         return [.. servers.Take(GroupsMax)];
     }
 
-    // The server that has answered, or else the one that has executed most.
+    // Prefers the server that sent the wrong reply, and otherwise the server that is furthest along in the log.
     private string RepresentativeOf(IEnumerable<string> group) =>
         group.OrderByDescending(server => server == scene.Reply?.Node).ThenByDescending(LogIndexOf).ThenBy(RankInFailure).First();
 
-    // A node that takes no part in the failure comes last.
+    // The node's position in scene.Nodes, which lists the most important node first. Nodes that are not listed rank last.
     private int RankInFailure(string node) => scene.Nodes.TakeWhile(other => other != node).Count();
 
     private int LogIndexOf(string node) => _fields.Steps[scene.StateOf(node).StepIndex].Applied;
 
-    // Returns the index of the step that has first executed the group's last command to change the shard's status; null if there is none.
+    // Finds the last command that changed the shard's status in a server's group, or null if there is none. Every replica executes the
+    // command, and the result is the index of the earliest of these steps.
     private int? LastCommandInGroupOf(string server)
     {
         var group = _fields.Nodes.Where(node => TracedEvents.AreInSameGroup(node, server));
@@ -60,7 +69,7 @@ internal sealed class ShardFinder(FailureScene scene)
         return commands.Count == 0 ? null : commands.MaxBy(stepIndex => _fields.Steps[stepIndex].Applied);
     }
 
-    // A snapshot or a restart only repeats the change of a command.
+    // Restarts and restored snapshots don't count, because they only repeat the changes of earlier commands.
     private bool IsCommandBeforeFailure(FieldStep step) =>
         !step.IsStart && step.Applied > step.Restored && step.Event <= scene.FocusEvent.Id;
 
@@ -71,6 +80,7 @@ internal sealed class ShardFinder(FailureScene scene)
         return new TurnText(scene).OfStep(stepIndex, [FieldChange.Describe(changes)], paths);
     }
 
+    // This row is about several nodes, so it has no node or source line of its own. Each node's entries become one detail.
     private Evidence HoldingsRow(FailureKey key, List<string> nodes) =>
         new($"the key {FieldText.Quote(key.Text)} is in shard {key.Shard}", scene.FocusEvent)
         {

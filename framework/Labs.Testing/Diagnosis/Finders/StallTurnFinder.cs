@@ -2,32 +2,38 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>If the scenario has waited in vain for a state of the servers, finds the last messages that they have handled.</summary>
-/// <remarks>For example, <c>handles that reply of server 1</c>, with the change <c>_highestSeen: 15 -> 20</c>. If the chain's last reply
-/// is between two servers of a group, the rows are about both. Otherwise they are about the failure's first node.</remarks>
+/// <summary>Shows the last messages that the servers handled, when a scenario has timed out waiting for them to reach some state.</summary>
+/// <remarks>
+/// <para>For such a <i>stall</i>, the <see cref="WaitChain"/> already tells who was waiting for whom, as a list of clues. This class adds
+/// what the servers did with their messages. Each row of the report describes a <see cref="Turn"/>, the handling of one message, such as
+/// <c>handles that reply of server 1</c>, with the change <c>_highestSeen: 15 -> 20</c>.</para>
+/// <para>If the last reply in the chain is between two servers of one group, the rows are about both servers. Otherwise they are about the
+/// failure's most important node.</para>
+/// </remarks>
 internal sealed class StallTurnFinder(FailureScene scene)
 {
     private readonly TurnText _text = new(scene);
 
     public IEnumerable<Evidence> Find()
     {
-        // An unmet demand has rows about its value instead.
+        // Run.Expected marks the start of the scenario's wait. If it waited for a server to react to a protocol event (a demand), other
+        // finders follow that event's value instead.
         if (!scene.IsStall || scene.Chain is not { Run.Expected: not null } chain || scene.Demand is not null)
             return [];
-        // If a server refuses an operation, DecisionFinder.FindForRefusal tells what it has read.
+        // If a server keeps rejecting an operation, DecisionFinder.FindForRefusal explains the rejection instead.
         bool isRefused = scene.Followed is not null && chain.Clues.Any(clue => clue.IsPlainAnswer);
         if (isRefused)
             return [];
 
         var reply = chain.Clues.LastOrDefault(clue => clue.Event.Event == EventKind.Reply)?.Event;
         if (reply is not null && scene.Index.CallOf(reply) is { IsWithinGroup: true, Receive: not null } call)
-            return AroundCall(call, reply);
+            return TurnsAroundCall(call, reply);
         return scene.Nodes.Take(1).SelectMany(node => IgnoredRequest(node, chain.Run).Concat(LastChange(node, scene.FailureEvent)));
     }
 
-    // What the caller did with this reply and with an earlier one, and the target's last change.
-    // Calls that repeat without progress usually begin just after the change that has gone wrong.
-    private List<Evidence> AroundCall(TracedCall call, TraceEvent reply)
+    // Shows what the caller did with this reply, the last earlier reply that changed its fields, and the target's last change. When calls
+    // repeat without progress, the last change before the repetition began is usually the one that went wrong.
+    private List<Evidence> TurnsAroundCall(TracedCall call, TraceEvent reply)
     {
         List<Evidence> rows = [];
         if (call.Answer is { } answer && scene.Turns.HasChanges(scene.Turns.Of(answer)))
@@ -39,7 +45,8 @@ internal sealed class StallTurnFinder(FailureScene scene)
         return [.. rows, .. LastChange(call.Target, reply)];
     }
 
-    // The last request of a peer that a node has answered, if it is recent and has changed no field. No other row shows that it arrives.
+    // Shows the last request from a peer that the node answered, if it arrived in the second half of the stall and changed no field. The
+    // other rows are about changes, so the reader would otherwise not learn that requests do arrive.
     private IEnumerable<Evidence> IgnoredRequest(string node, StalledRun run)
     {
         var answered = run.Calls.Where(call => call.IsWithinGroup && call.Target == node && call.Reply is not null);
@@ -51,7 +58,7 @@ internal sealed class StallTurnFinder(FailureScene scene)
         return [_text.Of(turn) with { Sequel = $", and answers {Wording.Message(reply)}", Relevance = Relevance.Background }];
     }
 
-    // The last message since the node's start that has changed its fields.
+    // Shows the last message that changed the node's fields before the given event, but since the node's latest start.
     private IEnumerable<Evidence> LastChange(string node, TraceEvent before)
     {
         var sinceStart = scene.Turns.Before(node, before).TakeWhile(turn => turn.Input?.Event != EventKind.Start);

@@ -3,29 +3,35 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the largest senders of the messages that have broken a budget.</summary>
-/// <remarks>For example: <c>sends GetView 100 times in all from 22.530 s to 22.693 s</c>.</remarks>
+/// <summary>Tells a student which nodes and source lines sent most of the messages, when a run has exceeded a budget of calls or
+/// bytes.</summary>
+/// <remarks>The input is <see cref="CountedTraffic"/>, whose rows are totals by sender, message type and source line, largest first. Totals
+/// that differ only in the line are merged, and reported at the line with the largest share. For example: <c>sends GetView 100 times in all
+/// from 22.530 s to 22.693 s</c>.</remarks>
 internal static class TrafficFinder
 {
     private const int SendersMax = 4;
+
+    // In a budget of bytes, a sender is shown only in verbose reports if it has less than the largest row's bytes divided by this number.
     private const int SmallShareDivisor = 4;
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
         if (scene.Run.Traffic is not { Rows: [var largest, ..] } traffic)
             yield break;
-        // Only a budget of bytes counts replies.
+        // A budget of calls doesn't count replies, so any reply among the totals shows that this is a budget of bytes.
         bool countsBytes = traffic.Rows.Any(row => row.IsReply);
-        foreach (var alike in traffic.Rows.GroupBy(row => (row.Sender, row.Type, row.IsReply)).Take(SendersMax))
+        foreach (var rowsOfSender in traffic.Rows.GroupBy(row => (row.Sender, row.Type, row.IsReply)).Take(SendersMax))
         {
-            var row = alike.First();
-            var sum = row with { Count = alike.Sum(one => one.Count), Bytes = alike.Sum(one => one.Bytes) };
-            if (!countsBytes && IsAmongCalls(scene, traffic, row))
+            var row = rowsOfSender.First();
+            var sum = row with { Count = rowsOfSender.Sum(one => one.Count), Bytes = rowsOfSender.Sum(one => one.Bytes) };
+            if (!countsBytes && IsCoveredByOperation(scene, traffic, row))
                 continue;
             var example = ExampleOf(scene.Index, traffic, row) ?? scene.FailureEvent;
             var fact = new Evidence(Total(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
             bool isSmall = countsBytes && SmallShareDivisor * sum.Bytes < largest.Bytes;
-            // Only the largest sender's row quotes its example, and only if no operation is followed, whose rows have it already.
+            // Usually only the total is shown. The largest sender's row also quotes an example message, unless the report lists the calls
+            // of an operation (scene.Followed), which include the example already.
             if (row != largest || example.Peer is null || scene.Followed is not null)
             {
                 var relevance = row == largest ? Relevance.Supporting : Relevance.Background;
@@ -38,12 +44,13 @@ internal static class TrafficFinder
         }
     }
 
-    /// <summary>Returns the message that stands for those of the largest sender; null if the trace has none.</summary>
+    /// <summary>Returns a typical message of the largest sender, or null if the trace has none.</summary>
     public static TraceEvent? Example(RunResult run, RunIndex index) =>
         run.Traffic is { Rows: [var largest, ..] } traffic ? ExampleOf(index, traffic, largest) : null;
 
-    // The rows of an operation's calls have their total, and their pauses, too.
-    private static bool IsAmongCalls(FailureScene scene, CountedTraffic traffic, CountedTraffic.Row row) =>
+    // Whether all these messages were sent by the operation whose calls the report lists anyway. That list already gives their total, and
+    // the pauses between them, too. This can't be established if events were dropped from the trace (HasGaps).
+    private static bool IsCoveredByOperation(FailureScene scene, CountedTraffic traffic, CountedTraffic.Row row) =>
         scene is { Followed: { } operation, Words.HasGaps: false } && operation.Begin.Node == row.Sender
         && scene.Index.Calls.Select(call => call.Send)
             .Where(sent => sent.Node == row.Sender && sent.Type == row.Type && sent.At >= traffic.From && sent.At <= traffic.To)
@@ -56,15 +63,16 @@ internal static class TrafficFinder
         return $"{(row.IsReply ? "answers" : "sends")} {row.Type} {times}{bytes} from {When(traffic.From)} to {When(traffic.To)}";
     }
 
-    // It is the middle one of the messages with at least the average size, because the first ones are often needed.
+    // Picks a message that is typical of the waste: among those of at least average size, the middle one in time. The first messages would
+    // be poor examples, because they are often necessary.
     private static TraceEvent? ExampleOf(RunIndex index, CountedTraffic traffic, CountedTraffic.Row row)
     {
         var kind = row.IsReply ? EventKind.Reply : EventKind.Send;
-        var large = index.Events
+        var candidates = index.Events
             .Where(sent => sent.Event == kind && sent.At >= traffic.From && sent.At <= traffic.To)
             .Where(sent => sent.Node == row.Sender && sent.Type == row.Type && sent.Source == row.Source && sent.Caller == row.Caller)
             .Where(sent => sent.Size >= row.Bytes / row.Count)
             .ToList();
-        return large.ElementAtOrDefault(large.Count / 2);
+        return candidates.ElementAtOrDefault(candidates.Count / 2);
     }
 }

@@ -2,9 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Follows each command or value that the failure names through the fields of the nodes.</summary>
-/// <remarks>A row is, for example, <c>"c3" is held by servers 0, 2 and 3 (3 of 5)</c>. If the offending event itself has used the value,
-/// the question is how it got there. If another event is cited for it, the value is missing, and the question is where it went.</remarks>
+/// <summary>Tells, in a failure report, where a command or value that the failed check names went, or where it came from.</summary>
+/// <remarks>
+/// <para>A failed check <i>cites</i> the events that it is about, often with a value. If the cited event is the offending one, that event
+/// used the value, and the question is how the node got it. If another event is cited, such as an earlier commit, the value is missing, and
+/// the question is who lost or ignored it. Either way, a row tells who held it: <c>"c3" is held by servers 0, 2 and 3 (3 of 5)</c>.</para>
+/// <para>Correct code also drops values, in compactions and crashes, so much of this class rules out harmless losses. A
+/// <see cref="ValueTrail"/> finds the <i>places</i> in the student's fields that hold the value. A <c>lossIndex</c> or <c>gainIndex</c>
+/// identifies a step, which is one recorded set of changes to a node's fields (see <see cref="FieldHistory"/>).</para>
+/// </remarks>
 internal sealed class ValueFinder(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
@@ -12,38 +18,40 @@ internal sealed class ValueFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
+        // A demand is a protocol event to which a server failed to react in time. Its Type is the value that it is about.
         var citations = scene.Demand is { } demand ? [new Citation(demand, demand.Type)] : scene.Citations;
         foreach (var (cited, value) in citations.Where(citation => citation.Value is not null))
         {
             var trail = new ValueTrail(_fields, value!);
-            // A value that the offending event has used is not lost. Other nodes were right to replace it.
+            // Don't look for losses of a value that the offending event used: the other nodes were right to replace that value.
             Evidence?[] rows = cited == scene.OffendingEvent
-                ? [Holders(trail, cited), LastGain(trail, cited)]
-                : [FirstLastingLoss(trail, cited), Holders(trail, cited), IgnoredMessage(trail)];
+                ? [HoldersRow(trail, cited), LastGain(trail, cited)]
+                : [FirstLastingLoss(trail, cited), HoldersRow(trail, cited), IgnoredMessage(trail)];
             foreach (var row in rows.OfType<Evidence>())
                 yield return row;
         }
     }
 
-    // Takes the last loss of each node that lacks the value, and returns the earliest: that node makes the others replace it, too.
-    // A loss that can have influenced the failure is preferred.
+    // Takes the last loss on each node that lacks the value, and shows the earliest of them, because the first node to lose the value makes
+    // the others replace it, too. Losses that can have influenced the failure are preferred.
     private Evidence? FirstLastingLoss(ValueTrail trail, TraceEvent cited)
     {
         var lacking = _fields.Nodes.Select(scene.StateOf).Where(state => !trail.IsIn(state));
         var lastLosses = lacking.SelectMany(state => trail.GainsAndLossesUpTo(state).TakeLast(1));
         var losses = lastLosses.Where(stepIndex => !IsCleanup(stepIndex, cited))
-            .Where(stepIndex => NeededPlaces(trail, stepIndex, cited).Count > 0)
+            .Where(stepIndex => PlacesWronglyLost(trail, stepIndex, cited).Count > 0)
             .ToList();
         if (losses.Count == 0)
             return null;
 
         int lossIndex = losses.Where(CanHaveInfluence).DefaultIfEmpty(losses.Min()).Min();
-        var change = FieldChange.InStep(lossIndex, NeededPlaces(trail, lossIndex, cited)[0], _fields);
+        var change = FieldChange.InStep(lossIndex, PlacesWronglyLost(trail, lossIndex, cited)[0], _fields);
         return _text.OfStep(lossIndex, [$"loses {trail.Name}: {change}"], [change.Path]) with { Kind = FactKind.Loss };
     }
 
-    // Lists the places from which a step has removed the value. Of a restart, it leaves out those that correct code may lose, too.
-    private List<int> NeededPlaces(ValueTrail trail, int lossIndex, TraceEvent cited)
+    // Lists the places from which a step removed the value. For a restart, it omits the places that correct code may lose, too: those
+    // filled after the node last communicated, and spare copies. Places are compared by shape, which ignores indexes and keys.
+    private List<int> PlacesWronglyLost(ValueTrail trail, int lossIndex, TraceEvent cited)
     {
         var places = trail.PlacesIn(_fields.Before(lossIndex));
         if (Restart.At(scene, lossIndex) is not { } restart)
@@ -53,8 +61,9 @@ internal sealed class ValueFinder(FailureScene scene)
         return places.FindAll(place => revealed.Contains(_fields.ShapeOf(place)) && !IsSpareCopy(trail, node, place, cited));
     }
 
-    // If a majority held the value at another server's cited event, such as a decision, then only their replicated copies must last. A
-    // node needn't save a value that it has learned only later, or that it keeps in a field of its own, as a proposer does.
+    // Whether a restarting node was allowed to lose this copy. If a majority of the group, not counting this node, held the value at
+    // another server's cited event, such as a decision, then only the replicated copies must survive. A node needn't save a value that it
+    // learned only later, or that it keeps in a field in which no other server does, as a proposer keeps its proposal.
     private bool IsSpareCopy(ValueTrail trail, string node, int place, TraceEvent cited)
     {
         if (cited.Variant == EventVariant.Declared || cited.Node == node || scene.OffendingEvent?.Node == node)
@@ -72,8 +81,8 @@ internal sealed class ValueFinder(FailureScene scene)
 
     private bool CanHaveInfluence(int stepIndex) => scene.Past.Has(_fields.Steps[stepIndex].Node, _fields.Steps[stepIndex].At);
 
-    // A node that has delivered a value may forget it: at any time in a declared protocol, and otherwise in a call of one of its
-    // contract's methods, such as a compaction. A restart is never a cleanup.
+    // A node that has delivered a value to the suite may forget it, but usually only inside a method of the lab's interface, such as a
+    // compaction. If the tests are generated from a declared protocol, it may do so at any time. A restart is never a cleanup.
     private bool IsCleanup(int stepIndex, TraceEvent cited)
     {
         var step = _fields.Steps[stepIndex];
@@ -83,8 +92,8 @@ internal sealed class ValueFinder(FailureScene scene)
         return !step.IsStart && hasDelivered && (isInContractMethod || cited.Variant == EventVariant.Declared);
     }
 
-    // The row of the cited event, with the servers of its group that held the value at that time.
-    private Evidence? Holders(ValueTrail trail, TraceEvent cited)
+    // Describes the cited event, and adds which servers of its group held the value at that time.
+    private Evidence? HoldersRow(ValueTrail trail, TraceEvent cited)
     {
         if (cited.Variant == EventVariant.Declared || OutputText.Of(cited) is not { } output)
             return null;
@@ -98,7 +107,7 @@ internal sealed class ValueFinder(FailureScene scene)
         return output with { Details = [held] };
     }
 
-    // If the offending node has never held the value: the last message that has brought it there.
+    // If the offending node never held the value, shows the last message that carried the value to that node.
     private Evidence? IgnoredMessage(ValueTrail trail)
     {
         if (scene.OffendingEvent is not { } offending || trail.GainsAndLossesUpTo(scene.StateOf(offending.Node)).Count > 0)
@@ -110,7 +119,7 @@ internal sealed class ValueFinder(FailureScene scene)
         return arrival is null ? null : _text.Of(scene.Turns.Of(arrival)) with { Kind = FactKind.Delivery };
     }
 
-    // The step in which the offending node has got the value. It matters most if it has brought back a value that was gone.
+    // Shows the step in which the offending node last got the value. That matters most if the value had been removed before (a revival).
     private Evidence? LastGain(ValueTrail trail, TraceEvent offending)
     {
         var state = _fields.At(offending.Node, offending);
@@ -119,7 +128,7 @@ internal sealed class ValueFinder(FailureScene scene)
         var after = _fields.After(gainIndex);
         var change = new FieldChange(trail.PlacesIn(after)[0], _fields.Before(gainIndex), after);
         var row = _text.OfStep(gainIndex, [change.ToString()], [change.Path]);
-        // Correct code, too, gets a value back from its disk if it crashes before it has saved or revealed the value's removal.
+        // Correct code also gets a value back from its disk if it crashes before it has saved the removal or let others see it.
         bool isHarmless = Restart.At(scene, gainIndex) is { } restart && trail.IsIn(restart.LastRevealed);
         return earlier.Count > 0 && !isHarmless ? row with { Kind = FactKind.Revival } : row with { Relevance = Relevance.Background };
     }

@@ -4,48 +4,60 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Follows a command or a value through the fields of all nodes. It looks for the text, so it needs no names of fields.</summary>
+/// <summary>Tracks which nodes hold a given command or value in their fields, and when they gain or lose it, so that a failure report can
+/// say where the value went.</summary>
+/// <remarks>
+/// <para>Every student names and structures the fields differently, so this class searches the recorded fields for the value's text. It
+/// finds <c>"c3"</c> both in <c>_log[2].Command</c> and as the key of <c>_pending["c3"]</c>. For <i>paths</i> (single values within fields)
+/// and <i>steps</i> (recorded changes), see <see cref="FieldHistory"/>.</para>
+/// <para>If the recording is too incomplete to tell whether the value is gone, no node is said to hold it, and so no loss is
+/// reported.</para>
+/// </remarks>
 internal sealed class ValueTrail
 {
-    // A shorter number is found by chance, for example as the id of a server.
+    // A shorter number would match by chance, for example the id of a server.
     private const int DigitsMin = 3;
     private const int ShownMax = 16;
 
     private readonly FieldHistory _fields;
-    private readonly HashSet<string?> _forms;
+
+    // The texts as which the value may have been recorded: as a string, as bytes, or verbatim if it is a number or already quoted.
+    private readonly HashSet<string?> _spellings;
+
+    // Every path that has held the value at some time, on any node.
     private readonly List<int> _paths;
 
     public ValueTrail(FieldHistory fields, string value)
     {
         _fields = fields;
-        _forms = [FieldText.Quote(value), FieldText.OfBytes(Encoding.Latin1.GetBytes(value))];
+        _spellings = [FieldText.Quote(value), FieldText.OfBytes(Encoding.Latin1.GetBytes(value))];
         bool isNumber = value.All(char.IsAsciiDigit);
         if (value.Length >= DigitsMin && (isNumber || value.StartsWith('"')))
-            _forms.Add(value);
+            _spellings.Add(value);
         string shown = value.Length <= 2 * ShownMax ? value : Shortening.InMiddle(value, ShownMax, tail: ShownMax / 2);
-        Name = _forms.Contains(value) ? shown : FieldText.Quote(shown);
+        Name = _spellings.Contains(value) ? shown : FieldText.Quote(shown);
 
-        var changes = fields.Steps.SelectMany(step => step.Changes).Where(change => _forms.Contains(change.Value));
-        var keys = fields.AllPaths.Where(IsKey);
+        var changes = fields.Steps.SelectMany(step => step.Changes).Where(change => _spellings.Contains(change.Value));
+        var keys = fields.AllPaths.Where(IsKeyedByValue);
         _paths = [.. changes.Select(change => change.Key).Union(keys).Where(fields.IsOfTestedLab)];
-        // An item that was not read may still hold the value.
+        // The recorder has limits on the size of collections and on the whole recording. The value may be in a part that was left out.
         if (value.Length == 0 || !fields.IsWhole || !_paths.TrueForAll(fields.IsReadWhole))
             _paths.Clear();
     }
 
-    /// <summary>The value as a report writes it.</summary>
+    /// <summary>The value as a report writes it, shortened if it is long.</summary>
     public string Name { get; }
 
     /// <summary>Lists the items, objects or fields of a node that hold the value.</summary>
     public List<int> PlacesIn(NodeState state)
     {
-        var holders = _paths.Where(path => _forms.Contains(state.TextOf(path)) || (IsKey(path) && state.Has(path)));
+        var holders = _paths.Where(path => _spellings.Contains(state.TextOf(path)) || (IsKeyedByValue(path) && state.Has(path)));
         return [.. holders.Select(PlaceOf).Distinct()];
     }
 
     public bool IsIn(NodeState state) => PlacesIn(state).Count > 0;
 
-    /// <summary>Whether a message shows the value as a text.</summary>
+    /// <summary>Whether a message contains the value as a quoted string. Always false for a value that is not written in quotes.</summary>
     public bool IsIn(TraceEvent message) => Name is ['"', _, _, ..] && message.Value?.Contains(Name, StringComparison.Ordinal) == true;
 
     /// <summary>Lists the indexes of the steps, up to a state, in which the node has gained or lost the value.</summary>
@@ -56,12 +68,14 @@ internal sealed class ValueTrail
         return [.. upToState.Where(stepIndex => IsIn(_fields.Before(stepIndex)) != IsIn(_fields.After(stepIndex)))];
     }
 
-    // A member of an item is shown with its neighbours, such as a term. The description of an object further out would leave it out.
+    // Chooses what a report shows for a path. For _log[2].Command, that is _log[2], so that neighbouring members such as the term appear,
+    // too. It goes up only one level, because the description of an object further out would omit the value.
     private int PlaceOf(int path)
     {
         bool isMemberInItem = !_fields.IsItem(path) && _fields.AncestryOf(path).Any(_fields.IsItem);
         return isMemberInItem ? _fields.Paths[path].Parent : path;
     }
 
-    private bool IsKey(int path) => _fields.IsItem(path) && _forms.Contains(_fields.Paths[path].Name[1..^1]);
+    // The name of an item is its key in square brackets.
+    private bool IsKeyedByValue(int path) => _fields.IsItem(path) && _spellings.Contains(_fields.Paths[path].Name[1..^1]);
 }

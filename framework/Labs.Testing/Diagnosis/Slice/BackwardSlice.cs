@@ -2,32 +2,40 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Goes back from some events to the steps that they depend on, breadth first.</summary>
-/// <remarks>For example, a leader commits after it has read <c>_match[1]</c>. The step that had set this number is at distance 1. That step
-/// has handled a follower's reply, so the steps that had set what the follower read for it are at distance 3.</remarks>
+/// <summary>Computes a dynamic backward slice: the earlier changes of fields on which some events, such as a wrong reply, depend.</summary>
+/// <remarks>
+/// <para>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input. It records its changes of
+/// fields as <i>steps</i> (see <see cref="FieldHistory"/>). The search is breadth first, along two kinds of edges: from a value that a turn
+/// read to the step that set it, and from a message that a turn handled to its sender. Each edge adds 1 to the distance.</para>
+/// <para>For example, a leader commits after reading <c>_match[1]</c>. The step that set this number is at distance 1. That step handled a
+/// follower's reply, whose sending is at distance 2, so the steps that set what the follower read for its reply are at distance 3.</para>
+/// </remarks>
 internal sealed class BackwardSlice(FailureScene scene)
 {
     private const int DistanceMax = 3;
 
-    // This limits the work in a run with a large state.
-    private const int PointsOfDistanceMax = 40;
+    // Limits the work for a submission with a large state.
+    private const int PointsPerDistanceMax = 40;
 
     private readonly DependencyRule _rule = new(scene);
 
-    /// <summary>Lists the steps behind some events: the suspicious ones first, then the near ones, then the late ones.</summary>
-    /// <param name="actions">The events, the most important one first. The others count as one read or message further away.</param>
+    /// <summary>Lists the steps on which some events depend, or none if the fields were not recorded to the end of the run.</summary>
+    /// <remarks>The most suspicious steps come first. Ties go to the nearer step, then to a step that sets more than Booleans, times and
+    /// tasks, and then to the later step.</remarks>
+    /// <param name="actions">At least one event, the most important first. The others start one edge further away.</param>
     public List<SliceStep> Behind(IReadOnlyList<TraceEvent> actions)
     {
         if (!scene.Fields.IsWhole)
             return [];
-        var steps = DependenciesBehind(actions).GroupBy(dependency => dependency.StepIndex, ToStep);
-        var nearestFirst = steps.OrderBy(step => step.Suspicion).ThenBy(step => step.Distance);
-        return [.. nearestFirst.ThenBy(SetsOnlyFlags).ThenByDescending(step => step.StepIndex)];
+        var steps = DependenciesBehind(actions).GroupBy(dependency => dependency.StepIndex, MergeIntoStep);
+        var ranked = steps.OrderBy(step => step.Suspicion).ThenBy(step => step.Distance);
+        return [.. ranked.ThenBy(SetsOnlyFlags).ThenByDescending(step => step.StepIndex)];
     }
 
     private List<Dependency> DependenciesBehind(IReadOnlyList<TraceEvent> actions)
     {
         List<Point> points = [PointAt(actions[0])];
+        // A turn can also depend on a value that it overwrites, as when a node votes again after a restart has lost its first vote.
         List<Dependency> dependencies = [.. _rule.LossesReplacedBy(points[0].Turn)];
         HashSet<int> followedSteps = [];
         for (int distance = 1; distance <= DistanceMax; distance++)
@@ -35,12 +43,12 @@ internal sealed class BackwardSlice(FailureScene scene)
             var found = points.SelectMany(point => _rule.OfReads(point.Reads)).ToList();
             dependencies.AddRange(found.Select(dependency => dependency with { Distance = distance }));
 
-            // The next points are the other actions, the sending of each turn's message, and the steps that were just found.
-            var others = distance == 1 ? actions.Skip(1) : [];
-            var sendings = points.Select(point => point.Turn.Sending(scene.Index)).OfType<TraceEvent>();
+            // The next frontier: the other actions (once), the sending of each message that these turns handled, and the new setters.
+            var otherActions = distance == 1 ? actions.Skip(1) : [];
+            var sends = points.Select(point => point.Turn.Sending(scene.Index)).OfType<TraceEvent>();
             var setters = found.Select(dependency => dependency.StepIndex).Except(followedSteps).ToList();
             followedSteps.UnionWith(setters);
-            points = [.. others.Concat(sendings).Select(PointAt).Concat(setters.Select(PointAt)).Take(PointsOfDistanceMax)];
+            points = [.. otherActions.Concat(sends).Select(PointAt).Concat(setters.Select(PointAt)).Take(PointsPerDistanceMax)];
         }
 
         return dependencies;
@@ -48,8 +56,8 @@ internal sealed class BackwardSlice(FailureScene scene)
 
     private bool SetsOnlyFlags(SliceStep step) => step.Paths.All(path => FieldChange.InStep(step.StepIndex, path, scene.Fields).IsFlag);
 
-    // A step is shown for its strongest reason, with all the paths that have this reason.
-    private static SliceStep ToStep(int stepIndex, IEnumerable<Dependency> dependencies)
+    // Several dependencies may lead to one step. Keep its strongest suspicion, and all the paths that share this suspicion.
+    private static SliceStep MergeIntoStep(int stepIndex, IEnumerable<Dependency> dependencies)
     {
         var ordered = dependencies.OrderBy(dependency => dependency.Suspicion).ThenBy(dependency => dependency.Distance).ToList();
         var best = ordered[0];
@@ -69,11 +77,11 @@ internal sealed class BackwardSlice(FailureScene scene)
         return new Point(turn, scene.Reads.UpToStep(stepIndex, turn));
     }
 
-    /// <summary>A place in a turn, and what the turn had read by then.</summary>
+    /// <summary>A vertex of the search: a position within a turn, and the values that the turn had read up to there.</summary>
     private sealed record Point(Turn Turn, List<FieldRead> Reads);
 }
 
 /// <summary>A step on which a failure depends.</summary>
-/// <param name="Paths">The paths that it has changed, and that a later step has relied on.</param>
-/// <param name="Distance">The number of reads and messages between the step and the failure, from 1.</param>
+/// <param name="Paths">The values that the step changed, and on which later code relied.</param>
+/// <param name="Distance">The number of reads and messages between the step and the failure, at least 1.</param>
 internal sealed record SliceStep(int StepIndex, IReadOnlyList<int> Paths, Suspicion Suspicion, int Distance);

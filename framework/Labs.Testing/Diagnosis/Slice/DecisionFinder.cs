@@ -2,9 +2,11 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the fields by which code has decided what to answer, send or return, and the steps that had set them.</summary>
-/// <remarks>For example, if a server keeps refusing a client, one row says <c>for that reply, reads _isLeader = false</c>, and another one
-/// shows the turn that had set this field.</remarks>
+/// <summary>Explains why a node replied, sent or returned what it did, by showing the fields that it read beforehand and the code that had
+/// set them.</summary>
+/// <remarks>For example, if a server keeps rejecting a client, one row of the failure report says <c>for that reply, reads _isLeader =
+/// false</c>, and another row shows the <see cref="Turn"/> (the handling of one message, call or timer) that set this field. Unlike
+/// <see cref="SliceFinder"/>, this class goes back only to the direct setters.</remarks>
 internal sealed class DecisionFinder(FailureScene scene)
 {
     private const int SettersMax = 2;
@@ -12,15 +14,18 @@ internal sealed class DecisionFinder(FailureScene scene)
     private readonly FieldHistory _fields = scene.Fields;
     private readonly SliceRows _rows = new(scene);
 
-    /// <summary>Explains the last answer that a handler has given to an operation that doesn't return.</summary>
+    /// <summary>For an operation that never returns, explains the last reply that a handler gave it without waiting, which is typically a
+    /// rejection.</summary>
     public IEnumerable<Evidence> FindForRefusal()
     {
-        if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsPlainAnswer) is not { } answer)
+        if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsPlainAnswer) is not { } refusal)
             return [];
-        return Explain(answer.Event, "for that reply", _ => true);
+        return Explain(refusal.Event, "for that reply", _ => true);
     }
 
-    /// <summary>Explains the result of work that has called another group, unless it is a worker's task or has thrown.</summary>
+    /// <summary>Explains the caller's side of a failed operation that called another group of nodes, as a client calls its
+    /// servers.</summary>
+    /// <remarks>It doesn't apply to a worker's task, or if the failure is an exception.</remarks>
     public IEnumerable<Evidence> FindForCaller()
     {
         if (scene.Followed is not { } work || scene.WorkerTask is not null || scene.Throw is not null)
@@ -28,37 +33,40 @@ internal sealed class DecisionFinder(FailureScene scene)
         var events = new OperationActions(scene.Index).EventsOf(work);
         if (events.Find(IsRequestToOtherGroup) is not { } request)
             return [];
+        // An Exit without a variant is the return of one of the student's own methods.
         var lastExit = events.Where(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
-        var ofResult = lastExit.SelectMany(exit => Explain(exit, "for its result", _ => true));
+        var resultRows = lastExit.SelectMany(exit => Explain(exit, "for its result", _ => true));
 
-        // Only the client of a store without shards may keep a session, whose vector goes into its first request.
+        // The client of a store may keep a session, and send the session's version vector with its first request. That is possible only if
+        // the operation has a key and the store has no shards.
         bool mayHaveSession = scene.Key is { Shard: null };
         if (!mayHaveSession)
-            return ofResult;
-        return [.. SetbacksBefore(request), .. Explain(request, $"for its {request.Type}", IsVector), .. ofResult];
+            return resultRows;
+        return [.. RollbackRows(request), .. Explain(request, $"for its {request.Type}", IsVersionVector), .. resultRows];
     }
 
     private bool IsRequestToOtherGroup(TraceEvent happened) =>
         happened.Event == EventKind.Send && scene.Index.CallOf(happened) is { IsWithinGroup: false };
 
-    // A session remembers what it has seen in a collection of numbers.
-    private bool IsVector(FieldRead read)
+    // A session remembers what it has seen in a version vector, so accept any field that is a collection of nothing but numbers.
+    private bool IsVersionVector(FieldRead read)
     {
         var paths = _fields.TreeOf(_fields.FieldOf(read.Path)).ToList();
         var values = paths.Where(path => read.State.Has(path) && !_fields.PartsOf(path).Any());
         return paths.Exists(_fields.IsItem) && values.All(path => FieldChange.NumberIn(read.State, path) is not null);
     }
 
-    // A caller may set a field back just before it sends it.
-    private IEnumerable<Evidence> SetbacksBefore(TraceEvent request)
+    // Shows the fields that the caller decreased or cleared in the same turn in which it sent the request.
+    private IEnumerable<Evidence> RollbackRows(TraceEvent request)
     {
         var turn = scene.Turns.Of(request);
-        var setbacks = FieldChange.In(turn, _fields).FindAll(change => change.GoesBack && !change.IsFlag);
-        return setbacks.Count == 0 ? [] : [new TurnText(scene).Of(turn, setbacks)];
+        var rollbacks = FieldChange.In(turn, _fields).FindAll(change => change.GoesBack && !change.IsFlag);
+        return rollbacks.Count == 0 ? [] : [new TurnText(scene).Of(turn, rollbacks)];
     }
 
-    // Returns a row with what the code has read before an action, and rows for the steps that had set that. The last value that it has
-    // read has usually decided.
+    // Returns a row with the values that the code read before an action, followed by rows for the changes that had set them; or nothing if
+    // no read is worth showing. "purpose" opens the first row's text. The last value read has usually decided, and "reads" lists it first,
+    // so of equally suspicious setters, that value's setter is preferred.
     private IEnumerable<Evidence> Explain(TraceEvent action, string purpose, Predicate<FieldRead> isWanted)
     {
         var turn = scene.Turns.Of(action);
@@ -75,7 +83,8 @@ internal sealed class DecisionFinder(FailureScene scene)
         return setters.Prepend(decision);
     }
 
-    // A value that only constructors set is configuration, unless it is a flag, 0 or null, which code may have forgotten to change.
+    // A value that only constructors set is configuration, and explains nothing. Booleans, 0 and null are exceptions, because the bug may
+    // be that the code forgot to change them. A change in which the whole field first appears counts as construction, too.
     private bool IsConfiguration(FieldRead read) =>
         read.State.TextOf(read.Path) is not ("true" or "false" or "0" or ValueText.Null)
         && _fields.ChangesOf(read.State.Node, read.Path)

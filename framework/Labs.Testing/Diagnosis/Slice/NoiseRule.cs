@@ -2,12 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Recognizes the values that explain nothing: times, tasks, and members that change even while nothing happens.</summary>
-/// <remarks>A change is <i>idle</i> if it happens in a call that only repeats the previous one, as that of a counter of heartbeats does.
-/// The same member of all items, such as <c>_peers[0].Count</c> and <c>_peers[1].Count</c>, counts as one.</remarks>
+/// <summary>Recognizes fields that would only distract from the cause of a failure: times, tasks, and members that keep changing while
+/// nothing happens, such as a counter of heartbeats.</summary>
+/// <remarks>A change is <i>idle</i> if it happens during a remote call that merely repeats the previous call, with the same request and
+/// reply (<see cref="RunIndex.Repeated"/>). Changes are counted by <see cref="FieldHistory.ShapeOf">shape</see>, so <c>_peers[0].Count</c>
+/// and <c>_peers[1].Count</c> are one member.</remarks>
 internal sealed class NoiseRule(RunIndex index, FieldHistory fields)
 {
-    // A member is noise if it has at least five idle changes, and these are at least a fifth of all its changes. Fewer may be the bug.
+    // A member is noise only if its idle changes are both numerous and a sizeable share of all its changes. A few idle changes may be the
+    // bug itself, and must stay visible.
     private const int IdleChangesMin = 5;
     private const int ChangesPerIdleChangeMax = 5;
 
@@ -20,11 +23,11 @@ internal sealed class NoiseRule(RunIndex index, FieldHistory fields)
         var idleInstants = index.Repeated.Select(index.Find).OfType<TraceEvent>().Select(idle => (idle.Node, idle.At)).ToHashSet();
         var changes = fields.Steps
             .SelectMany(step => step.Changes.Keys, (step, path) => (Path: path, IsIdle: idleInstants.Contains((step.Node, step.At))));
-        foreach (var member in changes.GroupBy(change => change.Path).GroupBy(ofPath => fields.ShapeOf(ofPath.Key)))
+        foreach (var member in changes.GroupBy(change => change.Path).GroupBy(pathChanges => fields.ShapeOf(pathChanges.Key)))
         {
-            int all = member.Sum(ofPath => ofPath.Count());
-            int idle = member.Sum(ofPath => ofPath.Count(change => change.IsIdle));
-            if (idle >= IdleChangesMin && all <= ChangesPerIdleChangeMax * idle)
+            int changeCount = member.Sum(pathChanges => pathChanges.Count());
+            int idleCount = member.Sum(pathChanges => pathChanges.Count(change => change.IsIdle));
+            if (idleCount >= IdleChangesMin && changeCount <= ChangesPerIdleChangeMax * idleCount)
                 yield return member.Key;
         }
     }

@@ -2,21 +2,25 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the turn that has failed, the values that it has read, and the steps that had set them.</summary>
+/// <summary>Traces a failure back through the student's data for the report: the code that failed, the values that it read, and the earlier
+/// code that set those values.</summary>
 /// <remarks>
-/// <para>For example, a leader commits too early. One row shows that turn, with <c>reads _match[1] = 5</c>, and another one shows the step
-/// that had set this number. Correct code resets votes, compacts logs and gets late messages all the time. So such a change is shown only
-/// if the failure depends on a value that it has set.</para>
-/// <para><see cref="SliceStart"/> chooses the events to go back from, and <see cref="BackwardSlice"/> follows their reads and messages.
-/// <see cref="SuspicionRule"/> orders the changes that it finds, and this class chooses their rows; <c>SliceTests</c> has the cases. If the
-/// run doesn't record some kind of read, add it to <see cref="FieldWeaver"/> and to <c>FieldUseTests</c>.</para>
+/// <para>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input, and a <i>step</i> is a
+/// recorded set of changes to fields within a turn. If a leader commits too early, one row shows that turn, with <c>reads _match[1] =
+/// 5</c>, and another row shows the step that set this number. Correct code resets votes, compacts logs and gets late messages all the
+/// time, so such a change is shown only if the failure depends on a value that it set.</para>
+/// <para><see cref="SliceStart"/> chooses the events (<i>actions</i>) to start from, <see cref="BackwardSlice"/> follows their reads and
+/// messages, and <see cref="SuspicionRule"/> rates the changes found. This class chooses which of them become rows. A row's
+/// <see cref="FactKind"/> decides whether <see cref="Ranking"/> may mark it as the likely cause.</para>
+/// <para><c>SliceTests</c> has the cases. If a run fails to record some kind of read, add it to <see cref="FieldWeaver"/> and to
+/// <c>FieldUseTests</c>.</para>
 /// </remarks>
 internal sealed class SliceFinder(FailureScene scene)
 {
     private const int SuspiciousMax = 2;
-    private const int PlainMax = 2;
+    private const int UnsuspiciousMax = 2;
 
-    // Further away, nearly every step of the run is connected with the failure, and so is some restart.
+    // Beyond this many reads and messages, nearly every step of the run is connected with the failure, including some irrelevant restart.
     private const int DistanceMax = 2;
 
     private readonly TurnText _text = new(scene);
@@ -43,7 +47,7 @@ internal sealed class SliceFinder(FailureScene scene)
         return
         [
             .. near.Where(step => step.Suspicion != Suspicion.None).Take(SuspiciousMax),
-            .. near.Where(step => step.Suspicion == Suspicion.None).Take(PlainMax),
+            .. near.Where(step => step.Suspicion == Suspicion.None).Take(UnsuspiciousMax),
         ];
     }
 
@@ -51,35 +55,36 @@ internal sealed class SliceFinder(FailureScene scene)
     {
         var failing = actions[0];
         var turnRow = TurnRow(failing, shown) with { Kind = FactKind.FailingTurn };
-        // Code that polls only shows what an earlier turn has decided.
+        // A turn without an input, such as a polling loop's, only acts on what an earlier turn decided. The setter is then the likelier
+        // cause.
         bool onlyPolls = scene.Turns.Of(failing).Input is null;
         return [.. ActionRows(actions, turnRow), .. SenderRow(failing), .. StepRows(shown, onlyPolls ? FactKind.LastSetter : null)];
     }
 
-    // The failure may not be about this action, so its turn and its setter get no kind that could make them the lead.
+    // The failure may not be about this action at all, so neither its turn nor its setter gets a kind that could be marked as the cause.
     private List<Evidence> ForGuessedAction(IReadOnlyList<TraceEvent> actions, List<SliceStep> shown) =>
         [.. ActionRows(actions, TurnRow(actions[0], shown)), .. StepRows(shown, setterKind: null)];
 
     private List<Evidence> ForWrongAnswer(TraceEvent answer, List<SliceStep> shown)
     {
         var turnRow = TurnRow(answer, shown) with { Kind = FactKind.FailingTurn };
-        var stepRows = StepRows(shown, OnlyAnswersQuestion(answer) ? FactKind.AnswerSetter : null);
-        // The answer has its own row, so its turn is worth another one only for its reads and changes.
+        var stepRows = StepRows(shown, IsPlainQuery(answer) ? FactKind.AnswerSetter : null);
+        // Another finder shows the answer itself, so its turn is worth a row only if it adds reads or changes.
         return turnRow.Lines.Count > 0 ? [turnRow, .. stepRows] : [.. stepRows];
     }
 
-    // A timeout or a lost key is usually about something that didn't happen, which leaves no read to follow. So the only row is for a
-    // value that a restart or an old message has taken away.
+    // A timeout or a lost key is usually about something that didn't happen, which leaves no read to follow. So the only thing to show is a
+    // value that a restart or an old message has destroyed.
     private List<Evidence> ForLoss(List<SliceStep> steps)
     {
         if (steps.Find(step => step.Suspicion is Suspicion.UndoneByOldMessage or Suspicion.LostInRestart) is not { } loss)
             return [];
-        // Each restart loses something, such as a role, that the messages of a stall then depend on.
-        bool isUsual = scene.IsStall && loss.Suspicion == Suspicion.LostInRestart;
-        return [_rows.Of(loss) with { Relevance = isUsual ? Relevance.Background : Relevance.Supporting }];
+        // Every restart loses something, such as a role, that later messages depend on. So in a timeout, such a loss is weak evidence.
+        bool isRoutine = scene.IsStall && loss.Suspicion == Suspicion.LostInRestart;
+        return [_rows.Of(loss) with { Relevance = isRoutine ? Relevance.Background : Relevance.Supporting }];
     }
 
-    // Describes the failing turn. The values that the shown steps set come first, so that the reader can connect the rows.
+    // Describes the failing turn. The values that the shown steps set are listed first, so that the reader can connect the rows.
     private Evidence TurnRow(TraceEvent failing, List<SliceStep> shown)
     {
         var turn = scene.Turns.Of(failing);
@@ -90,12 +95,12 @@ internal sealed class SliceFinder(FailureScene scene)
         return row with
         {
             Changes = [.. changes.OrderByDescending(change => setByShown.Contains(change.Path))],
-            // The report quotes the line that has thrown.
+            // The report quotes the throwing line elsewhere.
             Source = failing.Event == EventKind.Throw ? null : row.Source,
         };
     }
 
-    // Returns what each action has told the suite, and the turn of each action. A request of the scenario has no turn to explain.
+    // Shows what the suite saw of each action, such as "becomes leader", and the turn in which each action happened.
     private List<Evidence> ActionRows(IReadOnlyList<TraceEvent> actions, Evidence firstTurnRow)
     {
         var outputs = actions.Select(OutputText.Of).OfType<Evidence>();
@@ -103,10 +108,13 @@ internal sealed class SliceFinder(FailureScene scene)
         return IsRequestOfScenario(actions[0]) ? [.. outputs, .. otherTurns] : [.. outputs, firstTurnRow, .. otherTurns];
     }
 
+    // Whether the action is a request that the scenario made in a declared protocol. No code of the student led to it, so there is no turn
+    // to explain.
     private bool IsRequestOfScenario(TraceEvent action) =>
         action is { Variant: EventVariant.Declared, Source: null } && scene.Turns.Of(action) is { Input: null, StepIndexes: [] };
 
-    // If the check has refused an arrival that neither reads nor changes anything, the sender has decided what the message says.
+    // If the check rejected the arrival of a message whose handler neither read nor changed anything, only the message's content can be
+    // wrong. So show the sender's turn. Having no reads proves this only if the run recorded reads at all.
     private IEnumerable<Evidence> SenderRow(TraceEvent failing)
     {
         var turn = scene.Turns.Of(failing);
@@ -119,25 +127,27 @@ internal sealed class SliceFinder(FailureScene scene)
         return [row with { Kind = FactKind.LastSetter }];
     }
 
-    // The best step is the first suspicious one, or else the direct setter. It gets its reads, and the others are background. If the
-    // failing turn only passes a value on, the caller gives a kind for the direct setter, which then is never background.
+    // The main step is the first suspicious step, or else the direct setter of a value that the failing turn read. Only the main step is
+    // shown with its own reads, and the others are background. If the failing turn merely passed a value on, the caller supplies a
+    // setterKind: the direct setter then gets that kind, and is never background.
     private IEnumerable<Evidence> StepRows(List<SliceStep> shown, FactKind? setterKind)
     {
         var directSetter = shown.Find(step => step is { Suspicion: Suspicion.None, Distance: 1 });
-        var best = shown.Find(step => step.Suspicion != Suspicion.None) ?? directSetter;
+        var mainStep = shown.Find(step => step.Suspicion != Suspicion.None) ?? directSetter;
         foreach (var step in shown)
         {
-            var row = step == best ? _rows.WithReads(step) : _rows.Of(step);
+            var row = step == mainStep ? _rows.WithReads(step) : _rows.Of(step);
             if (step == directSetter && setterKind is { } kind)
                 yield return row with { Kind = kind };
             else
-                yield return step == best ? row : row with { Relevance = Relevance.Background };
+                yield return step == mainStep ? row : row with { Relevance = Relevance.Background };
         }
     }
 
-    // A turn that answers without changing anything only shows what an earlier turn has decided. Two cases don't count. A store that has
-    // never held the key was last changed for another key. And of several calls, any may be the wrong one.
-    private bool OnlyAnswersQuestion(TraceEvent answer)
+    // A turn that answers without changing anything only reports what an earlier turn decided, so the setter is of interest. There are two
+    // exceptions. In a key/value store that never held the key, the last change was for another key. And if the operation made several
+    // calls, any of them may be the wrong one.
+    private bool IsPlainQuery(TraceEvent answer)
     {
         var operation = scene.Operation!;
         bool isOfStore = operation.Begin.Operation?.Kind is not null;

@@ -2,22 +2,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Makes the row for a step of a slice, and adds to a row the values that its turn has read.</summary>
+/// <summary>Turns the results of a <see cref="BackwardSlice"/> into rows of a failure report, which show what the student's code changed
+/// and what it read.</summary>
+/// <remarks>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input, and a <i>step</i> is a
+/// recorded set of changes within a turn. Each changed value is identified by a <i>path</i>; see <see cref="FieldHistory"/>.</remarks>
 internal sealed class SliceRows(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
 
-    /// <summary>Describes a step with only those changes on which the failure depends.</summary>
+    /// <summary>Describes a step, listing only those of its changes on which the failure depends.</summary>
     public Evidence Of(SliceStep step)
     {
         List<FieldChange> changes = [.. step.Paths.SelectMany(path => ChangesIn(step.StepIndex, path)).DistinctBy(change => change.Path)];
         var paths = changes.ConvertAll(change => change.Path);
         var turn = scene.Turns.At(step.StepIndex);
-        // A call of the suite says more than the index at which it came.
+        // If the suite called a method (Enter), describe that call, which says more than the log index that OfStep may give.
         var row = turn.Input?.Event == EventKind.Enter ? _text.Of(turn, changes) : _text.OfStep(step.StepIndex, [], []);
         return row with
         {
+            // Undoing lets the report mark the row as the likely cause, so it is reserved for a direct dependency.
             Kind = step is { Suspicion: Suspicion.UndoneByOldMessage, Distance: 1 } ? FactKind.Undoing : FactKind.Other,
             Changes = changes,
             Paths = paths,
@@ -25,14 +29,16 @@ internal sealed class SliceRows(FailureScene scene)
         };
     }
 
+    /// <summary>Describes a step like <see cref="Of"/>, and adds the values that its turn had read by the end of the step.</summary>
     public Evidence WithReads(SliceStep step)
     {
         var turn = scene.Turns.At(step.StepIndex);
         return WithReads(Of(step), turn, scene.Reads.UpToStep(step.StepIndex, turn));
     }
 
-    /// <summary>Adds a turn's reads to its row, times last. Returns the same row if none is worth showing.</summary>
-    /// <remarks>A value that the turn has changed may have been read before or after that, so only its change is shown.</remarks>
+    /// <summary>Adds a turn's reads to its row, with times last. Returns the row unchanged if no read is worth showing.</summary>
+    /// <remarks>A value that the turn also changed is omitted, because it is unknown whether the code read the old value or the new
+    /// one.</remarks>
     public Evidence WithReads(Evidence row, Turn turn, IEnumerable<FieldRead> reads)
     {
         var changed = turn.StepIndexes.SelectMany(index => _fields.Steps[index].Changes.Keys).SelectMany(_fields.AncestryOf).ToHashSet();
@@ -43,10 +49,10 @@ internal sealed class SliceRows(FailureScene scene)
         return row with { Reads = text, Paths = [.. row.Paths, .. paths] };
     }
 
-    // A deadline may be what a turn has decided by, although it moves all the time.
+    // Times count as noise because they change constantly. They are still shown as reads, since a deadline may have decided the turn.
     private bool MayHaveDecided(FieldRead read) => _fields.Paths[read.Path].IsTime || !scene.Noise.IsNoise(read.Path);
 
-    // If a value looks the same as before, as a table of the same size does, its parts tell what has changed.
+    // A collection is recorded as its size, so it looks unchanged if only an item changed. In that case, list the parts that differ.
     private IEnumerable<FieldChange> ChangesIn(int stepIndex, int path)
     {
         var before = _fields.Before(stepIndex);

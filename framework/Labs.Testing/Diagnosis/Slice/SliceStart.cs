@@ -2,19 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The events from which a failure is followed back.</summary>
-/// <param name="Actions">The events, the most important one first; none if the failure has no event at a node.</param>
+/// <summary>Chooses, for each kind of failure, the events from which <see cref="SliceFinder"/> traces the failure back through the
+/// student's data, and what the report needs from that search.</summary>
+/// <param name="Actions">The events, the most important first; empty if the failure has no event at a node.</param>
 internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal Goal)
 {
+    /// <summary>Chooses the start for a failure. Several cases may apply, and the first one wins.</summary>
     public static SliceStart Of(FailureScene scene)
     {
         if (scene.IsStall)
             return From(SliceGoal.Losses, LastEventsOfStall(scene));
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
             return From(SliceGoal.Action, [scene.Throw]);
+        // An operation has a wrong result. But if a probe saw a wrong state earlier (an Explanation), that is a better start.
         if (scene.Operation is { } operation && scene.FirstSymptom.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.FocusEvent, FirstRequest(scene, operation)]);
-        // The check has refused a whole task, and not its last turn.
+        // The check rejected a worker's task as a whole, so the mistake need not be at the task's end.
         if (scene.WorkerTask is { } task)
             return From(SliceGoal.Guess, [task.End]);
         if (scene.OffendingEvent is { } offending)
@@ -22,28 +25,31 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.Followed is null)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene.Run, scene.Index)]);
 
-        // The check has named no event, so the last thing that a node has told the suite is all that is known.
+        // The check named no event, so the best guess is the last call that a node made to the suite.
         return From(SliceGoal.Guess, [scene.Run.Failure?.Kind == FailureKind.Safety ? scene.Index.Last(EventKind.Call) : null]);
     }
 
     private static SliceStart From(SliceGoal goal, IEnumerable<TraceEvent?> actions) =>
         new([.. actions.OfType<TraceEvent>().Where(TracedEvents.IsAtNode).DistinctBy(action => action.Id)], goal);
 
-    // The first state of an incarnation shows what its constructor has done.
+    // The first state that a node shows after a restart is the work of its constructor, so start from the restart itself.
     private static TraceEvent ActionBehind(TraceEvent offending, FailureScene scene)
     {
         var cause = offending.Event == EventKind.State ? scene.Index.CauseOf(offending) : null;
         return cause is { Event: EventKind.Start, Incarnation: > 1 } && cause.At == offending.At ? cause : offending;
     }
 
-    // A check may cite a node's last message, although it has refused something that the node has done later.
+    // A check may cite the last message that a node received, although it objects to something that the node did later. So an earlier
+    // arrival that changed no visible state is only a guess.
     private static SliceGoal GoalFor(TraceEvent offending, FailureScene scene)
     {
         bool isPlainArrival = offending is { Event: EventKind.Receive or EventKind.Answer, State: null };
         return isPlainArrival && offending.At < scene.FirstSymptom.At ? SliceGoal.Guess : SliceGoal.Action;
     }
 
-    // The end of the chain is nearest to the cause. Its calls repeat, so the last message of each node has read the final values.
+    // A stall (a timeout) has no wrong event. Start from the clues of its chain of waits, in reverse because the last clue is nearest to
+    // the cause, and without the middle of long lists of calls (CountedIn). Add each node's last output: the calls of a stall repeat, so
+    // the last one has read the final values.
     private static IEnumerable<TraceEvent?> LastEventsOfStall(FailureScene scene)
     {
         var clues = (scene.Chain?.Clues ?? []).Where(clue => clue.CountedIn is null).Reverse().Select(clue => clue.Event);
@@ -51,25 +57,26 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         return [.. clues, .. messages];
     }
 
+    // If the operation's key appears in the student's tables, KeyFinder tells its history, and little is left for the slice to add.
     private static bool HasEntriesForKey(FailureScene scene) => scene.Key is { } key && scene.Fields.AllPaths.Any(key.IsEntry);
 
-    // A client draws the number of a request only once, however often it sends it.
+    // A client chooses a request's number only once, however often it retries, so only the first send leads back to that choice.
     private static TraceEvent? FirstRequest(FailureScene scene, TracedOperation operation) =>
         scene.Index.EffectsOf(operation.Begin).FirstOrDefault(effect => effect.Event == EventKind.Send);
 }
 
-/// <summary>What a report needs from a slice.</summary>
+/// <summary>What a failure report needs from the backward slice.</summary>
 internal enum SliceGoal
 {
-    /// <summary>A node has done something wrong. The report needs its turn, what that has read, and who had set that.</summary>
+    /// <summary>A node did something wrong. Show the code that ran, the values that it read, and the code that had set them.</summary>
     Action,
 
-    /// <summary>The same, but the failure may not be about that action.</summary>
+    /// <summary>Like <see cref="Action"/>, but the failure may not be about the chosen event.</summary>
     Guess,
 
-    /// <summary>The same for a wrong answer that no key leads to, such as a view.</summary>
+    /// <summary>Like <see cref="Action"/>, for a wrong result that can't be traced by its key, such as a view.</summary>
     Answer,
 
-    /// <summary>Other finders explain the failure. The report needs only a value that a restart or an old message has taken away.</summary>
+    /// <summary>Other finders explain the failure. Show only a value that a restart or an old message has destroyed.</summary>
     Losses,
 }

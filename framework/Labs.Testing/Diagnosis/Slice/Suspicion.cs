@@ -1,18 +1,20 @@
 namespace Labs.Testing;
 
-/// <summary>The reasons to show a change that a failing turn has relied on, the strongest one first.</summary>
+/// <summary>How suspicious an earlier change of a value is, given that the failing code relied on that value.</summary>
+/// <remarks>The order matters: changes are sorted by this enum to choose those that a failure report shows, so the strongest suspicion
+/// comes first. <see cref="SuspicionRule"/> assigns the members.</remarks>
 internal enum Suspicion
 {
-    /// <summary>A late or repeated message has set the value back.</summary>
+    /// <summary>A late or duplicate message set the value back: a number decreased, or a value or an item disappeared.</summary>
     UndoneByOldMessage,
 
     /// <summary>A restart has lost the value.</summary>
     LostInRestart,
 
-    /// <summary>The value has gone back, although the term or view has stayed the same.</summary>
+    /// <summary>The value went back for another reason, although the node's term or view stayed the same.</summary>
     Undone,
 
-    /// <summary>A late or repeated message has changed the value in another way.</summary>
+    /// <summary>A late or duplicate message changed the value without setting it back.</summary>
     OldMessage,
 
     /// <summary>Nothing is unusual about the change.</summary>

@@ -2,8 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Decides what is unusual about one change of a value.</summary>
-/// <remarks>That orders the rows. A value that an old message has undone can become the lead: <see cref="FactKind.Undoing"/>.</remarks>
+/// <summary>Rates how suspicious one change of a field is, so that a failure report can show the likeliest causes first.</summary>
+/// <remarks>
+/// <para>The rule knows nothing about the protocol, and looks for signs that are common to many bugs: a value is lost in a restart, goes
+/// backwards, or is changed by a late or duplicate message. Correct code also resets values, for example in a new term, so most of this
+/// class rules out such cases. False alarms are costly, because a value that an old message has undone can be marked as the cause of the
+/// failure (<see cref="FactKind.Undoing"/>).</para>
+/// <para>A change is identified by its <i>step</i> and the <i>path</i> of the value (see <see cref="FieldHistory"/>). The step belongs to a
+/// <see cref="Turn"/>, which is a node's handling of one input.</para>
+/// </remarks>
 internal sealed class SuspicionRule(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
@@ -12,30 +19,32 @@ internal sealed class SuspicionRule(FailureScene scene)
     {
         var change = FieldChange.InStep(stepIndex, path, _fields);
         if (_fields.Steps[stepIndex].IsStart)
-            return IsLost(change) ? Suspicion.LostInRestart : Suspicion.None;
+            return IsLostInRestart(change) ? Suspicion.LostInRestart : Suspicion.None;
 
-        // A flag goes back and forth all the time.
+        // Booleans, times and tasks go back and forth all the time.
         if (change.IsFlag)
             return Suspicion.None;
 
         var turn = scene.Turns.At(stepIndex);
         bool isUndone = change.GoesBack && !IsCleanup(stepIndex, turn) && !MayBeShifted(change);
-        if (IsOld(turn.Input))
+        if (IsLateOrDuplicate(turn.Input))
             return isUndone ? Suspicion.UndoneByOldMessage : Suspicion.OldMessage;
         return isUndone ? Suspicion.Undone : Suspicion.None;
     }
 
-    /// <summary>Whether a node has got another role at the instant of a turn. It then sets the fields of that role afresh.</summary>
+    /// <summary>Whether the node changed its role at the instant of a turn, and so has reason to reinitialize fields.</summary>
     public bool HasNewRole(Turn turn) => ConditionBefore(turn)?.Role != ConditionAfter(turn)?.Role;
 
-    // A state machine catches up from the log. A value that only starts have set, such as a random id, is meant to be new.
-    private bool IsLost(FieldChange change)
+    // Whatever a restart changes counts as lost, with two exceptions. A state machine recovers its values from the log. And a value that
+    // was last set by an earlier start, such as a random id, is meant to be new each time.
+    private bool IsLostInRestart(FieldChange change)
     {
         int previous = change.Before.LastChangeOf(change.Path);
         return previous >= 0 && !_fields.Steps[previous].IsStart && !_fields.MainObjectOf(change.Path).IsMachine;
     }
 
-    // If a list loses an item, each later item takes the place of another one.
+    // When a list loses an item, the later items move up, so _log[2].Term may seem to decrease although it is just another entry now. The
+    // removal of an item is itself real, so for a removed item, only the lists further out are checked.
     private bool MayBeShifted(FieldChange change)
     {
         bool isRemovedItem = _fields.IsItem(change.Path) && !change.After.Has(change.Path);
@@ -44,7 +53,7 @@ internal sealed class SuspicionRule(FailureScene scene)
             .Any(list => change.After.PartsOf(list).Count < change.Before.PartsOf(list).Count);
     }
 
-    // A new term or role resets fields on purpose, and so does a call of the lab's contract, such as a compaction or a command.
+    // A new term, view or role resets fields on purpose. So does a method of the lab's interface, such as a compaction or a command.
     private bool IsCleanup(int stepIndex, Turn turn)
     {
         bool hasNewEpoch = ConditionBefore(turn)?.Epoch != ConditionAfter(turn)?.Epoch;
@@ -55,10 +64,11 @@ internal sealed class SuspicionRule(FailureScene scene)
 
     private NodeCondition? ConditionAfter(Turn turn) => scene.Index.ConditionsOf(turn.Node).LastOrDefault(one => one.Since.At <= turn.At);
 
-    private bool IsOld(TraceEvent? input)
+    private bool IsLateOrDuplicate(TraceEvent? input)
     {
         if (input?.Event is not (EventKind.Receive or EventKind.Answer))
             return false;
+        // A call's Receive is the first arrival of its request, so any later arrival is a duplicate.
         bool isDuplicate = input.Event == EventKind.Receive && scene.Index.CallOf(input)?.Receive?.Id < input.Id;
         return isDuplicate || input.Variant == EventVariant.Delayed;
     }
