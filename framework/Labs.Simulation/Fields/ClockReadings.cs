@@ -1,48 +1,52 @@
 namespace Labs.Simulation;
 
-/// <summary>Recognizes the timestamps and dates in a node's fields, and translates them into virtual times.</summary>
+/// <summary>Recognizes timestamps and dates in a node's fields, so that a failure report can show them in the run's virtual time.</summary>
+/// <remarks>A node's clock has its own offset, so a raw timestamp means nothing to a reader, and it is just a <c>long</c> like any counter.
+/// This class therefore remembers the timestamps that the clock has returned. A number counts as a time if it equals one of them, or looks
+/// like a deadline computed from the latest. This is a heuristic, and only affects how a value is shown.</remarks>
 internal sealed class ClockReadings(SimulatedNode node)
 {
-    // A number is shown as a virtual time if it is at most this far after a timestamp that the code has just read.
+    // A number counts as a deadline if it is at most this far after a timestamp that the code got at the current virtual time.
     private const long DeadlineTicksMax = 10 * TimeSpan.TicksPerSecond;
 
-    private readonly Dictionary<long, TimeSpan> _times = [];
+    private readonly Dictionary<long, TimeSpan> _virtualTimesByTimestamp = [];
     private long _lastTimestamp;
     private TimeSpan? _lastReadAt;
 
+    /// <summary>Remembers a timestamp, in ticks, that the node's clock has just returned.</summary>
     public void Add(long timestamp)
     {
-        // A clock may begin near zero, where its readings look like counters.
+        // A clock may start near zero, and such small timestamps could be confused with counters.
         if (timestamp < TimeSpan.TicksPerSecond)
             return;
         _lastTimestamp = timestamp;
         _lastReadAt = node.World.Now;
-        _times.TryAdd(timestamp, node.World.Now);
+        _virtualTimesByTimestamp.TryAdd(timestamp, node.World.Now);
     }
 
-    /// <summary>Describes a value as a virtual time; returns null if it is not a time of this node's clock.</summary>
+    /// <summary>Formats a value as a virtual time, or returns null if it doesn't look like a time from this node's clock.</summary>
     public string? Describe(object value) => value switch
     {
-        long number when TimeOf(number) is { } time => Moment(time),
+        long number when VirtualTimeOf(number) is { } time => Moment(time),
         DateTimeOffset date => DescribeDate(date.UtcDateTime),
         DateTime date => DescribeDate(date),
         _ => null,
     };
 
-    // A moment has the digits of a timeline's first column, so that a reader can find it there.
+    // Uses the same digits as the first column of the report's timeline, so that a reader can look the time up there.
     private static string Moment(TimeSpan time) =>
         FormattableString.Invariant($"time {time.Ticks / TimeSpan.TicksPerMillisecond / 1000m:0.000} s");
 
-    private TimeSpan? TimeOf(long number)
+    private TimeSpan? VirtualTimeOf(long number)
     {
-        if (_times.TryGetValue(number, out var known))
+        if (_virtualTimesByTimestamp.TryGetValue(number, out var known))
             return known;
-        // A deadline is a little more than the timestamp that the code has just got.
         bool isDeadline = _lastReadAt == node.World.Now && number > _lastTimestamp && number <= _lastTimestamp + DeadlineTicksMax;
         return isDeadline ? node.World.Now + TimeSpan.FromTicks(number - _lastTimestamp) : null;
     }
 
-    // The time of day stays, because servers may compare it with that of another clock.
+    // A date counts only if it is near the node's current time of day. The raw time of day is shown too, because servers may compare it
+    // with a time from another node's clock.
     private string? DescribeDate(DateTime date)
     {
         var ahead = date - node.Clock.TimeOfDay.UtcDateTime;

@@ -1,23 +1,28 @@
 namespace Labs.Simulation;
 
-/// <summary>A place that holds a value: one of a node's main objects, a field, or an item of a collection.</summary>
-/// <param name="Parent">The number of the path that contains it; -1 for a main object.</param>
-/// <param name="Name">The name of a class or a field, or a key or an index in square brackets.</param>
+/// <summary>Identifies a place in a node's state that holds a value, such as <c>Server._log[3]</c>, by its parent and its last
+/// segment.</summary>
+/// <remarks>Paths form a tree. Its roots are the <i>main objects</i>, the student's top-level objects such as a server, and below them are
+/// fields and collection items. All nodes share the same paths, so a flag is set if it was true on any node at any time.</remarks>
+/// <param name="Parent">The index of the enclosing path in <see cref="FieldLog.Paths"/>; -1 for a main object.</param>
+/// <param name="Name">The name of a main object's class, the name of a field, or an item's key or index in square brackets.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FieldPath(int Parent, string Name)
 {
-    /// <summary>Whether it has held a time or a duration.</summary>
+    /// <summary>Whether the value is a time or a duration.</summary>
     public bool IsTime { get; init; }
 
-    /// <summary>Whether it has held a task or a channel, or anything else that code waits for.</summary>
+    /// <summary>Whether the value is something that code waits for, such as a task or a channel.</summary>
     public bool IsWait { get; init; }
 
-    /// <summary>Whether some of its content was left out, at any time.</summary>
+    /// <summary>Whether this stands for content that was left out, for example because of a size limit.</summary>
     public bool IsCut { get; init; }
 
-    /// <summary>Whether it is a state machine, which should be the same on all servers of a group at the same index.</summary>
+    /// <summary>Whether this is a replicated state machine, which should be equal on all servers of a group at the same log
+    /// index.</summary>
     public bool IsMachine { get; init; }
 
-    /// <summary>Whether it is a main object of a lab that the tested one builds on.</summary>
+    /// <summary>Whether this is a main object from an earlier lab that the tested lab builds on, such as Raft under a key-value
+    /// store.</summary>
     public bool IsOfLowerLab { get; init; }
 }

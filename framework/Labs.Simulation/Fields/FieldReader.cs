@@ -3,36 +3,42 @@ using System.Text;
 
 namespace Labs.Simulation;
 
-/// <summary>Describes all that can be reached from the main objects of an incarnation.</summary>
+/// <summary>Takes snapshots of a node's fields by reflection, so that a failure report can show how the student's state changed.</summary>
 /// <remarks>
-/// <para>The result is a tree, such as <c>Server</c> with the part <c>_log</c>, which has the parts <c>[0]</c> and <c>[1]</c>. The reader
-/// runs no code of the submission: no getter, <c>ToString</c>, <c>Equals</c>, comparer or enumerator.</para>
-/// <para>If a value is unchanged, return its previous <see cref="FieldValue"/> itself, because comparisons skip what is the same object.
-/// Each kind of value has its own test for that: a <i>frozen</i> (immutable) object is the same object, a scalar is equal, a buffer has the
-/// same bytes, a leaf has the same text, and a composite has the same parts and, unless it is a struct, is the same object.</para>
+/// <para>A snapshot is a tree of <see cref="FieldValue"/>s. It starts at the <see cref="MainObjects"/>, the student's top-level objects. A
+/// value's fields and items are its <i>parts</i>: for example, <c>Server</c> has the part <c>_log</c>, which has the parts <c>[0]</c> and
+/// <c>[1]</c>. A value's <see cref="TypeLayout"/> says how to read it.</para>
+/// <para>Taking a snapshot must not affect the run, so never call the submission's code here: no getter, <c>ToString</c>, <c>Equals</c>,
+/// comparer or enumerator.</para>
+/// <para>For an unchanged value, return the very same <see cref="FieldValue"/> as in the previous snapshot, because the diff skips subtrees
+/// that are reference-equal. A <i>frozen</i> (immutable) object is unchanged if it is the same instance, a scalar if it is equal, a buffer
+/// if it has the same bytes, and a leaf if it has the same text. A composite must have the same parts and, unless it is a struct, be the
+/// same instance.</para>
 /// </remarks>
 internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, ClockReadings clock)
 {
     private const string GapName = "[...]";
 
-    // The objects from the main object down to the one that is being read.
+    // The objects on the way from the main object down to the current value. They reveal cycles, and give the depth.
     private readonly HashSet<object> _ancestors = new(ReferenceEqualityComparer.Instance);
 
-    // The objects that are not the student's, but may wrap a main object. Each is searched only once.
+    // Objects that are not the student's, and have already been searched for a main object that they may wrap.
     private readonly HashSet<object> _searchedWrappers = new(ReferenceEqualityComparer.Instance);
 
-    // A cache of the names for keys and indexes. They are scalars, whose equality is that of the base library.
+    // Caches the formatted names of keys and indexes. It holds only scalars, so a lookup never calls a student's Equals.
     private readonly Dictionary<object, string> _itemNames = [];
 
     // The number of values that may still be read below the current main object.
     private int _valuesLeft;
 
-    /// <summary>The work of the last reading on long texts and long collections, for <see cref="FieldLimits.Cost"/>.</summary>
+    /// <summary>The work that the last snapshot spent on long texts and collections, beyond its <see cref="FieldValue.Cost"/>. It counts
+    /// towards <see cref="FieldLimits.Cost"/>.</summary>
     public long ExtraCost { get; private set; }
 
     private int Depth => _ancestors.Count;
 
-    /// <summary>Returns a value whose parts are the main objects. It is the previous reading if nothing has changed.</summary>
+    /// <summary>Takes a snapshot, and returns its nameless root, whose parts are the main objects.</summary>
+    /// <param name="before">The previous snapshot, or null if there is none. It is returned itself if nothing has changed.</param>
     public FieldValue ReadAll(FieldValue? before)
     {
         objects.BeginReading();
@@ -60,6 +66,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         return new FieldValue(place.Name, text, []) { IsCut = isCut, IsWait = isWait };
     }
 
+    // Adds a placeholder for parts that a limit has excluded.
     private static void AddGap(PartList parts, string text) => AddLeaf(parts, GapName, text, isCut: true);
 
     private static void AddLeaf(PartList parts, string wantedName, string text, bool isCut = false)
@@ -75,6 +82,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         if (isSameBuffer && bytes.SequenceEqual(place.Before!.Bytes))
             return place.Before;
         ExtraCost += bytes.Length / FieldLimits.CharactersPerCost;
+        // A buffer is mutable, but may count as frozen because StillDescribes compares its content with this copy.
         return new FieldValue(place.Name, FieldText.OfBytes(bytes), []) { Source = buffer, IsFrozen = true, Bytes = bytes.ToArray() };
     }
 
@@ -94,19 +102,20 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         {
             LayoutKind.Scalar => ReadScalar(place, value),
             LayoutKind.Buffer => ReadBuffer(place, value),
+            // A main object has its own tree, so other places only refer to it.
             LayoutKind.Composite when layout.IsOwn && objects.Contains(value) => Leaf(place, $"(the {layout.Name})"),
             LayoutKind.Composite => ReadComposite(place, value, layout),
             LayoutKind.Wrapper => Read(place, layout.Fields[0].Read(value)),
             LayoutKind.SingleItem => Read(place, new[] { layout.Fields[0].Read(value) }),
             LayoutKind.Wait => Leaf(place, WaitText.Of(value), isWait: true),
             LayoutKind.Summarized when value is Peer peer => Leaf(place, peer.Address),
-            LayoutKind.Summarized => ReadBuilder(place, (StringBuilder)value),
+            LayoutKind.Summarized => ReadStringBuilder(place, (StringBuilder)value),
             LayoutKind.Unreadable => Leaf(place, $"({layout.Name}, left out)", isCut: true),
             _ => Leaf(place, "(not shown)"),
         };
     }
 
-    private FieldValue ReadBuilder(Place place, StringBuilder builder)
+    private FieldValue ReadStringBuilder(Place place, StringBuilder builder)
     {
         ExtraCost += builder.Length / FieldLimits.CharactersPerCost;
         string content = builder.ToString();
@@ -151,7 +160,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
         _ancestors.Remove(value);
 
-        // An equal object that replaces another one gets a new description, so that the next reading and its uses recognize it.
+        // If an equal object has replaced the old one, the snapshot must point to the new instance. The next snapshot, and the lookup of
+        // the objects that the code has read or written, both recognize objects by reference.
         bool isReplaced = value is not ValueType && !ReferenceEquals(place.Before?.Source, value);
         if (parts.IsUnchanged && place.Before?.Text == text && !isReplaced)
             return place.Before;
@@ -162,6 +172,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
     private void AddFields(PartList parts, Place place, object owner, TypeLayout layout)
     {
+        // At run time, a tuple's fields are just Item1, Item2 and so on. Their names in the source come from the enclosing declaration.
         bool isTuple = !layout.IsOwn && owner is ITuple and ValueType;
         var tupleItems = isTuple && place.TupleNames is { } names ? layouts.ItemsOf(owner.GetType(), names) : null;
         for (int i = 0; i < layout.Fields.Length; i++)
@@ -170,21 +181,23 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             object? value = field.Read(owner);
             FindMainObjects(value);
             string name = tupleItems?[i].Name ?? field.Name;
-            if (IsState(value))
+            if (IsWorthShowing(value))
                 AddPart(parts, name, value, tupleItems?[i].InnerNames ?? field.TupleNames);
             else if (parts.Before(name) is not null)
                 AddUnreadObject(parts, name);
         }
     }
 
-    // The field was null before, as a timer's is until it starts. If it were left out now, it would seem to have been removed.
+    // Keeps a field that was in the previous snapshot, but now holds an object that isn't shown, as when a null field is assigned a timer.
+    // Omitting the field would make it look removed.
     private static void AddUnreadObject(PartList parts, string wantedName)
     {
         string name = parts.Reserve(wantedName);
         parts.Add(Leaf(new Place(name, parts.Before(name), TupleNames: null), FieldText.Unread, isWait: true));
     }
 
-    // Only the fields of a main object lead to others. Deeper down, a contract's interface is that of a value, such as a command.
+    // Registers any further main objects that a field's value leads to. Only a main object's own fields are searched: deeper down, an
+    // object that implements an interface of the lab's contract is just data, such as a command.
     private void FindMainObjects(object? value)
     {
         if (value is null || Depth > 1)
@@ -205,8 +218,9 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         }
     }
 
-    // A field that refers to a main object, or to a foreign one such as a timer, would be one more line without a value.
-    private bool IsState(object? value)
+    // Whether a field with this value is worth showing. A reference to a main object, or to a foreign object such as a timer, would only
+    // add a line without information to the report.
+    private bool IsWorthShowing(object? value)
     {
         if (value is null)
             return true;
@@ -223,11 +237,13 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             object? item = read.Items[added];
             if (kind == CollectionKind.Dictionary)
             {
+                // Each item is a boxed KeyValuePair, whose two fields are the key and the value.
                 keyAndValue ??= layouts.Of(item!).Fields;
                 AddPart(parts, ItemName(keyAndValue[0].Read(item!)), keyAndValue[1].Read(item!), place.TupleNames);
             }
             else if (kind is CollectionKind.Set or CollectionKind.Heap)
             {
+                // Positions mean nothing here, so each item is named by its value, as if it were a dictionary's key.
                 AddLeaf(parts, ItemName(item), FieldText.Member);
                 _valuesLeft--;
             }
@@ -258,6 +274,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         return name;
     }
 
-    /// <summary>A field or an item: its name, its previous reading, and the names of the elements of its tuples.</summary>
+    /// <summary>The field or item that is being read.</summary>
+    /// <param name="Before">Its value in the previous snapshot; null if it had none.</param>
+    /// <param name="TupleNames">The element names that its declaration gives to any tuples in it; null if there are none.</param>
     private readonly record struct Place(string Name, FieldValue? Before, IList<string?>? TupleNames);
 }

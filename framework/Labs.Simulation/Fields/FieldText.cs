@@ -8,15 +8,19 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>Fits the values that have no parts into a field's text. It runs only code of the base library.</summary>
+/// <summary>Formats the simple values in a student's fields, such as numbers, strings and bytes, as short texts for a failure
+/// report.</summary>
+/// <remarks>Changes are detected by comparing these texts, so different values must look different even when shortened. Formatting must
+/// never call the submission's code, which could change the run.</remarks>
 internal static partial class FieldText
 {
-    /// <summary>The text of each item of a set, whose name is its value.</summary>
+    /// <summary>The value shown for each item of a set. A set is recorded like a dictionary, with its items as the keys.</summary>
     public const string Member = "present";
 
     /// <summary>The text of an object whose content is not read, such as a timer or a delegate.</summary>
     public const string Unread = "(an object)";
 
+    // How many characters a shortened text keeps at its start and at its end. The remaining room is for the note that replaces the middle.
     private const int Head = FieldLimits.Characters / 2;
     private const int Tail = FieldLimits.Characters / 4;
 
@@ -26,7 +30,7 @@ internal static partial class FieldText
         typeof(TimeOnly), typeof(Int128), typeof(UInt128), typeof(BigInteger), typeof(Half),
     ];
 
-    /// <summary>Whether a type is immutable, and the base library compares and formats it.</summary>
+    /// <summary>Whether a type is immutable, and can be compared and formatted without any code of the submission.</summary>
     public static bool IsScalar(Type type) => type.IsPrimitive || type.IsEnum || Scalars.Contains(type);
 
     public static bool IsBuffer(Type type) =>
@@ -42,12 +46,14 @@ internal static partial class FieldText
     {
         if (Notation.IsText(bytes))
             return Quote(Encoding.UTF8.GetString(bytes));
+        // The limits are in characters, and each byte takes two digits.
         if (2 * bytes.Length <= FieldLimits.Characters)
             return Notation.Binary(bytes);
-        return $"{Notation.Binary(bytes[..(Head / 2)])}{Gap(2L * bytes.Length, bytes)}{Notation.Digits(bytes[^(Tail / 2)..])}";
+        return $"{Notation.Binary(bytes[..(Head / 2)])}{GapNote(2L * bytes.Length, bytes)}{Notation.Digits(bytes[^(Tail / 2)..])}";
     }
 
-    /// <summary>Formats a command or a snapshot. Long words, such as encoded data, are cut, so that the other values still fit.</summary>
+    /// <summary>Formats bytes that are passed to a method, such as a command or a snapshot. Long words, such as encoded data, are cut so
+    /// that the other values still fit.</summary>
     public static string OfCommand(ReadOnlySpan<byte> bytes)
     {
         if (!Notation.IsText(bytes))
@@ -56,6 +62,7 @@ internal static partial class FieldText
         return Quote(Ellipsis.AtEnd(text, FieldLimits.Characters));
     }
 
+    /// <summary>Returns the content of a value whose type passes <see cref="IsBuffer"/>.</summary>
     public static ReadOnlySpan<byte> BytesOf(object buffer)
     {
         ReadOnlyMemory<byte> memory = buffer switch
@@ -64,17 +71,20 @@ internal static partial class FieldText
             Memory<byte> writable => writable,
             _ => (ReadOnlyMemory<byte>)buffer,
         };
-        // A manager could be a class of the submission.
+        // Getting the span would call the memory's manager, which could be a class of the submission. Such memory is shown as empty.
         return MemoryMarshal.TryGetMemoryManager<byte, MemoryManager<byte>>(memory, out _) ? [] : memory.Span;
     }
 
-    /// <summary>Returns the summary of a value with parts if it names a kind, such as <c>Command.Put</c>; otherwise empty.</summary>
-    /// <remarks>Two kinds of a record or a class may have the same members, so their names must be shown.</remarks>
+    /// <summary>Returns an object's <see cref="TypeLayout.Summary"/> if it names a subtype, such as <c>Command.Put</c>; otherwise
+    /// empty.</summary>
+    /// <remarks>A plain type name can be omitted when the members are shown. But two subtypes may have the same members, and then only
+    /// their names tell them apart.</remarks>
     public static string KindIn(string summary) => summary.Contains('.', StringComparison.Ordinal) ? summary : "";
 
     public static string Quote(string text) => SafeText.Of(Notation.Of(Shorten(text)));
 
-    /// <summary>Returns the content of a recorded text in which nothing is escaped or left out; empty for other values.</summary>
+    /// <summary>Undoes <see cref="Quote"/>, provided that it escaped and left out nothing. Returns empty for a value that is not a
+    /// text.</summary>
     public static string PlainContentOf(string recorded) => recorded switch
     {
         ['"', .. var content, '"'] => content,
@@ -95,12 +105,13 @@ internal static partial class FieldText
     {
         if (text.Length <= FieldLimits.Characters)
             return text;
-        return $"{text[..Head]}{Gap(text.Length, MemoryMarshal.AsBytes(text.AsSpan()))}{text[^Tail..]}";
+        return $"{text[..Head]}{GapNote(text.Length, MemoryMarshal.AsBytes(text.AsSpan()))}{text[^Tail..]}";
     }
 
-    private static string Gap(long length, ReadOnlySpan<byte> whole) =>
+    private static string GapNote(long length, ReadOnlySpan<byte> whole) =>
         $"...({length - Head - Tail} more, hash {(uint)MessageCodec.Hash(whole):x8})...";
 
+    // Matches a long run of word characters, Base64 symbols and backslashes. The lookahead spares decimal numbers of up to 40 digits.
     [GeneratedRegex(@"(?![0-9]{1,40}\b)[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LongWord();
 }

@@ -1,15 +1,17 @@
 namespace Labs.Simulation;
 
-/// <summary>One read or write by a submission's code.</summary>
-/// <param name="Member">The name of the field, or the key of the item; null if the use is about a whole collection.</param>
-/// <param name="File">The file of a write; null for a read.</param>
+/// <summary>One read or write of a field or collection, as reported by the hooks that Labs inserts into a submission's code.</summary>
+/// <remarks>Failure reports use the reads to find what an action depended on, and the writes to name the line behind a change.</remarks>
+/// <param name="Owner">The object that has the field, or the collection.</param>
+/// <param name="Member">The field's name, or the item's key or index; null if the use concerns a whole collection.</param>
+/// <param name="File">The source file of a write; null for a read.</param>
 internal readonly record struct FieldUse(UseKind Kind, object Owner, object? Member, string? File, int Line)
 {
-    /// <summary>The number that the trace gave to the next event.</summary>
+    /// <summary>The number of the next trace event, which places the use in the trace.</summary>
     public int NextEvent { get; init; }
 
-    /// <summary>The name of the used path inside that of the owner; null if there is none, or if only the submission's code could
-    /// describe the key.</summary>
+    /// <summary>The <see cref="FieldPath.Name"/> of the field or item, such as <c>_term</c> or <c>[2]</c>. It is null for a whole
+    /// collection, and for a key that is not a scalar, because formatting such a key could run the submission's code.</summary>
     public string? PartName => Kind switch
     {
         UseKind.ReadsField or UseKind.WritesField => (string?)Member,
@@ -25,5 +27,7 @@ internal enum UseKind
     ReadsItem,
     ReadsCount,
     WritesField,
+
+    /// <summary>Adds, replaces or removes items. Which items is not recorded.</summary>
     WritesItems,
 }

@@ -3,12 +3,15 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>An immutable description of a value and all that it contains. Two readings share the parts that have not changed.</summary>
-/// <param name="name">The name of its field, or its key or index in square brackets.</param>
-/// <param name="text">The value itself, or a summary if it has parts.</param>
-/// <param name="parts">Its fields or items, which have different names.</param>
+/// <summary>An immutable snapshot of one value in a student's fields, including everything that the value contains.</summary>
+/// <remarks>A node's whole state is a tree of these, built by <see cref="FieldReader"/>. Successive trees share their unchanged subtrees,
+/// which saves memory and lets a diff skip them by comparing references.</remarks>
+/// <param name="name">The field's name, or the item's key or index in square brackets.</param>
+/// <param name="text">The formatted value or, for an object or a collection, a summary such as its type name or "3 items".</param>
+/// <param name="parts">The value's fields or items. Their names must be unique.</param>
 internal sealed class FieldValue(string name, string text, FieldValue[] parts)
 {
+    // Comparing this many bytes of a buffer counts as much as visiting one value.
     private const int BytesPerCost = 1024;
 
     private readonly long _costOfParts = parts.Sum(part => part.Cost);
@@ -20,16 +23,16 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
 
     public FieldValue[] Parts { get; } = parts;
 
-    /// <summary>The number of values in this one, including itself.</summary>
+    /// <summary>The number of values in this subtree, including its root.</summary>
     public int Size { get; } = 1 + parts.Sum(part => part.Size);
 
     /// <summary>The work of reading this value again, for <see cref="FieldLimits.Cost"/>.</summary>
     public long Cost => 1 + _costOfParts + ((Bytes?.Length ?? 0) / BytesPerCost);
 
-    /// <summary>The object that was read.</summary>
+    /// <summary>The live object that was read, which may have changed since. It is null if only a text was kept.</summary>
     public object? Source { get; init; }
 
-    /// <summary>Whether the object can never change, except for the content of its buffers.</summary>
+    /// <summary>Whether <see cref="Source"/> is deeply immutable, apart from the content of any byte buffers in it.</summary>
     public bool IsFrozen { get; init; }
 
     /// <summary>A copy of the content, if the object is a buffer.</summary>
@@ -44,13 +47,13 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     /// <inheritdoc cref="FieldPath.IsWait"/>
     public bool IsWait { get; init; }
 
-    /// <summary>Whether some of its content was left out.</summary>
+    /// <inheritdoc cref="FieldPath.IsCut"/>
     public bool IsCut { get; init; }
 
     /// <summary>Returns the whole content of a string, a builder, or a buffer that encodes a text; null for other values.</summary>
     public string? ReadContent() => Source as string ?? Built ?? (Notation.IsText(Bytes) ? Encoding.UTF8.GetString(Bytes!) : null);
 
-    /// <summary>Returns the part with a name; null if there is none. It is fastest if the part has the expected index.</summary>
+    /// <summary>Returns the part with the given name, or null. The expected index is only a hint that saves a lookup.</summary>
     public FieldValue? Find(string partName, int expectedIndex)
     {
         if (expectedIndex < Parts.Length && Parts[expectedIndex].Name == partName)
@@ -59,20 +62,20 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
         return _partsByName.GetValueOrDefault(partName);
     }
 
-    /// <summary>Whether this is certainly the description of an object, which then needn't be read again.</summary>
-    public bool StillDescribes(object? value) => IsFrozen && ReferenceEquals(Source, value) && HasSameBytes();
+    /// <summary>Whether this snapshot is certainly still accurate for an object, which then needn't be read again.</summary>
+    public bool StillDescribes(object? value) => IsFrozen && ReferenceEquals(Source, value) && AreBuffersUnchanged();
 
-    /// <summary>Returns the value with all of its parts, for the key of a dictionary.</summary>
+    /// <summary>Formats the value with all of its parts, as in <c>(1, "a")</c>, to name an item whose key is not a scalar.</summary>
     public string OnOneLine() =>
         Parts.Length == 0 ? text : $"{FieldText.KindIn(text)}({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
 
-    private bool HasSameBytes()
+    private bool AreBuffersUnchanged()
     {
         if (Bytes is not null)
             return FieldText.BytesOf(Source!).SequenceEqual(Bytes);
         foreach (var part in Parts)
         {
-            if (!part.HasSameBytes())
+            if (!part.AreBuffersUnchanged())
                 return false;
         }
 

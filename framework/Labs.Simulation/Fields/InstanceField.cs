@@ -5,15 +5,16 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>A field of a class or struct, with the name that it has in the source.</summary>
+/// <summary>Reads one field of a class or struct without running any of the submission's code, and knows the field's name in the
+/// source.</summary>
 internal sealed class InstanceField
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private static readonly ConcurrentDictionary<Type, InstanceField[]> Known = new();
+    private static readonly ConcurrentDictionary<Type, InstanceField[]> FieldsByType = new();
 
     private readonly FieldInfo _field;
-    private Func<object, object?>? _read;
+    private Func<object, object?>? _getter;
 
     private InstanceField(FieldInfo field)
     {
@@ -32,8 +33,8 @@ internal sealed class InstanceField
     /// <summary>The names that the source gives to the elements of the tuples in this field; null if there are none.</summary>
     public IList<string?>? TupleNames { get; }
 
-    /// <summary>Lists the fields that a type declares itself, in the order of the source.</summary>
-    public static InstanceField[] Of(Type type) => Known.GetOrAdd(type, static type =>
+    /// <summary>Lists the fields that a type declares itself, in source order. Pointers are skipped, because they can't be boxed.</summary>
+    public static InstanceField[] Of(Type type) => FieldsByType.GetOrAdd(type, static type =>
     [
         .. type.GetFields(Declared)
             .Where(field => !field.FieldType.IsPointer && !field.FieldType.IsFunctionPointer)
@@ -43,10 +44,11 @@ internal sealed class InstanceField
 
     public object? Read(object owner)
     {
-        _read ??= Compile();
-        return _read(owner);
+        _getter ??= Compile();
+        return _getter(owner);
     }
 
+    /// <summary>Turns the name of a compiler-generated field into the name that the student wrote. Other names stay as they are.</summary>
     public static string NameInSource(string name)
     {
         // The compiler writes <Term>k__BackingField for a property, and <node>P for a parameter of a primary constructor.
@@ -56,7 +58,8 @@ internal sealed class InstanceField
 
     private static IList<string?>? TupleNamesOf(FieldInfo field) => field.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames;
 
-    // FieldInfo.GetValue may run the static initializers of the field's class, which are code of the submission.
+    // Emits the equivalent of "owner => (object)((T)owner).field". FieldInfo.GetValue would be simpler, but it may run the static
+    // initializers of the field's class, which are the submission's code.
     private Func<object, object?> Compile()
     {
         var owner = _field.DeclaringType!;

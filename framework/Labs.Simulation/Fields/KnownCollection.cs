@@ -4,7 +4,10 @@ using System.Reflection;
 
 namespace Labs.Simulation;
 
-/// <summary>A collection of the base library that lists its items without calling a comparer or any other code of a submission.</summary>
+/// <summary>Reads the items of one .NET collection type, so that a failure report can show a collection in a student's fields.</summary>
+/// <remarks>Reading must not change the run. So add a type to the table only if enumerating it calls no comparer or other code of the
+/// submission. An instance may also be of a student's subclass, whose own implementations of <see cref="IList"/> or
+/// <see cref="IEnumerable"/> must be bypassed.</remarks>
 internal sealed class KnownCollection
 {
     private static readonly Dictionary<Type, CollectionKind> Kinds = new()
@@ -39,7 +42,7 @@ internal sealed class KnownCollection
 
     public CollectionKind Kind { get; }
 
-    /// <summary>Returns the reader of a type; null if the type is not such a collection.</summary>
+    /// <summary>Returns the reader for a type, or null if the type is neither an array nor in the table.</summary>
     public static KnownCollection? For(Type type)
     {
         if (type.IsArray)
@@ -49,14 +52,17 @@ internal sealed class KnownCollection
         return null;
     }
 
-    /// <summary>Reads as many items as the limits allow: the last ones of a list, which may be a log, and otherwise the first.</summary>
+    /// <summary>Reads as many items as the limits allow. A list may be a log, whose newest entries matter most, so its last items are read.
+    /// Of other collections, the first are read.</summary>
     public CollectionItems Read(object collection)
     {
-        bool hasIndexer = Kind == CollectionKind.List && collection.GetType() == _type && !_type.IsVariableBoundArray;
-        if (hasIndexer && collection is IList list)
+        // Indexing is unsafe for a subclass, and doesn't work for a multidimensional array.
+        bool canUseIndexer = Kind == CollectionKind.List && collection.GetType() == _type && !_type.IsVariableBoundArray;
+        if (canUseIndexer && collection is IList list)
             return ReadLast(list);
 
         int itemsMax = Kind == CollectionKind.Queue ? FieldLimits.QueuedItems : FieldLimits.Items;
+        // Some types, such as ImmutableQueue, have no Count property, and must be enumerated an extra time.
         int? knownCount = (int?)_count?.GetValue(collection);
         int count = knownCount ?? ((IEnumerable)collection).Cast<object?>().Count();
         int first = Kind == CollectionKind.List ? Math.Max(0, count - itemsMax) : 0;
@@ -84,25 +90,30 @@ internal sealed class KnownCollection
     {
         if (collection.GetType() == _type && collection is IEnumerable items)
             return items.GetEnumerator();
+        // A PriorityQueue is not enumerable itself.
         if (_type.GetProperty(nameof(PriorityQueue<,>.UnorderedItems)) is { } unordered)
             return ((IEnumerable)unordered.GetValue(collection)!).GetEnumerator();
-        // A subclass may implement the interfaces again, but it can't override the public method.
+        // This is a subclass. It may reimplement IEnumerable, but it can't override the base type's public GetEnumerator.
         return (IEnumerator)_type.GetMethod(nameof(IEnumerable.GetEnumerator))!.Invoke(collection, null)!;
     }
 }
 
-/// <summary>The ways in which a collection names its items.</summary>
+/// <summary>Determines how a collection's items are named: by position (list, queue), by value (heap, set) or by key
+/// (dictionary).</summary>
 internal enum CollectionKind
 {
     List,
     Queue,
 
-    /// <summary>The items come in no useful order, so they are shown like those of a set.</summary>
+    /// <summary>A priority queue. Its items come in no useful order, so they are shown like those of a set.</summary>
     Heap,
     Set,
     Dictionary,
 }
 
-/// <summary>The items that were read from a collection, the index of the first one, and the number of all items.</summary>
-/// <remarks><c>Skipped</c> counts the items that were visited only to count them or to get past them.</remarks>
+/// <summary>The items that were read from a collection, which may be only some of them.</summary>
+/// <param name="FirstIndex">The position in the collection of the first item that was read.</param>
+/// <param name="Count">The size of the whole collection.</param>
+/// <param name="Skipped">How many items were visited only to count them or to get past them. This work counts towards
+/// <see cref="FieldLimits.Cost"/>.</param>
 internal readonly record struct CollectionItems(List<object?> Items, int FirstIndex, int Count, int Skipped = 0);

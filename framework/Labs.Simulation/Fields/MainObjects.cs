@@ -1,21 +1,28 @@
 namespace Labs.Simulation;
 
-/// <summary>The student's objects at which the reading of an incarnation's fields begins.</summary>
-/// <remarks>They are the objects that the suite has created or was given, and all others that implement a lab's contract.</remarks>
+/// <summary>Tracks a node's <i>main objects</i>: the student's objects from which each snapshot (<i>reading</i>) of its fields
+/// starts.</summary>
+/// <remarks>
+/// <para><i>Given</i> objects are those that the test suite has created or received, such as the server or the target of a request handler.
+/// They stay until the node crashes. <i>Found</i> objects are discovered in the fields of other main objects, for example because they
+/// implement an interface of the lab's contract. They last for one snapshot.</para>
+/// <para>Objects must be compared by reference, because calling a student's <c>Equals</c> could change the run.</para>
+/// </remarks>
 internal sealed class MainObjects(TypeLayouts layouts)
 {
-    private const int WrappersMax = 4;
+    // How many nested wrappers are searched for a student's object. This also ends the search if wrappers form a cycle.
+    private const int WrapperDepthMax = 4;
 
     private readonly List<object> _given = [];
     private readonly List<object> _all = [];
 
-    /// <summary>The objects of the current reading. The list grows while they are read.</summary>
+    /// <summary>The given and found objects of the current snapshot. The list grows while the snapshot is taken.</summary>
     public IReadOnlyList<object> All => _all;
 
-    /// <summary>Whether there are more objects than the limit allows.</summary>
+    /// <summary>Whether an object has ever been left out because of <see cref="FieldLimits.Objects"/>.</summary>
     public bool IsCut { get; private set; }
 
-    /// <summary>Forgets the objects that the last reading found in fields, because the code may have replaced them.</summary>
+    /// <summary>Forgets the objects that the last snapshot found in fields, because the code may have replaced them since.</summary>
     public void BeginReading()
     {
         _all.Clear();
@@ -24,11 +31,12 @@ internal sealed class MainObjects(TypeLayouts layouts)
 
     public bool Contains(object value) => Has(_all, value);
 
-    /// <summary>Adds an object to the current reading.</summary>
+    /// <summary>Adds an object for the current snapshot only.</summary>
     public void AddFound(object value) => AddTo(_all, value);
 
-    /// <summary>Adds an object of the student for good. For a delegate or a wrapper, it adds the student's objects behind it.</summary>
-    public void AddGiven(object? value) => AddGiven(value, WrappersMax);
+    /// <summary>Adds a student's object permanently. For a delegate, or an object of the suite that wraps others, it adds the student's
+    /// objects behind it.</summary>
+    public void AddGiven(object? value) => AddGiven(value, WrapperDepthMax);
 
     private static bool Has(List<object> objects, object value)
     {
@@ -63,7 +71,8 @@ internal sealed class MainObjects(TypeLayouts layouts)
         }
     }
 
-    // A wrapper knows what it wraps only by an interface or a delegate. Its other fields lead to the cluster, and so to other nodes.
+    // A wrapper can refer to a student's object only through an interface or a delegate. Its other fields must not be followed, because
+    // they lead to the cluster, and from there to the objects of other nodes.
     private static IEnumerable<object?> WrappedBy(object wrapper)
     {
         for (var type = wrapper.GetType(); CanWrap(type); type = type.BaseType!)
@@ -76,6 +85,7 @@ internal sealed class MainObjects(TypeLayouts layouts)
         }
     }
 
+    // Types of .NET and of the simulator are never searched.
     private static bool CanWrap(Type type) => !TypeLayout.IsOfBaseLibrary(type) && type.Assembly != typeof(World).Assembly;
 
     private void AddTo(List<object> objects, object value)

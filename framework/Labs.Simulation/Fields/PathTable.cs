@@ -1,6 +1,9 @@
 namespace Labs.Simulation;
 
-/// <summary>Numbers the paths of all nodes, and turns two readings into a list of changed paths.</summary>
+/// <summary>Diffs two snapshots of a node's fields, and numbers the paths in them so that a log can refer to each by an integer.</summary>
+/// <remarks>A snapshot (or <i>reading</i>) is a tree of <see cref="FieldValue"/>s, and a path is a position in that tree, such as
+/// <c>Server._log[3]</c>. The topmost paths are the <i>main objects</i>, here <c>Server</c>. A path gets its number when
+/// <see cref="Compare"/> first meets it, and has the same number on all nodes.</remarks>
 internal sealed class PathTable
 {
     private const int NoParent = -1;
@@ -9,7 +12,9 @@ internal sealed class PathTable
     private readonly Dictionary<(int Parent, string Name), int> _numbers = [];
     private readonly Dictionary<int, Type> _mainTypes = [];
 
-    /// <summary>Returns the new value of each path that differs; null for a path that is gone.</summary>
+    /// <summary>Returns the new value of each path that is new or whose text has changed, and null for each path that is gone.</summary>
+    /// <remarks>A change inside an object or a collection doesn't list the container, unless its own text, such as "3 items", changes
+    /// too.</remarks>
     public Dictionary<int, FieldValue?> Compare(FieldValue? before, FieldValue now)
     {
         Dictionary<int, FieldValue?> changes = [];
@@ -17,17 +22,20 @@ internal sealed class PathTable
         return changes;
     }
 
-    /// <summary>Returns the number of a field or an item inside a path; null if no reading has had it.</summary>
+    /// <summary>Returns the number of a field or item directly inside a path, or null if no snapshot has contained it.</summary>
     public int? Find(int parent, string? name) => name is not null && _numbers.TryGetValue((parent, name), out int number) ? number : null;
 
-    /// <summary>Lists a path and the paths that contain it.</summary>
+    /// <summary>Lists a path and then the paths that contain it, from the inside out.</summary>
     public IEnumerable<int> AncestryOf(int path)
     {
         for (int at = path; at != NoParent; at = _paths[at].Parent)
             yield return at;
     }
 
-    /// <summary>Returns the paths at which a reading that was compared has some objects. Of several paths, the first counts.</summary>
+    /// <summary>Finds the paths at which a snapshot holds the given objects. An object that occurs several times gets its first
+    /// path.</summary>
+    /// <remarks>The snapshot must have been passed to <see cref="Compare"/>, so that its paths have numbers. Objects nested inside an
+    /// immutable value are not found.</remarks>
     public Dictionary<object, int> Locate(FieldValue? reading, HashSet<object> objects)
     {
         var found = new Dictionary<object, int>(ReferenceEqualityComparer.Instance);
@@ -36,8 +44,8 @@ internal sealed class PathTable
         return found;
     }
 
-    /// <summary>Returns all paths.</summary>
-    /// <param name="describeMain">Adds what the class of a main object says about its path.</param>
+    /// <summary>Returns all paths, indexed by their numbers.</summary>
+    /// <param name="describeMain">Given a main object's path and class, returns the path with the flags that depend on the class.</param>
     public FieldPath[] ToArray(Func<FieldPath, Type, FieldPath> describeMain)
     {
         FieldPath[] paths = [.. _paths];
@@ -53,7 +61,7 @@ internal sealed class PathTable
             bool isWanted = part.Source is not (null or ValueType or string) && objects.Contains(part.Source);
             if (isWanted)
                 found.TryAdd(part.Source!, _numbers[(parent, part.Name)]);
-            // Most of a large state is in records that never change, such as the entries of a log.
+            // Skipping immutable values saves most of the work, because a large state consists mostly of them, such as log entries.
             if (part.Parts.Length > 0 && !part.IsFrozen)
                 Locate(_numbers[(parent, part.Name)], part, objects, found);
         }
@@ -64,9 +72,10 @@ internal sealed class PathTable
         foreach (var (index, part) in (now?.Parts ?? []).Index())
         {
             var old = before?.Find(part.Name, index);
+            // Snapshots share their unchanged subtrees.
             if (old == part)
                 continue;
-            int path = NumberOf(parent, part);
+            int path = InternPath(parent, part);
             if (old?.Text != part.Text)
                 changes[path] = part;
             CompareParts(path, old, part, changes);
@@ -76,13 +85,14 @@ internal sealed class PathTable
         {
             if (now?.Find(old.Name, index) is not null)
                 continue;
-            int path = NumberOf(parent, old);
+            int path = InternPath(parent, old);
             changes[path] = null;
             CompareParts(path, old, now: null, changes);
         }
     }
 
-    private int NumberOf(int parent, FieldValue value)
+    // Returns the number of a value's path, adding the path if it is new. The value's flags are merged into the path, and never cleared.
+    private int InternPath(int parent, FieldValue value)
     {
         if (!_numbers.TryGetValue((parent, value.Name), out int number))
         {

@@ -1,40 +1,47 @@
 namespace Labs.Simulation;
 
-/// <summary>Decides which reads of one step depend on what earlier steps have left behind.</summary>
-/// <remarks>For <c>_next[2]</c>, code reads the field, and then the item. Only the item counts, because the step doesn't depend on the
-/// other items. If no such use follows, as in a query, the step depends on the field's whole value.</remarks>
+/// <summary>Reduces the raw reads and writes of one step (an uninterrupted stretch of a node's code) to the earlier state that the step
+/// depended on, so that a failure report can trace an action back to its causes.</summary>
+/// <remarks>
+/// <para>Reading back a field that the step itself has assigned is no such dependency.</para>
+/// <para>Neither is a read that only leads to something inside the value. For <c>_next[2]</c>, the code reads the field and then the item,
+/// but it doesn't depend on the other items. So each read is tentative, and is canceled by a later use of the value's content. If no such
+/// use is reported, as for a LINQ query, the read stays, and the step depends on the whole value.</para>
+/// <para>Fields and items are identified by their path numbers in <see cref="PathTable"/>.</para>
+/// </remarks>
 /// <param name="changed">The paths that the step has changed, and those that contain them.</param>
 internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
 {
-    // A read that has only led to another one is replaced by null.
+    // The reads in order. A canceled read is replaced by null, so that the indexes of the others stay valid.
     private readonly List<PathRead?> _reads = [];
 
-    // For each field or item, the places in that list of the reads that no use of its content has followed.
-    private readonly Dictionary<int, Stack<int>> _unfollowed = [];
+    // For each path, the indexes in _reads of its reads that can still be canceled, the latest on top.
+    private readonly Dictionary<int, Stack<int>> _tentativeReads = [];
     private readonly HashSet<int> _written = [];
 
     /// <summary>Adds the step's next read or write.</summary>
-    /// <param name="owner">The path of its object or collection.</param>
+    /// <param name="owner">The path of the object or collection that was accessed.</param>
     public void Add(FieldUse use, int owner)
     {
-        RemoveWayTo(owner);
+        CancelReadsLeadingTo(owner);
         int? part = paths.Find(owner, use.PartName);
         switch (use.Kind)
         {
             case UseKind.WritesField when part is { } field:
                 _written.Add(field);
                 break;
-            // If a step adds an item and removes it again, no reading shows what the collection has held in between.
+            // The collection was written, yet ends up unchanged, as when an item is added and removed again. No snapshot shows what it held
+            // in between, so later reads of the collection as a whole are ignored.
             case UseKind.WritesItems when !changed.Contains(owner):
                 _written.Add(owner);
                 break;
             case UseKind.ReadsField when part is { } field && !_written.Contains(field):
-                AddUnfollowed(field, use);
+                AddTentativeRead(field, use);
                 break;
             case UseKind.ReadsItem when part is { } item:
-                AddUnfollowed(item, use);
+                AddTentativeRead(item, use);
                 break;
-            // An item that has never existed has no path, so its collection stands for it.
+            // A count depends on the collection itself. So does the lookup of an item without a path, such as one that never existed.
             case UseKind.ReadsItem or UseKind.ReadsCount when !_written.Contains(owner):
                 _reads.Add(new PathRead(owner, use.NextEvent));
                 break;
@@ -43,21 +50,22 @@ internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
 
     public List<PathRead> ToList() => [.. _reads.OfType<PathRead>()];
 
-    private void AddUnfollowed(int path, FieldUse use)
+    private void AddTentativeRead(int path, FieldUse use)
     {
-        _unfollowed.TryAdd(path, []);
-        _unfollowed[path].Push(_reads.Count);
+        _tentativeReads.TryAdd(path, []);
+        _tentativeReads[path].Push(_reads.Count);
         _reads.Add(new PathRead(path, use.NextEvent));
     }
 
-    private void RemoveWayTo(int owner)
+    // Cancels the reads by which the code presumably got to the owner: the latest tentative read of the owner and of each enclosing path.
+    private void CancelReadsLeadingTo(int owner)
     {
         foreach (int outer in paths.AncestryOf(owner))
         {
-            if (_unfollowed.GetValueOrDefault(outer) is not { Count: > 0 } places)
+            if (_tentativeReads.GetValueOrDefault(outer) is not { Count: > 0 } indexes)
                 continue;
-            int place = places.Pop();
-            _reads[place] = null;
+            int index = indexes.Pop();
+            _reads[index] = null;
         }
     }
 }

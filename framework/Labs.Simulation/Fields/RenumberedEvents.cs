@@ -1,9 +1,14 @@
 namespace Labs.Simulation;
 
-/// <summary>Finds the events of a run's result by the numbers that they had during the run; see <see cref="FinalTrace"/>.</summary>
+/// <summary>Looks up the events of a finished trace by the numbers that they had during the run.</summary>
+/// <remarks>When a run ends, <see cref="FinalTrace"/> renumbers its events, because some were dropped or inserted. Records made during the
+/// run still hold the old numbers.</remarks>
+/// <param name="finalNumbers">Maps old numbers to final ones. A dropped event has no entry, so looking it up yields the default of 0, which
+/// is <see cref="Trace.NoEvent"/>.</param>
 internal sealed class RenumberedEvents(IReadOnlyList<TraceEvent> events, IReadOnlyDictionary<int, int> finalNumbers)
 {
-    private int _firstNotEarlier;
+    // The index of the first event that is not earlier than the time last passed to FinalNumberFollowing. It only moves forward.
+    private int _timeCursor;
 
     public TraceEvent Last => events[^1];
 
@@ -11,7 +16,7 @@ internal sealed class RenumberedEvents(IReadOnlyList<TraceEvent> events, IReadOn
     public TraceEvent? Find(int numberInRun)
     {
         int finalNumber = finalNumbers.GetValueOrDefault(numberInRun);
-        // Final numbers count up along the list without holes.
+        // Final numbers are consecutive, but don't start at 1 if early events were dropped.
         return finalNumber == Trace.NoEvent ? null : events.ElementAtOrDefault(finalNumber - events[0].Id);
     }
 
@@ -20,8 +25,8 @@ internal sealed class RenumberedEvents(IReadOnlyList<TraceEvent> events, IReadOn
     /// successive calls must not decrease, because each search continues the previous one.</remarks>
     public int FinalNumberFollowing(int numberInRun, TimeSpan time)
     {
-        while (_firstNotEarlier < events.Count - 1 && events[_firstNotEarlier].At < time)
-            _firstNotEarlier++;
-        return Math.Clamp(finalNumbers.GetValueOrDefault(numberInRun) + 1, events[_firstNotEarlier].Id, Last.Id);
+        while (_timeCursor < events.Count - 1 && events[_timeCursor].At < time)
+            _timeCursor++;
+        return Math.Clamp(finalNumbers.GetValueOrDefault(numberInRun) + 1, events[_timeCursor].Id, Last.Id);
     }
 }

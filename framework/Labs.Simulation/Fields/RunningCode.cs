@@ -1,17 +1,21 @@
 namespace Labs.Simulation;
 
-/// <summary>All that is known of the code that runs in the current turn.</summary>
+/// <summary>Tracks how the student's currently running code was entered, so that a failure report can label the field changes it
+/// makes.</summary>
+/// <remarks>A <i>turn</i> is a node's code from one <c>await</c> to the next. Its changes are labeled with the method of the lab's contract
+/// that was called last, as in <c>Put("k", "v")</c>, or else with the line at which the turn resumed.</remarks>
 internal sealed class RunningCode
 {
     private readonly List<object?> _arguments = [];
 
-    /// <summary>The last method of a contract that the turn has called; null if there is none.</summary>
+    /// <summary>The contract method that was called last in this turn; null if there is none.</summary>
     public string? Method { get; private set; }
 
-    /// <summary>The number of the turn's first event, if it has one.</summary>
+    /// <summary>The number of the turn's first trace event. If the turn records none, a later event gets this number.</summary>
     public int FirstEvent { get; private set; }
 
-    /// <summary>The await after which the turn began; null if it began otherwise, or has called a contract's method since.</summary>
+    /// <summary>The line from which the turn continues, such as an <c>await</c>; null if unknown. Calling a contract method clears
+    /// it.</summary>
     public SourceLine? ResumedAt { get; private set; }
 
     public void BeginTurn(int nextEvent)
@@ -41,6 +45,7 @@ internal sealed class RunningCode
         return texts.Contains(null) ? null : string.Join(", ", texts);
     }
 
+    // Returns null for an argument that is neither null, bytes nor a scalar, because formatting it could run the submission's code.
     private static string? Describe(object? argument)
     {
         if (argument is null)

@@ -1,16 +1,22 @@
 namespace Labs.Simulation;
 
-/// <summary>Ties each step to an event of the run's result. A step is what a node's code has changed in its fields in one go.</summary>
-/// <remarks>A step belongs to the event that started its code. For example, a new term belongs to the arrival of the request whose handler
-/// has set it. A step without such an event, as in a timer's callback, is placed at the next event of the run.</remarks>
+/// <summary>Attaches each recorded step to a trace event, so that a failure report can show changes of fields on its timeline.</summary>
+/// <remarks>
+/// <para>A <i>step</i> is what one uninterrupted stretch of a node's code has changed in its fields. A <i>turn</i>, the node's code from
+/// one <c>await</c> to the next, consists of one or more steps.</para>
+/// <para>A step belongs to the event that started its code. For example, a new term belongs to the arrival of the request whose handler set
+/// it. A step without such an event, as in a timer's callback, is placed at the next event of the run.</para>
+/// </remarks>
 internal sealed class StepPlacer(RenumberedEvents events)
 {
     private readonly Dictionary<string, int> _lastEventOfNode = [];
 
-    /// <summary>Gives a step its event and its line. Call it for all steps in order.</summary>
+    /// <summary>Returns the step with its event and source line filled in. Steps must be passed in the order in which they were
+    /// recorded.</summary>
     public FieldStep Place(RecordedStep recorded)
     {
         var step = recorded.Step;
+        // After the recorder has reached its limits, one summary step for each node holds the values at the end of the run.
         if (step.IsSummary)
             return step with { Event = events.Last.Id };
 
@@ -18,18 +24,19 @@ internal sealed class StepPlacer(RenumberedEvents events)
         var startingEvent = StartingEvent(recorded, eventsOfStep.FirstOrDefault());
         int preferred = startingEvent?.Id ?? events.FinalNumberFollowing(recorded.NextEvent - 1, step.At);
 
-        // A node's steps must keep their order, even if their causes came in another one.
+        // A node's steps must stay in order, even if the events that caused them happened in a different order.
         int number = Math.Max(preferred, _lastEventOfNode.GetValueOrDefault(step.Node));
         _lastEventOfNode[step.Node] = number;
         return step with
         {
             Event = number,
             IsOfEvent = startingEvent?.Id == number,
-            Source = step.Source ?? FirstActingLine(eventsOfStep),
+            Source = step.Source ?? RepresentativeLine(eventsOfStep),
         };
     }
 
-    // The node's events in the step's turn. One turn can have several inputs, and then the step's events begin at the last of them.
+    // Lists the events that the node recorded in the step's turn, up to the end of the step. A turn can have several inputs, each of which
+    // starts a step, so the search goes backwards and stops at the latest input.
     private List<TraceEvent> EventsOf(RecordedStep recorded)
     {
         List<TraceEvent> found = [];
@@ -48,25 +55,27 @@ internal sealed class StepPlacer(RenumberedEvents events)
 
     private TraceEvent? StartingEvent(RecordedStep recorded, TraceEvent? firstOfStep)
     {
-        if (firstOfStep is not null && HasCalledCode(firstOfStep, recorded.Step))
+        if (firstOfStep is not null && DirectlyInvokedStep(firstOfStep, recorded.Step))
             return firstOfStep;
-        // The end of a call or of a client's operation only queues the code, so it is the cause of the step's turn, and not part of it.
+        // Other events, such as the end of a remote call, only queue the code. Such an event is not part of the step's turn, but its cause.
         return FindAtNodeAndTimeOf(recorded.Step, recorded.Cause) ?? firstOfStep;
     }
 
-    private static bool HasCalledCode(TraceEvent happened, FieldStep step)
+    // Whether the event stands for a direct call of the step's code.
+    private static bool DirectlyInvokedStep(TraceEvent happened, FieldStep step)
     {
-        // The node has handed an entry of its log to the suite, which has then called the student's state machine.
-        bool isEntryOfLog = happened.Event == EventKind.Call && step is { Applied: > 0, Method: not null };
-        return !step.IsStart && (IsInput(happened) || isEntryOfLog);
+        // A Call event is a call from the node to the test suite. Here it has delivered an entry of the replicated log, which the suite has
+        // then passed to the student's state machine.
+        bool deliversLogEntry = happened.Event == EventKind.Call && step is { Applied: > 0, Method: not null };
+        return !step.IsStart && (IsInput(happened) || deliversLogEntry);
     }
 
-    // An input is a request that arrives, or a call of a contract's method.
+    // An input is the arrival of a request, or a call of a method of the lab's contract.
     private static bool IsInput(TraceEvent happened) => happened.Event is EventKind.Receive or EventKind.Enter;
 
-    // A wait is skipped, because one for a lock comes before the work. A save gives its caller's line, because one small method usually
-    // makes all saves.
-    private static SourceLine? FirstActingLine(List<TraceEvent> eventsOfStep)
+    // Picks a source line to represent the step: that of its first event with a line. Waits are skipped, because a wait for a lock precedes
+    // the real work. For a save, the caller's line says more, because all saves usually go through one small helper.
+    private static SourceLine? RepresentativeLine(List<TraceEvent> eventsOfStep)
     {
         var first = eventsOfStep.Find(happened => happened.Source is not null && happened.Event != EventKind.Waits);
         return first?.Event == EventKind.Save ? first.Caller ?? first.Source : first?.Source;
@@ -76,8 +85,9 @@ internal sealed class StepPlacer(RenumberedEvents events)
         events.Find(numberInRun) is { } happened && happened.Node == step.Node && happened.At == step.At ? happened : null;
 }
 
-/// <summary>A step that has no event yet, with the numbers that three events had during the run.</summary>
-/// <param name="FirstEvent">The first event of its turn.</param>
+/// <summary>A step that is not yet attached to an event. Its event numbers are those from during the run, before the trace was
+/// renumbered.</summary>
+/// <param name="FirstEvent">The first event of the step's turn.</param>
 /// <param name="NextEvent">The first event after the step.</param>
-/// <param name="Cause">The event that caused its turn.</param>
+/// <param name="Cause">The event that caused the step's turn.</param>
 internal sealed record RecordedStep(FieldStep Step, int FirstEvent, int NextEvent, int Cause);

@@ -1,9 +1,10 @@
 namespace Labs.Simulation;
 
-/// <summary>Records the exact content of the texts that a <see cref="FieldStep"/> shows only shortened or escaped.</summary>
-/// <remarks>A report about a lost append must know at which step the append's text vanished, but a step leaves out the middle of a long
-/// value. Keeping each version of a growing value would take quadratic space. So this log keeps only what follows the beginning that a
-/// version shares with the one before it.</remarks>
+/// <summary>Records the exact content of the texts in a student's fields that a <see cref="FieldStep"/> shows only shortened or
+/// escaped.</summary>
+/// <remarks>A report about a lost append must find the step at which the appended text vanished, but a step omits the middle of a long
+/// value. Keeping every version of a growing value would take quadratic space. So each version is stored as the length of the prefix that
+/// it shares with the previous version, plus the rest: "abc" followed by "abcde" is stored as (3, "de").</remarks>
 internal sealed class TextEditLog
 {
     private readonly Dictionary<(string Node, int Path), string> _lastTexts = [];
@@ -18,10 +19,11 @@ internal sealed class TextEditLog
         if (value.ReadContent() is not { } text || FieldText.PlainContentOf(value.Text) == text)
             return;
         int kept = text.AsSpan().CommonPrefixLength(_lastTexts.GetValueOrDefault((node, path)));
-        // Half of a surrogate pair would not survive the way from a worker to the grader.
+        // Don't split a surrogate pair, because half of one would be corrupted when a worker process sends the result to the grader.
         if (kept > 0 && char.IsHighSurrogate(text[kept - 1]))
             kept--;
 
+        // The shared prefix needs no storage, but comparing it takes time, so it is charged at a reduced rate.
         long cost = text.Length - kept + (kept / FieldLimits.CharactersPerCost);
         if (_cost + cost > FieldLimits.EditedCharacters)
         {
@@ -35,7 +37,8 @@ internal sealed class TextEditLog
     }
 }
 
-/// <summary>The text that a step has given a path, relative to the last known text of an edit at the same node and path.</summary>
-/// <param name="Kept">The number of characters with which both texts begin.</param>
+/// <summary>The text that a step has stored in a field or item, as a delta from the last edit with known text for the same node and
+/// path.</summary>
+/// <param name="Kept">The length of the prefix that both texts share.</param>
 /// <param name="Added">The rest of the new text; null if the text is unknown, because the log had no room for it.</param>
 internal sealed record TextEdit(int StepIndex, int Path, int Kept, string? Added);

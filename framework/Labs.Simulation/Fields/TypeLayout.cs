@@ -9,19 +9,27 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>The way in which the values of one type are read. This class decides what a student may see.</summary>
+/// <summary>Says how <see cref="FieldReader"/> reads the values of one type when it records a student's fields for a failure
+/// report.</summary>
+/// <remarks>This classification decides what a student gets to see. A student's fields can point into the test suite or a reference
+/// solution, whose fields and even class names must stay secret. So only the types of the submission and of the lab's contract (its public
+/// interfaces and data types) are expanded, along with tuples and known collections. No layout may require running the submission's
+/// code.</remarks>
 internal sealed record TypeLayout(LayoutKind Kind, string Name)
 {
+    // Types that are shown as the content of their first field, such as the underlying list or task. This relies on private details of
+    // .NET.
     private static readonly Type[] Wrappers =
     [
         typeof(ImmutableArray<>), typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>), typeof(ReadOnlySet<>), typeof(Collection<>),
         typeof(TaskCompletionSource), typeof(TaskCompletionSource<>),
     ];
 
-    /// <summary>The text of a value with parts. If it may be one of several kinds, that names both, as in <c>Role.Leading</c>.</summary>
+    /// <summary>The text shown for an object with fields: its type's name, prefixed by a visible base type or a student's interface if it
+    /// has one, as in <c>Role.Leading</c>.</summary>
     public string Summary { get => field ?? Name; private init; }
 
-    /// <summary>The fields to read, those of base classes first. A wrapper has one.</summary>
+    /// <summary>The fields to read, those of base classes first. For a wrapper, this is the one field that holds its content.</summary>
     public InstanceField[] Fields { get; private init; } = [];
 
     /// <summary>The collection that the type is or derives from; null if there is none.</summary>
@@ -33,9 +41,12 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
     /// <summary>Whether it is a class of the submission that implements an interface of a lab's contract.</summary>
     public bool ImplementsContract { get; private init; }
 
-    /// <summary>Whether no field or item of such an object is ever replaced.</summary>
+    /// <summary>Whether all fields are read-only and the type is no collection. The objects that the fields refer to may still
+    /// change.</summary>
     public bool IsReadOnly { get; private init; }
 
+    /// <summary>Classifies a type.</summary>
+    /// <param name="own">The student's assemblies.</param>
     public static TypeLayout Of(Type type, IReadOnlyList<Assembly> own)
     {
         string name = NameOf(type);
@@ -45,16 +56,17 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             return new(LayoutKind.Buffer, name);
         if (KnownCollection.For(type) is { } collection)
             return new(LayoutKind.Composite, name) { Collection = collection };
+        // Delegates and wrappers must be tested before visibility, because the student's assembly can declare them too.
         if (type.IsAssignableTo(typeof(Delegate)))
             return new(LayoutKind.Foreign, name);
         if (WrappedField(type) is { } wrapped)
             return new(LayoutKind.Wrapper, name) { Fields = [wrapped] };
-        if (IsOpen(type, own))
-            return OfOpenType(type, own);
-        return new(KindOfClosedType(type), name);
+        if (IsVisible(type, own))
+            return OfVisibleType(type, own);
+        return new(KindOfOpaqueType(type), name);
     }
 
-    /// <summary>Whether the compiler has made a class for the variables that a lambda captures.</summary>
+    /// <summary>Whether a type is a class that the compiler has generated for lambdas and the variables that they capture.</summary>
     public static bool IsClosure(Type type) => type.Name.StartsWith("<>c", StringComparison.Ordinal);
 
     public static bool IsOfBaseLibrary(Type type) => type.Assembly.FullName!.StartsWith("System.", StringComparison.Ordinal);
@@ -65,7 +77,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         IsOfBaseLibrary(type) && (type.IsAssignableTo(typeof(ITuple)) || DefinitionOf(type) == typeof(KeyValuePair<,>));
 
     // Whether a student may see the fields that a type declares.
-    private static bool IsOpen(Type type, IReadOnlyList<Assembly> own) =>
+    private static bool IsVisible(Type type, IReadOnlyList<Assembly> own) =>
         own.Contains(type.Assembly) || ValueText.IsOfContract(type) || IsTuple(type) || CollectionExpression.HoldsOneItem(type);
 
     private static string NameOf(Type type)
@@ -79,25 +91,27 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
     {
         if (Wrappers.Contains(DefinitionOf(type)) || CollectionExpression.HoldsList(type))
             return InstanceField.Of(type)[0];
-        // The two ends of a channel are shown like the channel.
+        // A channel's reader and writer are shown as the channel itself, which .NET keeps in their private field "_parent".
         if (type.Assembly == typeof(Channel).Assembly)
             return Array.Find(InstanceField.Of(type), field => field.Name == "_parent");
         return null;
     }
 
-    private static TypeLayout OfOpenType(Type type, IReadOnlyList<Assembly> own)
+    private static TypeLayout OfVisibleType(Type type, IReadOnlyList<Assembly> own)
     {
         if (CollectionExpression.HoldsOneItem(type))
             return new(LayoutKind.SingleItem, "list") { Fields = InstanceField.Of(type) };
 
         List<InstanceField> fields = [];
         var ancestor = type;
-        while (IsOpen(ancestor, own))
+        while (IsVisible(ancestor, own))
         {
             fields.InsertRange(0, InstanceField.Of(ancestor));
             ancestor = ancestor.BaseType!;
         }
 
+        // "ancestor" is now the first base type whose fields are hidden. If it is a collection or wraps one, its items are still shown. A
+        // KeyedCollection keeps its items in its own base class, Collection<T>.
         if (DefinitionOf(ancestor) == typeof(KeyedCollection<,>))
             ancestor = ancestor.BaseType!;
         if (WrappedField(ancestor) is { } wrapped)
@@ -115,16 +129,17 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         };
     }
 
-    // Returns the outermost base type that a student may see, or else one of the student's own interfaces.
+    // Finds the type of which this one is a variant, such as Role for Leading: the outermost visible base class, or else the alphabetically
+    // first of the student's own interfaces. Returns null if there is neither.
     private static Type? FamilyOf(Type type, IReadOnlyList<Assembly> own)
     {
         Type? family = null;
-        for (var ancestor = type.BaseType!; IsOpen(ancestor, own); ancestor = ancestor.BaseType!)
+        for (var ancestor = type.BaseType!; IsVisible(ancestor, own); ancestor = ancestor.BaseType!)
             family = ancestor;
         return family ?? type.GetInterfaces().Where(known => own.Contains(known.Assembly)).MinBy(NameOf, StringComparer.Ordinal);
     }
 
-    private static LayoutKind KindOfClosedType(Type type)
+    private static LayoutKind KindOfOpaqueType(Type type)
     {
         if (type == typeof(Peer) || type == typeof(StringBuilder))
             return LayoutKind.Summarized;
@@ -136,6 +151,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         bool isCancellation = type.IsAssignableTo(typeof(CancellationTokenSource)) || type == typeof(CancellationToken);
         if (type.IsAssignableTo(typeof(Task)) || isCancellation || type.Assembly == typeof(Channel).Assembly)
             return LayoutKind.Wait;
+        // A .NET type that may hold some of the student's data is marked as left out. Any other is not considered state at all.
         bool holdsValues = type.IsValueType || type.IsGenericType || type.IsAssignableTo(typeof(IEnumerable));
         return holdsValues || type.IsAssignableTo(typeof(Exception)) ? LayoutKind.Unreadable : LayoutKind.Foreign;
     }
@@ -144,28 +160,29 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 /// <summary>The ways in which a value is read.</summary>
 internal enum LayoutKind
 {
-    /// <summary>A number, a text, a time or an enum.</summary>
+    /// <summary>An immutable simple value, such as a number, a string, a time or an enum.</summary>
     Scalar,
 
-    /// <summary>Bytes.</summary>
+    /// <summary>A byte array, or a memory of bytes.</summary>
     Buffer,
 
     /// <summary>An object with fields, a collection, or both.</summary>
     Composite,
 
-    /// <summary>An object that is shown like the content of its field.</summary>
+    /// <summary>An object that is shown as the content of one of its fields, such as a read-only view of a list.</summary>
     Wrapper,
 
-    /// <summary>A list whose field is its only item.</summary>
+    /// <summary>The class that the compiler generates for a collection expression such as <c>[x]</c>. Its only field is the item.</summary>
     SingleItem,
 
-    /// <summary>A task, a channel, a lock or a cancellation.</summary>
+    /// <summary>Something that code waits for: a task, a channel, a lock, or a cancellation token or its source.</summary>
     Wait,
 
-    /// <summary>An object that one text describes.</summary>
+    /// <summary>An object that is shown as one text: a peer by its address, or a string builder by its content.</summary>
     Summarized,
 
-    /// <summary>A value that only the submission's code could compute, such as a query, or one of an unknown type.</summary>
+    /// <summary>A value that may be state but is left out: a lazy query, which would run the submission's code, or an unsupported .NET
+    /// type.</summary>
     Unreadable,
 
     /// <summary>An object that is not the student's state, such as a delegate, a timer, or an object of the suite.</summary>

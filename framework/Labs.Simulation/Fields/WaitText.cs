@@ -3,9 +3,12 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Describes the objects that code waits for.</summary>
+/// <summary>Describes the state of a task, cancellation token, lock or channel in a student's field, for a failure report.</summary>
+/// <remarks>Locks and channels are inspected through their private fields, by name. Renaming such a field in <see cref="AsyncLock"/>, or a
+/// change in .NET's channels, breaks this class without a compiler error.</remarks>
 internal static class WaitText
 {
+    /// <summary>Describes a value whose layout is <see cref="LayoutKind.Wait"/>.</summary>
     public static string Of(object wait) => wait switch
     {
         Task { IsCompleted: false } => "pending task",
@@ -27,7 +30,7 @@ internal static class WaitText
     private static object? FieldOf(object owner, string name) =>
         Array.Find(InstanceField.Of(owner.GetType()), field => field.Name == name)?.Read(owner);
 
-    // A channel with a single reader doesn't tell its length, but its queue does.
+    // A single-reader channel doesn't support Count, so this asks the channel's internal queue instead.
     private static string OfChannel(object channel)
     {
         object? queue = FieldOf(channel, "_items");
