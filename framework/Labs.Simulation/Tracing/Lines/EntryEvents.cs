@@ -22,12 +22,12 @@ internal sealed class EntryEvents(Kernel kernel)
     private enum CallKind
     {
         FromSuite,
-        // From the student's solution to another lab, as when Raft applies a command to a key/value server.
+        // The caller is another lab's solution, as when Raft applies a command to a key/value server.
         FromOtherLab,
         Hidden,
     }
 
-    /// <summary>Whether the most recent call was to this method, and came from the solution to another lab.</summary>
+    /// <summary>Whether the most recent call was to this method, and its caller was another lab's solution.</summary>
     public bool IsFromOtherLab(string methodName) => _kind == CallKind.FromOtherLab && _methodName == methodName;
 
     /// <summary>Says that the next call of a method is not from the suite, or is already shown by another event.</summary>
@@ -70,7 +70,6 @@ internal sealed class EntryEvents(Kernel kernel)
 
     private CallKind KindOf(string method, string methodName)
     {
-        // "Raft:Apply" matches only within the assembly Raft, whereas "Apply" matches in any assembly.
         if (_announced == method || _announced == methodName)
             return CallKind.Hidden;
         bool isAnnouncedByOtherAssembly = _announced is not null && WithoutAssembly(_announced) == methodName;

@@ -3,10 +3,10 @@ namespace Labs.Simulation;
 /// <summary>Groups the recorders that link trace events to the submission's source lines, so that a report can cite them.</summary>
 /// <remarks>
 /// <para>The submission is instrumented with calls to <see cref="SourceMarks"/>, which feeds these recorders. Many of those calls only
-/// leave a <i>hint</i> for what comes next, such as "line 50 is about to save". The remarks on that class show the order of the
-/// calls.</para>
-/// <para>The recorders exist only when a trial is repeated with tracing. That run must match the untraced one, so nothing in this folder
-/// may change the run or its hash.</para>
+/// leave a <i>hint</i> for what comes next, such as "line 50 is about to save". The remarks on <see cref="SourceMarks"/> show the
+/// order of the calls.</para>
+/// <para>The recorders exist only in a traced run. That run must match the untraced one, so nothing in this folder may change the run or
+/// its hash.</para>
 /// </remarks>
 internal sealed class LineRecorders(Kernel kernel)
 {

@@ -1,6 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>A position in the submission's source code, to which a trace event or a report can point.</summary>
+/// <summary>A line of source code, usually the submission's, to which a trace event or a report can point.</summary>
 /// <param name="File">The file's path, as it was passed to the compiler.</param>
 /// <param name="Line">The line number, starting at 1.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

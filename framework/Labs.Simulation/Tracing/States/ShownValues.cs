@@ -1,9 +1,8 @@
 namespace Labs.Simulation;
 
 /// <summary>Holds the functions that a student's server has registered with <c>INode.Show</c> to see its own values in reports.</summary>
-/// <remarks>The functions are called only when a trial is repeated with tracing, and that run must match the original. So calling them must
-/// not change the run. If a function throws, or attempts an effect such as sending a message, a placeholder is shown as its
-/// value.</remarks>
+/// <remarks>The functions are called only in a traced run, which must match the untraced one. So calling them must not change the run. If a
+/// function throws, or attempts an effect such as sending a message, a placeholder is shown as its value.</remarks>
 internal sealed class ShownValues(Incarnation owner)
 {
     private readonly OrderedDictionary<string, Func<object?>> _readers = new(StringComparer.Ordinal);
@@ -18,7 +17,7 @@ internal sealed class ShownValues(Incarnation owner)
     {
         try
         {
-            // During an inspection, the guard refuses any effect of the node by throwing a FailureException.
+            // While state is being read for a report, the guard refuses an effect of the node by throwing a FailureException.
             return owner.Guard.Inspect(read, static read => ValueText.Of(read()))!;
         }
         catch (FailureException)

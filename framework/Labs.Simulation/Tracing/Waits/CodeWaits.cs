@@ -10,7 +10,7 @@ internal sealed class CodeWaits(Kernel kernel)
     private readonly ReportedWaits _reported = new();
 
     /// <summary>The node whose waits should be recorded at this moment; null if no node's code is running, or if it runs only because its
-    /// state is being read for the report.</summary>
+    /// state is being observed (<see cref="Checks.IsObserving"/>).</summary>
     public Incarnation? RecordedNode => kernel.Checks.IsObserving ? null : kernel.RunningNode;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);

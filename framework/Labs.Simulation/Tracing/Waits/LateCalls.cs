@@ -5,8 +5,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>Usually the scenario has timed out waiting for a task. The late calls are then those that this task awaits, directly or
 /// not.</para>
-/// <para>Other checks, such as a polled condition, have no such task. They name the late calls in a <i>hint</i> just before they fail, and
-/// the hint takes precedence. A hint expires when virtual time advances, except that <see cref="NoteStuck"/> can renew it.</para>
+/// <para>Other checks, such as a polled condition, have no such task. They can name the late calls in a <i>hint</i> just before they fail,
+/// and the hint takes precedence. A hint expires when virtual time advances, except that <see cref="NoteStuck"/> can renew it.</para>
 /// </remarks>
 internal sealed class LateCalls(Kernel kernel)
 {
@@ -34,13 +34,13 @@ internal sealed class LateCalls(Kernel kernel)
             SetHint(_ => true);
     }
 
-    /// <summary>Marks as late the calls that the scenario is waiting for when a deadlock or a limit of the whole run ends it.</summary>
+    /// <summary>Marks as late the calls that the scenario awaits when a deadlock, or a limit on time or work, ends the run.</summary>
     /// <param name="waitBegan">The time at which the scenario's interrupted wait began; null if there is no such wait.</param>
     /// <param name="waiter">The task that this wait is for, or else the scenario's own task.</param>
     public void NoteStuck(TimeSpan? waitBegan, Task? waiter)
     {
-        // A polled condition names its call at each poll, but the run may end between two polls. So any hint that was given during the wait
-        // still counts. If waitBegan is null, the comparison is false.
+        // A polled condition may name its call at each poll, and the run may end between two polls. So the latest hint still counts if it
+        // was given during the wait.
         var hintDuringWait = _hint.At >= waitBegan?.Ticks ? _hint.IsLate : null;
         SetHint(call => hintDuringWait?.Invoke(call) == true || WaitsFor(waiter, call));
     }

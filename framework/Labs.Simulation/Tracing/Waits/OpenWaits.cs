@@ -31,8 +31,8 @@ internal sealed class OpenWaits(Kernel kernel)
 
     public TimerEnds Ends { get; } = new(kernel);
 
-    /// <summary>Records that a deadlock or a limit of the whole run is ending it, rather than a check of the suite.</summary>
-    /// <remarks>No check has said what is late. So the scenario's current wait counts as timed out, and the calls that it awaits as
+    /// <summary>Records that a deadlock, or a limit on time or work, is ending the run while the scenario is waiting.</summary>
+    /// <remarks>Unless a wait is already overdue, the current wait counts as timed out. The calls that the overdue wait is for count as
     /// late.</remarks>
     public void NoteStuck()
     {

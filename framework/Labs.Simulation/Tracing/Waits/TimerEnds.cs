@@ -32,7 +32,7 @@ internal sealed class TimerEnds(Kernel kernel)
     public void EndDelay(SourceLine line, TimeSpan begin) =>
         Add(line, line, EventVariant.LastTimer, "continues after a delay, and never waits at that line again" + ClockRemark(begin));
 
-    /// <summary>Returns the last few ends on each idle node. Stopped timers take priority, because a stop is deliberate.</summary>
+    /// <summary>Returns the last few ends on each idle node. Stopped timers take priority.</summary>
     public IEnumerable<TraceEvent> Events() => _ends.GroupBy(end => end.Key.Node, end => end.Value)
         .Where(ends => IsIdle(ends.Key))
         .SelectMany(ends => ends.OrderBy(end => end.Variant == EventVariant.StoppedTimer).ThenBy(end => end.Id).TakeLast(EndsPerNodeMax))

@@ -2,9 +2,8 @@ namespace Labs.Simulation;
 
 /// <summary>Follows one timer of a student's code, so that reports can treat it like an awaited delay: the line that sets the timer begins
 /// a wait, and the callback ends that wait.</summary>
-/// <remarks>The simulated timer reports each change here. <see cref="TakeLine"/> must come before the <see cref="Set"/> or
-/// <see cref="Stop"/> that the line causes. A periodic timer calls <see cref="Set"/> again after each <see cref="Fire"/>, and keeps its
-/// line.</remarks>
+/// <remarks><see cref="TakeLine"/> must come before the <see cref="Set"/> or <see cref="Stop"/> that the line causes. A periodic timer
+/// calls <see cref="Set"/> again after each <see cref="Fire"/>, and keeps its line.</remarks>
 internal sealed class TimerTracker(Kernel kernel)
 {
     // All callbacks of a timer belong to one activity (a chain of awaits), like the iterations of a loop. That is the activity that created

@@ -28,7 +28,7 @@ public sealed record WaitDetail
     /// <see langword="null"/> if the suite names none.</summary>
     public IReadOnlyList<string>? State { get; init; }
 
-    /// <summary>For a wait for a lock, the part of the wait during which it was held by the requester in <see cref="Event"/>.</summary>
+    /// <summary>For a wait for a lock, how long during this wait the lock was held by the requester in <see cref="Event"/>.</summary>
     internal TimeSpan? Held { get; init; }
 
     /// <summary>Compares all members, and the lists by their elements. A null list equals an empty one.</summary>
