@@ -9,7 +9,7 @@ namespace Labs.Simulation;
 //    it in the picture. The grader's Questions/Runs/Wording.cs describes it in quizzes.
 /// <summary>The kinds of events in a trace, the record of a run from which a failure report is made.</summary>
 /// <remarks>A remote call that succeeds yields <see cref="Send"/>, <see cref="Receive"/>, <see cref="Reply"/> and <see cref="Answer"/>, in
-/// that order. The <i>suite</i> is a lab's test code. Logs and space-time diagrams show the names in lower case.</remarks>
+/// that order. Logs and space-time diagrams show the names in lower case.</remarks>
 public enum EventKind
 {
     /// <summary>A custom kind, whose name a suite has chosen and <see cref="TraceEvent.Kind"/> holds.</summary>
@@ -130,7 +130,7 @@ public enum EventKind
     /// <summary>The scenario calls a node, and never gets a result.</summary>
     Pending,
 
-    /// <summary>A probe, which inspects a server's internal state, finds the first wrong state. This helps to explain a failure.</summary>
+    /// <summary>A probe, which inspects a server's internal state, finds the first wrong state.</summary>
     Explanation,
 
     /// <summary>The run fails.</summary>

@@ -2,8 +2,8 @@ namespace Labs.Simulation;
 
 /// <summary>Refines an event's <see cref="EventKind"/>, so that reports can tell special cases apart without parsing the event's
 /// text.</summary>
-/// <remarks>Each variant applies to only one or a few kinds. Below, a <i>wait</i> is an <see cref="EventKind.Waits"/> event, a <i>note</i>
-/// is an <see cref="EventKind.Note"/> event, and the <i>suite</i> is a lab's test code.</remarks>
+/// <remarks>Each variant applies to only one or a few kinds. Below, a <i>wait</i> is an <see cref="EventKind.Waits"/> event, and a
+/// <i>note</i> is an <see cref="EventKind.Note"/> event.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EventVariant
 {
@@ -71,18 +71,19 @@ public enum EventVariant
     /// <summary>A note points to an earlier event that a failed check is about. That event is the note's cause.</summary>
     Citation,
 
-    /// <summary>A note describes the state of all servers at the moment when the scenario timed out waiting.</summary>
+    /// <summary>When the scenario's wait times out, a note describes the state of all servers, or names those that were not late.</summary>
     Summary,
 
-    /// <summary>A note says that code stops a timer for good. It appears only after the scenario has timed out, and only for a node that
-    /// has no timer or delay left to wake it.</summary>
+    /// <summary>A note says that code stops a timer for good. It appears only if the run fails for lack of progress, and only for a
+    /// node that has no timer or delay left to wake it.</summary>
     StoppedTimer,
 
     /// <summary>Like <see cref="StoppedTimer"/>, but the note says that a timer, or the delay at a source line, expires for the last
     /// time.</summary>
     LastTimer,
 
-    /// <summary>An <see cref="EventKind.Pending"/> event is the call for which the scenario was waiting when it timed out.</summary>
+    /// <summary>An <see cref="EventKind.Pending"/> event is a call that the failure is about, usually because the scenario timed out
+    /// waiting for it.</summary>
     Awaited,
 
     /// <summary>A note says that the failure is about a node's current job, such as a map task. The note's cause is an event of that

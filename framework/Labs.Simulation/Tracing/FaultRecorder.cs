@@ -3,7 +3,7 @@ namespace Labs.Simulation;
 /// <summary>Records the start and end of injected faults, such as cut links and pauses, in the run's <see cref="Trace"/>.</summary>
 /// <remarks>Each call of <see cref="Record"/> changes the hash that identifies the run, and old seeds must keep their hashes in later
 /// releases. So a new kind of fault may call it, but don't add, remove or reorder calls for an existing kind. Of the arguments, only the
-/// node is hashed. The others go into an event if the run is traced (records events for a report), and can change freely.</remarks>
+/// node is hashed. The others go into an event if the run is traced, and can change freely.</remarks>
 internal sealed class FaultRecorder(World world)
 {
     private Kernel Kernel => world.Kernel;

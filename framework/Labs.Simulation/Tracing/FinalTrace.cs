@@ -48,7 +48,7 @@ internal sealed class FinalTrace(TraceList recorded)
         var numbers = new Dictionary<int, int>(recorded.Events.Count);
         foreach (var (index, happened) in recorded.Events.Index())
             numbers.Add(happened.Id, NumberAt(index));
-        // A substitute may itself be missing from the list. A cause is older than its effect, so ascending order resolves it first.
+        // A substitute may itself be missing. Its number is lower than the number that it replaces, so ascending order resolves it first.
         foreach (var (missing, substitute) in _substitutes.OrderBy(pair => pair.Key))
             numbers.Add(missing, numbers.GetValueOrDefault(substitute));
         return numbers;

@@ -27,7 +27,7 @@ internal static class MessageEvents
 
     public static TraceEvent Timeout(Envelope call) => EventAt(call, call.Source, EventKind.Timeout, call.Unanswered);
 
-    // Late replies and losses are shown at the caller, but its code never sees them. Incarnation = 0 marks them as not the node's doing.
+    // Late replies and losses are shown at the caller, but they are not its own doing. Incarnation = 0 marks them as such.
     public static TraceEvent Late(in ReplyEnvelope reply)
     {
         var call = reply.Request;

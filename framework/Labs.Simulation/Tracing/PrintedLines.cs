@@ -43,7 +43,7 @@ internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
             return;
         if (_printingNode != node)
             EndLine();
-        // The student's source line that is printing. If no new line has been marked since the last write, keep the previous one.
+        // The student's source line that is printing. One print can make several writes, and only the first gets the line, so keep it.
         _origin = kernel.Lines!.Sources.TakeActing() ?? _origin;
         foreach (char character in buffer)
         {

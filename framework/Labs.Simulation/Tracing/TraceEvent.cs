@@ -25,7 +25,8 @@ namespace Labs.Simulation;
 /// <param name="Text">A description for readers. Its wording can change, so code should use the other members.</param>
 public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Text)
 {
-    // A new member must also be compared in Equals. If it holds the number of an event, FinalTrace.ToList must translate it.
+    // A new member must also be compared in Equals, and be written and read by the grader's TraceEventJson. If it holds the number of an
+    // event, FinalTrace.ToList must translate it.
 
     private static readonly string[] Words = [.. Enum.GetNames<EventKind>().Select(name => name.ToLowerInvariant())];
     private static readonly Dictionary<string, EventKind> KindsByWord = Enum.GetValues<EventKind>().ToDictionary(kind => Words[(int)kind]);

@@ -18,7 +18,8 @@ internal sealed class TraceList(int limit)
     // A report shows only this many events of an endless loop.
     private const int LoopEventsKept = 50;
 
-    // A node that floods the others with one request is trimmed even before the limit, whenever the list reaches a multiple of this size.
+    // If a node floods the others with one request, the repetitions are dropped even before the list is full. The list checks for such a
+    // flood whenever it reaches a multiple of this size.
     private const int EventsBetweenFloodChecks = 40_000;
 
     private readonly List<TraceEvent> _events = [];

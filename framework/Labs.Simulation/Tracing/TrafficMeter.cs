@@ -48,7 +48,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     private TrafficMeasurement MeasureWholeRun(bool isBytes) =>
         new(new TrafficCounter(Node: null, isBytes), TrafficReading.AtStart, new() { Messages = _messages.Count, Time = kernel.Now });
 
-    // Adds up the measured messages by sender, type and line; null if there are none. The grouping key is the message without its size.
+    // Adds up the measured messages by sender, type and line; null if there are none.
     private CountedTraffic? Sum(List<TrafficMeasurement> measurements)
     {
         bool isBytes = measurements.TrueForAll(measurement => measurement.Counter.IsBytes);

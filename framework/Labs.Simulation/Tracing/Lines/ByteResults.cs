@@ -15,13 +15,13 @@ internal sealed class ByteResults(Kernel kernel)
     public Origin? LastMade { get; set; }
 
     /// <summary>Records that a contract method of the running node returns these bytes.</summary>
-    /// <param name="returnedAt">The line of the return statement, if known. It is the fallback if <see cref="LastMade"/> is null.</param>
-    public void Add(ReadOnlyMemory<byte> bytes, string method, Origin? returnedAt)
+    /// <param name="returned">The line of the return statement, if known. It is the fallback if <see cref="LastMade"/> is null.</param>
+    public void Add(ReadOnlyMemory<byte> bytes, string method, Origin? returned)
     {
         if (kernel.Current is not { } node)
             return;
         var key = (node, MessageCodec.Hash(bytes.Span, 0));
-        var origin = LastMade ?? returnedAt;
+        var origin = LastMade ?? returned;
         // If two different lines produced equal bytes at the same instant, either could be the source, so name neither.
         if (_results.TryGetValue(key, out var previous) && previous.At == kernel.Now && previous.Origin != origin)
             origin = null;
