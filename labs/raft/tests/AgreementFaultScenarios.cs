@@ -1,12 +1,21 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part B: agreement while links, clocks and the network fail (the paper's sections 5.3 to 5.6).</summary>
-/// <remarks>Every scenario also checks each command that a server applies: indexes rise one by one, all servers apply the same command at
-/// an index, and each proposed command is applied only once. A probe explains failures by figure 3. No server crashes in part B.</remarks>
+/// <summary>Tests that Raft's servers keep agreeing on one log while links are cut, messages are late or duplicated, and clocks drift (part
+/// B, in which no server crashes).</summary>
+/// <remarks>
+/// <para>Most assertions are implicit. The cluster checks every command that a server applies: indexes rise one by one, all servers apply
+/// the same command at an index, and each proposed command is applied only once. If the submission implements <c>IRaftProbe</c>, a failure
+/// report also shows which invariant of the paper's figure 3 broke first.</para>
+/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
+/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
+/// virtual time pass. <c>ConnectOnly</c> isolates all other servers, and also resets earlier cuts and link delays. Cutting a link doesn't
+/// stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. Numbers such as 5.3 are sections
+/// of the Raft paper.</para>
+/// </remarks>
 public sealed class AgreementFaultScenarios
 {
-    /// <summary>All servers agree on one log while bare majorities take turns and each server that believes it leads accepts commands (5.3,
-    /// 5.4).</summary>
+    /// <summary>All servers agree on one log while the connected majority (usually just three of five servers) keeps changing, and each
+    /// server that believes it leads accepts commands (5.3, 5.4).</summary>
     /// <remarks>This finds most bugs of part B. Usual ones: a leader commits entries of an old term by counting copies (5.4.2, figure 8); a
     /// server votes without comparing logs (5.4.1); a follower keeps conflicting entries, or removes entries that don't conflict.</remarks>
     [Scenario(Part = "B", Servers = 5)]
@@ -29,24 +38,29 @@ public sealed class AgreementFaultScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 2; round++)
         {
-            // (a) One follower gets an entry from the first leader.
-            var first = await cluster.LeaderAsync(Rules.Election);
-            var ally = cluster.Except(first)[cluster.RandomFor(round).Next(4)];
-            await ReachOnlyAsync(cluster, first, ally);
-            // (b) Another leader, in a newer term, has a different entry at that index.
-            cluster.ConnectOnly(cluster.Except(first, ally));
-            var rival = await cluster.LeaderAsync(Rules.Election, cluster.Except(first, ally));
+            // The steps follow figure 8. (a) The first leader copies an entry to a single follower, its ally.
+            var firstLeader = await cluster.LeaderAsync(Rules.Election);
+            var ally = cluster.Except(firstLeader)[cluster.RandomFor(round).Next(4)];
+            await ReplicateToOneFollowerAsync(cluster, firstLeader, ally);
+
+            // (b) The other three elect a rival in a newer term. It is cut off, and appends a different entry at the same index.
+            cluster.ConnectOnly(cluster.Except(firstLeader, ally));
+            var rival = await cluster.LeaderAsync(Rules.Election, cluster.Except(firstLeader, ally));
             cluster.Isolate(rival);
             await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeAsync(rival);
-            // (c) A leader copies the first entry to a majority, in a term without new commands.
-            var third = cluster.Except(first, ally, rival)[0];
-            cluster.ConnectOnly([first, ally, third]);
-            await cluster.LeaderAsync(Rules.LongElection, [first, ally, third]);
+
+            // (c) The first leader or its ally is elected, and can copy the first entry to a third server, which makes a majority. No
+            // command is proposed in this term, so the entry must stay uncommitted.
+            var third = cluster.Except(firstLeader, ally, rival)[0];
+            cluster.ConnectOnly([firstLeader, ally, third]);
+            await cluster.LeaderAsync(Rules.LongElection, [firstLeader, ally, third]);
             await cluster.PassAsync(1.Seconds());
-            // (d) The rival's log is newer than those of the servers that it now reaches, so its entry wins.
-            cluster.ConnectOnly(cluster.Except(first, ally));
-            await cluster.AgreeAsync(cluster.Except(first, ally));
+
+            // (d) The rival returns. Its last entry has the newest term among the connected servers, so it wins and replaces the first
+            // entry.
+            cluster.ConnectOnly(cluster.Except(firstLeader, ally));
+            await cluster.AgreeAsync(cluster.Except(firstLeader, ally));
             await cluster.ConvergeAsync();
         }
     }
@@ -64,12 +78,14 @@ public sealed class AgreementFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[random.Next(4)];
-            await ReachOnlyAsync(cluster, leader, follower);
+            await ReplicateToOneFollowerAsync(cluster, leader, follower);
 
+            // The next majority either includes the only follower that has the command, or doesn't.
             var bystander = cluster.Except(leader, follower)[random.Next(3)];
             var isolated = random.Next(2) == 0 ? follower : bystander;
             cluster.ConnectOnly(cluster.Except(leader, isolated));
             await cluster.AgreeAsync(cluster.Except(leader, isolated));
+            // The old leader returns, with the command still in its log.
             cluster.ConnectOnly(cluster.Except(isolated));
             await cluster.AgreeAsync(cluster.Except(isolated));
             cluster.EndFaults();
@@ -91,6 +107,7 @@ public sealed class AgreementFaultScenarios
         for (var round = 0; round < 25; round++)
         {
             var random = cluster.RandomFor(round);
+            // The argument is the chance, per thousand messages, of a duplicate and of a long delay.
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 500));
             if (random.Next(3) == 0)
                 cluster.Isolate(cluster.Servers.Where(server => server.Leads));
@@ -104,10 +121,12 @@ public sealed class AgreementFaultScenarios
         }
 
         await cluster.ConvergeAsync();
+        // Random delays may miss the critical case, so stage it: an old leader's entry arrives after its index has been committed.
         await Demand.OldEntriesRefusedAsync(cluster, withRestart: false);
     }
 
-    /// <summary>A leader that lost its leadership and won another one ignores replies to requests of the first (5.1, 5.3).</summary>
+    /// <summary>A server that is elected a second time ignores replies to the requests that it sent in its first term as leader (5.1,
+    /// 5.3).</summary>
     /// <remarks>Usual bugs: after an await, the server checks only that it leads, and not that the term is the same; it keeps nextIndex and
     /// matchIndex from its earlier leadership.</remarks>
     [Scenario(Part = "B", Servers = 5)]
@@ -115,41 +134,48 @@ public sealed class AgreementFaultScenarios
     {
         for (var round = 0; round < 4; round++)
         {
-            // A server that was cut off may still replace the leader, so all of them agree first.
+            // A server that was cut off in the previous round may still depose the leader, so let the group settle first.
             await cluster.AgreeAsync();
             var first = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(first).ToArray();
             cluster.RandomFor(round).Shuffle(others);
-            var (slow, left, right) = (others[0], others[1], others[2]);
+            var (follower, left, right) = (others[0], others[1], others[2]);
             var withLateReplies = round % 2 == 0;
             using var story = cluster.World.Announce(withLateReplies
                 ? "a leader that reaches one follower, whose replies are seconds late, is replaced and may lead again"
                 : "a leader that reaches only one follower gets commands, is replaced, and may lead again");
-            cluster.ConnectOnly([first, slow]);
+
+            // The first leader copies commands to one follower, which is too few to commit them. In every other round, that follower's
+            // replies are so late that they can arrive in the last phase below.
+            cluster.ConnectOnly([first, follower]);
             if (withLateReplies)
-                cluster.Network.SetLatency(slow.Node, first.Node, 6.Seconds(), 9.Seconds());
+                cluster.Network.SetLatency(follower.Node, first.Node, 6.Seconds(), 9.Seconds());
             await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeAsync(first, 8);
             await cluster.PassAsync(150.Milliseconds());
-            // Meanwhile, entries of another leader replace them.
-            cluster.ConnectOnly(cluster.Except(first, slow));
-            await cluster.AgreeAsync(cluster.Except(first, slow));
+
+            // The other three servers commit a command, and their log then replaces those uncommitted entries on all servers.
+            cluster.ConnectOnly(cluster.Except(first, follower));
+            await cluster.AgreeAsync(cluster.Except(first, follower));
             cluster.EndFaults();
             await cluster.AgreeAsync();
-            // Of these three servers, only the first leader reaches a majority, so only it can be elected.
+
+            // Try to get the first leader elected again: of these three servers, it alone reaches a majority.
             cluster.ConnectOnly([first, left, right]);
             cluster.Separate(left, right);
             await cluster.PassUntilAsync(3.Seconds(), () => first.Leads);
-            // With one follower, it no longer has a majority.
+
+            // Leave it only one follower, and propose more commands. None may be committed, whatever the other follower confirmed in the
+            // earlier term.
             cluster.ConnectOnly([first, left]);
             await cluster.PassAsync(Waits.InFlight);
             cluster.RequireMinority(cluster.Servers);
-            var before = cluster.LastCommitted;
+            var committedBefore = cluster.LastCommitted;
             await cluster.ProposeToLeadersAsync([first], 12);
-            var calls = cluster.Network.Calls;
+            var callsBefore = cluster.Network.Calls;
             await cluster.PassAsync(8.Seconds());
-            Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests in 8 s without agreement");
-            cluster.CheckNothingAppliedAfter(before, "while only two of five servers were connected");
+            Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - callsBefore, "requests in 8 s without agreement");
+            cluster.CheckNothingAppliedAfter(committedBefore, "while only two of five servers were connected");
             cluster.EndFaults();
         }
 
@@ -162,24 +188,28 @@ public sealed class AgreementFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.10.0")]
     public async Task Servers_that_cannot_win_do_not_prevent_an_election(RaftCluster cluster)
     {
-        // The clocks get their speeds before the servers start, and keep them. So no delay ends early.
-        const int drift = 100_000;
-        var good = cluster.Draw(cluster.World.RandomFor("slow clock"), 1)[0];
+        // One clock runs 10 % slow, and the others 10 % fast. The speeds are set before the servers start and never change, because slowing
+        // a clock would make its pending timers fire early by that clock.
+        const int driftPpm = 100_000;
+        var slowServer = cluster.Draw(cluster.World.RandomFor("slow clock"), 1)[0];
         foreach (var server in cluster.Servers)
-            server.ClockDrift = server == good ? -drift : drift;
-        var others = cluster.Except(good).ToArray();
+            server.ClockDrift = server == slowServer ? -driftPpm : driftPpm;
+        var others = cluster.Except(slowServer).ToArray();
         for (var round = 0; round < 10; round++)
         {
-            // The slow server misses a command, so one of its two allies leads while it catches up.
+            // The slow server first misses a command. So it can't be the leader in the next step, in which it catches up and becomes one of
+            // only three servers that have the newest command.
             cluster.ConnectOnly(others);
             await cluster.AgreeAsync(others);
             var leader = await cluster.LeaderAsync(Rules.Election, others);
-            var ally = cluster.Except(good, leader)[cluster.RandomFor(round).Next(3)];
-            cluster.ConnectOnly([leader, good, ally]);
-            await cluster.AgreeAsync([leader, good, ally]);
+            var ally = cluster.Except(slowServer, leader)[cluster.RandomFor(round).Next(3)];
+            cluster.ConnectOnly([leader, slowServer, ally]);
+            await cluster.AgreeAsync([leader, slowServer, ally]);
 
+            // Cut off the other two of these three. The slow server's remaining peers lack that command, so they can't win.
             cluster.ConnectOnly(cluster.Except(leader, ally));
-            // The others' elections must fail here. With more time for each, the slow server would get its turn by chance.
+            // Normally, each failed election extends the time limit. Here the peers' elections are meant to fail, and with unlimited
+            // retries the slow server would eventually win by luck, even in a faulty Raft.
             await cluster.LeaderAsync(Rules.LongElection with { AllowsForElections = false }, cluster.Except(leader, ally));
         }
 
@@ -189,7 +219,7 @@ public sealed class AgreementFaultScenarios
 
     /// <summary>Two slow followers of four don't delay commits (5.3: 'a single round of RPCs to a majority; a minority of slow servers need
     /// not impact overall system performance'). When the leader is cut off, a slow follower that lacks a command doesn't depose the next
-    /// one (5.2).</summary>
+    /// leader (5.2).</summary>
     /// <remarks>Usual bugs: the leader waits for all replies of a round before it counts them, or before it starts the next round; a
     /// follower resets its election timer only if a heartbeat matches its log.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.7.0")]
@@ -199,10 +229,10 @@ public sealed class AgreementFaultScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
-            var slow = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
+            var slowFollowers = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
             using var story = cluster.World.Announce("the leader gets commands while two followers reply seconds late");
-            // They receive heartbeats in time, so they start no election. Only their replies are slow.
-            foreach (var server in slow)
+            // Delay only their outgoing messages. They still receive heartbeats in time, so they start no election.
+            foreach (var server in slowFollowers)
             {
                 foreach (var other in cluster.Except(server))
                     cluster.Network.SetLatency(server.Node, other.Node, 2.Seconds(), 4.Seconds());
@@ -211,16 +241,16 @@ public sealed class AgreementFaultScenarios
             for (var i = 0; i < 10; i++)
             {
                 var proposal = await cluster.ProposeAsync(leader);
-                await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Except(slow), "a command while a minority is slow");
+                await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Except(slowFollowers), "a command while a minority is slow");
                 await cluster.PassAsync(50.Milliseconds());
             }
 
             cluster.EndFaults();
-            // The last slow replies arrive. Otherwise, the next round could have more than two slow servers.
+            // Let the last slow replies arrive. Otherwise, the next round could have more than two slow servers.
             await cluster.PassAsync(4.Seconds());
         }
 
-        await RefuseHeartbeatsAsync(cluster);
+        await ChangeLeaderWithLaggingFollowerAsync(cluster);
         await cluster.ConvergeAsync();
     }
 
@@ -235,11 +265,12 @@ public sealed class AgreementFaultScenarios
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
+            // The victim is usually a leader. Each of its links is cut with a chance of three in four, all in the same direction.
             var victim = cluster.Servers.FirstOrDefault(server => server.Leads && random.Next(4) > 0) ?? cluster.Draw(random, 1)[0];
-            var isDeaf = random.Next(2) == 0;
+            var cutsIncoming = random.Next(2) == 0;
             foreach (var other in cluster.Except(victim).Where(_ => random.Next(4) > 0))
             {
-                if (isDeaf)
+                if (cutsIncoming)
                     cluster.Network.Cut(other.Node, victim.Node);
                 else
                     cluster.Network.Cut(victim.Node, other.Node);
@@ -251,6 +282,7 @@ public sealed class AgreementFaultScenarios
                 await cluster.PassAsync(random.Between(50.Milliseconds(), 500.Milliseconds()));
             }
 
+            // In about half of the rounds the cuts stay, so that the next round adds to them.
             if (random.Next(2) == 0)
                 cluster.EndFaults();
         }
@@ -270,11 +302,13 @@ public sealed class AgreementFaultScenarios
         {
             var random = cluster.RandomFor(round);
             using var story = cluster.World.Announce("clocks drift, and the leader is paused until the others have committed a command");
+            // The drift is in parts per million.
             foreach (var server in cluster.Servers)
                 server.ClockDrift = random.Next(-100_000, 100_001);
 
             var leader = await cluster.LeaderAsync(Rules.Election);
             await cluster.ProposeAsync(leader, random.Next(1, 4));
+            // Pause the leader while the requests or replies for these commands may still be in flight.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Milliseconds()));
             leader.Node.Pause();
             await cluster.AgreeAsync(cluster.Except(leader));
@@ -297,6 +331,7 @@ public sealed class AgreementFaultScenarios
         for (var round = 1; round <= 40; round++)
         {
             await faults.InjectAsync(cluster.RandomFor(round));
+            // The negative key gives the number of commands a random sequence that is separate from that of the fault.
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(3));
         }
 
@@ -305,57 +340,62 @@ public sealed class AgreementFaultScenarios
         await cluster.ConvergeAsync();
     }
 
-    // Sends a command from the leader to only one follower, then cuts off both.
-    private static async Task ReachOnlyAsync(RaftCluster cluster, RaftServer leader, RaftServer follower)
+    // Lets a new command reach only one follower, and then isolates both the leader and that follower.
+    private static async Task ReplicateToOneFollowerAsync(RaftCluster cluster, RaftServer leader, RaftServer follower)
     {
         cluster.ConnectOnly([leader, follower]);
-        var before = follower.Node.PersistedSize;
+        var savedSizeBefore = follower.Node.PersistedSize;
         await cluster.ProposeAsync(leader);
-        // The follower has the command when it has saved it. If the student's server doesn't save yet, 1.5 heartbeats must be enough.
-        for (var end = cluster.World.Now + 150.Milliseconds(); follower.Node.PersistedSize == before && cluster.World.Now < end;)
+        // A change in the size of the follower's saved state shows that the command has arrived. In part B, a submission need not save its
+        // log yet, so stop waiting after 150 ms, which is 1.5 usual heartbeat intervals.
+        for (var end = cluster.World.Now + 150.Milliseconds(); follower.Node.PersistedSize == savedSizeBefore && cluster.World.Now < end;)
             await cluster.PassAsync(TimeSpan.FromMicroseconds(500));
         cluster.Isolate(leader, follower);
     }
 
-    // A leader pauses with entries that no other server has, and its successor commits another one. When it resumes, its heartbeat is due,
-    // and only requests for votes are waiting. It must not send its entries in their term.
+    // A leader is paused with entries that no other server has, and its successor commits a different entry. When the old leader resumes,
+    // its heartbeat is overdue, and the only messages waiting for it are vote requests of a newer term. It must not send its stale entries
+    // under that newer term.
     private static async Task ResumeDuringElectionAsync(RaftCluster cluster)
     {
-        var old = await cluster.LeaderAsync(Rules.Election);
+        var oldLeader = await cluster.LeaderAsync(Rules.Election);
         using var story = cluster.World.Announce(
             "a leader is cut off, gets commands and is paused; it resumes among two servers that have lost its successor");
-        cluster.Isolate(old);
-        await cluster.ProposeToLeadersAsync([old], 2);
+        cluster.Isolate(oldLeader);
+        await cluster.ProposeToLeadersAsync([oldLeader], 2);
         await cluster.PassAsync(Waits.InFlight);
-        old.Node.Pause();
-        await cluster.AgreeAsync(cluster.Except(old));
-        var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(old));
-        // These two can't elect a leader without the old one.
-        var candidates = cluster.Except(old, successor).Take(cluster.Majority - 1).ToList();
-        cluster.ConnectOnly([old, .. candidates]);
+        oldLeader.Node.Pause();
+        await cluster.AgreeAsync(cluster.Except(oldLeader));
+        var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
+        // These two are one short of a majority, so they keep starting elections while the old leader is paused.
+        var candidates = cluster.Except(oldLeader, successor).Take(cluster.Majority - 1).ToList();
+        cluster.ConnectOnly([oldLeader, .. candidates]);
         await cluster.PassUntilElectionAsync(candidates, successor.Term);
-        old.Node.Resume();
-        await cluster.AgreeAsync([old, .. candidates]);
+        oldLeader.Node.Resume();
+        await cluster.AgreeAsync([oldLeader, .. candidates]);
     }
 
-    // A slow follower lacks a command, and refuses the heartbeats of a new leader until the leader has received the first reply.
-    private static async Task RefuseHeartbeatsAsync(RaftCluster cluster)
+    // A follower that lacks a command has to reject a new leader's heartbeats until the leader learns what is missing. The follower's
+    // replies are slow, so this lasts longer than a typical election timeout. The rejected heartbeats must still keep it from starting an
+    // election.
+    private static async Task ChangeLeaderWithLaggingFollowerAsync(RaftCluster cluster)
     {
-        var old = await cluster.LeaderAsync(Rules.Election);
-        var slow = cluster.Except(old)[0];
-        var others = cluster.Except(old, slow);
+        var oldLeader = await cluster.LeaderAsync(Rules.Election);
+        var lagging = cluster.Except(oldLeader)[0];
+        var others = cluster.Except(oldLeader, lagging);
         using var story = cluster.World.Announce("a follower replies slowly and misses a command; then the leader is cut off");
-        cluster.Network.Cut(old.Node, slow.Node);
-        foreach (var other in cluster.Except(slow))
-            cluster.Network.SetLatency(slow.Node, other.Node, 700.Milliseconds(), 900.Milliseconds());
-        // The slow server misses this command, so it can't win an election.
-        var missed = await cluster.ProposeAsync(old);
-        await cluster.CommittedAsync(missed, Rules.Commit, [old], "a command while a minority is slow");
-        cluster.Isolate(old);
+        cluster.Network.Cut(oldLeader.Node, lagging.Node);
+        foreach (var other in cluster.Except(lagging))
+            cluster.Network.SetLatency(lagging.Node, other.Node, 700.Milliseconds(), 900.Milliseconds());
+        // The lagging follower misses this command, so it can't win an election.
+        var missed = await cluster.ProposeAsync(oldLeader);
+        await cluster.CommittedAsync(missed, Rules.Commit, [oldLeader], "a command while a minority is slow");
+        cluster.Isolate(oldLeader);
         var leader = await cluster.LeaderAsync(Rules.LongElection, others);
         await cluster.PassAsync(Waits.FirstHeartbeat);
-        // The slow server may have timed out before it heard the new leader. Then it may depose that leader.
-        if (leader.Leads && cluster.Except(old).All(server => server.Term == leader.Term))
+        // If the lagging follower timed out before it heard from the new leader, it may legitimately depose that leader. So check only if
+        // all terms are equal.
+        if (leader.Leads && cluster.Except(oldLeader).All(server => server.Term == leader.Term))
             await cluster.KeepsLeadingAsync(leader, 2.Seconds(), others);
     }
 }

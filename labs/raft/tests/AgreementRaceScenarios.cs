@@ -1,8 +1,14 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part B: messages that reach a server within a few milliseconds, while it may still be handling the first one (the paper's
-/// sections 5.3 and 5.4).</summary>
-/// <remarks>After each await, a handler must check again what it knew before.</remarks>
+/// <summary>Tests for races inside one Raft server, by sending it a second message while it may still be handling the first (part
+/// B).</summary>
+/// <remarks>
+/// <para>A handler that awaits something, such as its disk, lets other handlers run, so what it checked before the await may no longer
+/// hold. The window is only a few milliseconds wide, so these scenarios try many random timings.</para>
+/// <para>The assertions are implicit: the cluster checks that all servers apply the same commands, each only once. <c>AgreeAsync</c>
+/// proposes new commands until the given servers (by default, all) apply one, and fails the trial if that takes too long. <c>PassAsync</c>
+/// and <c>PassUntilAsync</c> only let virtual time pass. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// </remarks>
 public sealed class AgreementRaceScenarios
 {
     /// <summary>A server that is asked for its vote and gets new commands at about the same time doesn't help to commit a command and then
@@ -20,14 +26,20 @@ public sealed class AgreementRaceScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (candidate, voter) = (cluster.Except(leader)[round % 2], cluster.Except(leader)[1 - (round % 2)]);
             await cluster.PassAsync(Waits.InFlight);
+
+            // Without heartbeats, the candidate times out. Its first outgoing call is the sign that it has asked for votes.
             cluster.Separate(leader, candidate);
             cluster.Network.SetLatency(candidate.Node, voter.Node, 5.Milliseconds(), 5.Milliseconds());
-            var calls = candidate.Node.Calls;
-            await cluster.PassUntilAsync(1.Seconds(), () => candidate.Node.Calls > calls);
-            // The command is proposed between 4 ms before the request arrives and 3 ms after it.
+            var callsBefore = candidate.Node.Calls;
+            await cluster.PassUntilAsync(1.Seconds(), () => candidate.Node.Calls > callsBefore);
+
+            // The request takes 5 ms, and is noticed up to 1 ms after it was sent. So the command is proposed between about 4 ms before the
+            // request reaches the voter and 3 ms after.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 7.Milliseconds()));
             await cluster.ProposeToLeadersAsync([leader], 1);
             await cluster.PassAsync(10.Milliseconds());
+
+            // Continue without the old leader. If it has committed the command, the next leader must have that command too.
             cluster.EndFaults();
             cluster.Isolate(leader);
             await cluster.AgreeAsync(cluster.Except(leader));
@@ -54,6 +66,7 @@ public sealed class AgreementRaceScenarios
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 4.Milliseconds()));
             }
 
+            // Sometimes cut the leader off, so that a follower that got the duplicates may take over.
             if (random.Next(2) == 0)
                 cluster.Isolate(cluster.Servers.Where(server => server.Leads));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 700.Milliseconds()));

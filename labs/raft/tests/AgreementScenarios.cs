@@ -1,12 +1,21 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part B: a majority agrees on one log, and a minority agrees on nothing (the paper's sections 5.3 and 5.4).</summary>
-/// <remarks>Every scenario also checks each command that a server applies: indexes rise one by one, all servers apply the same command at
-/// an index, and each proposed command is applied only once. A probe explains failures by figure 3. No server crashes in part B.</remarks>
+/// <summary>Tests the basics of Raft's log replication: a majority agrees on one log, within budgets for time, messages and bytes, and a
+/// minority commits nothing (part B, in which no server crashes).</summary>
+/// <remarks>
+/// <para>Most assertions are implicit. The cluster checks every command that a server applies: indexes rise one by one, all servers apply
+/// the same command at an index, and each proposed command is applied only once. If the submission implements <c>IRaftProbe</c>, a failure
+/// report also shows which invariant of the paper's figure 3 broke first.</para>
+/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
+/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
+/// virtual time pass. Cutting a link doesn't stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them
+/// arrive. Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for
+/// these.</para>
+/// </remarks>
 public sealed class AgreementScenarios
 {
-    // With this many entries, stepping back by one per heartbeat takes longer than the limit for agreement.
-    private const int Many = 120;
+    // So many entries that a leader which backs up by one entry per heartbeat exceeds the time limit for agreement.
+    private const int LongBacklog = 120;
 
     /// <summary>All servers apply each command promptly, at the indexes 1, 2, 3 and so on (5.3).</summary>
     /// <remarks>6.5840: TestBasicAgree3B. Usual bugs: Raft adds its own entries to the log; indexes begin at 0; a command waits for several
@@ -31,22 +40,22 @@ public sealed class AgreementScenarios
     }
 
     /// <summary>The bytes that replicate commands stay within a small multiple of the commands' size (5.3).</summary>
-    /// <remarks>6.5840: TestRPCBytes3B, which allows four times the commands' size, of which two followers need two. Usual bug: the
-    /// leader sends the whole log each time.</remarks>
+    /// <remarks>6.5840: TestRPCBytes3B, which allows four times the commands' size; one copy for each follower takes half of that. Usual
+    /// bug: the leader sends the whole log each time.</remarks>
     [Scenario(Part = "B")]
     public async Task A_command_is_sent_to_each_follower_once(RaftCluster cluster)
     {
         const int commands = 10, size = 5000;
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
-        var before = cluster.Network.Bytes;
+        var bytesBefore = cluster.Network.Bytes;
         for (var i = 0; i < commands; i++)
         {
             var proposal = await leader.ProposeAsync(cluster.NextCommand(size)) ?? throw cluster.NotTaken(leader);
             await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Servers);
         }
 
-        Rules.CommandBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes to replicate 10 commands of 5,000 bytes on 3 servers");
+        Rules.CommandBytes.Check(cluster.World, cluster.Network.Bytes - bytesBefore, "bytes to replicate 10 commands of 5,000 bytes on 3 servers");
     }
 
     /// <summary>A leader with one of its two followers commits commands; without both, it commits nothing (5.3).</summary>
@@ -69,8 +78,8 @@ public sealed class AgreementScenarios
         cluster.World.Announce("the leader gets commands while both followers are cut off");
         cluster.Isolate(followers[1]);
         await cluster.PassAsync(Waits.InFlight);
-        var lonely = await cluster.ProposeAsync(leader, 3);
-        await cluster.StaysUncommittedAsync(lonely, Waits.NoCommit);
+        var withoutMajority = await cluster.ProposeAsync(leader, 3);
+        await cluster.StaysUncommittedAsync(withoutMajority, Waits.NoCommit);
         await cluster.ConvergeAsync();
     }
 
@@ -94,10 +103,10 @@ public sealed class AgreementScenarios
             cluster.Isolate(second);
             await cluster.PassAsync(Waits.InFlight);
             cluster.RequireMinority(cluster.Servers);
-            var before = cluster.LastCommitted;
+            var committedBefore = cluster.LastCommitted;
             await cluster.ProposeToLeadersAsync();
             await cluster.PassAsync(Waits.NoCommit);
-            cluster.CheckNothingAppliedAfter(before, "although no majority was connected");
+            cluster.CheckNothingAppliedAfter(committedBefore, "although no majority was connected");
             await cluster.ConvergeAsync();
         }
     }
@@ -121,7 +130,7 @@ public sealed class AgreementScenarios
             var missed = await cluster.AgreeAsync(cluster.Except(follower));
 
             cluster.Reconnect(follower);
-            // In the last round, no new command makes the leader send the missed ones.
+            // In the last round, the follower must catch up without a new command that prompts the leader to send.
             if (round == 2)
                 await cluster.CommittedAsync(missed, Rules.CatchUp, cluster.Servers, "a follower to apply the commands that it missed");
             await cluster.AgreeAsync();
@@ -133,7 +142,7 @@ public sealed class AgreementScenarios
 
     /// <summary>Two of four or five servers agree on nothing, and when the others are back, no index is skipped (5.3).</summary>
     /// <remarks>6.5840: TestFailNoAgree3B. Usual bugs: a server needs a majority of the servers that answer, instead of a majority of all;
-    /// it takes half of an even group for a majority; the longer the others are away, the more requests the leader sends to
+    /// it takes half of an even group for a majority; the longer the others are unreachable, the more requests the leader sends to
     /// them.</remarks>
     [Scenario(Part = "B", ServersFrom = [5, 4, 4], ChangedIn = "1.8.0")]
     public async Task A_minority_agrees_on_nothing(RaftCluster cluster)
@@ -142,31 +151,33 @@ public sealed class AgreementScenarios
         for (var round = 0; round < 2; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
-            var away = cluster.Except(leader).Skip(1).ToList();
+            var cutOff = cluster.Except(leader).Skip(1).ToList();
             using var story = cluster.World.Announce("the leader gets commands while it reaches only one follower");
-            cluster.Isolate(away);
+            cluster.Isolate(cutOff);
             await cluster.PassAsync(Waits.InFlight);
-            var lonely = await cluster.ProposeAsync(leader, 3);
-            await cluster.StaysUncommittedAsync(lonely, Waits.NoCommit);
+            var withoutMajority = await cluster.ProposeAsync(leader, 3);
+            await cluster.StaysUncommittedAsync(withoutMajority, Waits.NoCommit);
 
-            var last = cluster.LastCommitted;
+            var committed = cluster.LastCommitted;
             cluster.World.Announce("the servers that were cut off return, and more commands follow");
-            cluster.Reconnect(away);
-            // Of four servers, the two that were away can't win.
+            cluster.Reconnect(cutOff);
+            // In a group of four, the two returning servers can't win, because the other two have longer logs. So allow the longer time.
             var next = await cluster.ProposeAsync(await cluster.LeaderAsync(Rules.LongElection));
+            // Depending on who leads, the three uncommitted entries were either all dropped or all kept.
             Rules.Proposals.Check(
-                next.Index == last + 1 || next.Index == last + 4,
-                $"a command got index {next.Index}, but the log had {last} committed entries and at most 3 uncommitted ones");
+                next.Index == committed + 1 || next.Index == committed + 4,
+                $"a command got index {next.Index}, but the log had {committed} committed entries and at most 3 uncommitted ones");
             await cluster.AgreeAsync();
         }
 
+        // Retries to unreachable followers must not pile up, so count the requests only after the outage has lasted for a while.
         var lastLeader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("three followers are cut off for 38 s, without new commands");
         cluster.Isolate(cluster.Except(lastLeader).TakeLast(3));
         await cluster.PassAsync(30.Seconds());
-        var calls = cluster.Network.Calls;
+        var callsBefore = cluster.Network.Calls;
         await cluster.PassAsync(8.Seconds());
-        Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests in 8 s without agreement");
+        Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - callsBefore, "requests in 8 s without agreement");
         await cluster.ConvergeAsync();
     }
 
@@ -184,8 +195,8 @@ public sealed class AgreementScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             using var story = cluster.World.Announce("the leader gets ten commands at once, of which the last two are equal");
             var commands = Enumerable.Range(0, 9).Select(_ => cluster.NextCommand()).ToList();
-            var asked = commands.Append(commands[^1]).Select(command => leader.ProposeAsync(command)).ToList();
-            foreach (var task in asked)
+            var pendingProposals = commands.Append(commands[^1]).Select(command => leader.ProposeAsync(command)).ToList();
+            foreach (var task in pendingProposals)
             {
                 var proposal = await task;
                 Rules.Proposals.Check(proposal is not null, $"{leader} was the leader, but its Propose returned null");
@@ -207,7 +218,7 @@ public sealed class AgreementScenarios
         foreach (var command in new[] { "x", "", "\0\u0001\u00FF" })
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader, command), Rules.Commit, cluster.Servers);
         cluster.World.Announce("the leader gets three commands of 100,000 bytes");
-        await ProposeLargeAsync(cluster, cluster.Servers, commands: 3, size: 100_000);
+        await CommitCommandsOfSizeAsync(cluster, cluster.Servers, commands: 3, size: 100_000);
     }
 
     /// <summary>A service can propose another command while it executes one.</summary>
@@ -228,29 +239,30 @@ public sealed class AgreementScenarios
     [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task Uncommitted_entries_of_an_old_leader_are_replaced(RaftCluster cluster)
     {
-        // There is no agreement before, so in the first round the logs differ from their first entry on.
+        // No command is committed beforehand, so in the first round the logs conflict from their very first entry.
         for (var round = 0; round < 3; round++)
         {
-            var first = await cluster.LeaderAsync(Rules.Election);
+            var oldLeader = await cluster.LeaderAsync(Rules.Election);
             var withSameCommands = round == 1;
             using var story = cluster.World.Announce(withSameCommands
                 ? "a leader is cut off and gets commands; its successor gets the same ones, and the two swap places"
                 : "a leader is cut off and gets commands; its successor gets another one, and the two swap places");
-            cluster.Isolate(first);
+            cluster.Isolate(oldLeader);
             await cluster.PassAsync(Waits.InFlight);
             string[] commands = [cluster.NextCommand(), cluster.NextCommand(), cluster.NextCommand()];
             foreach (var command in commands)
-                await cluster.ProposeAsync(first, command);
-            var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
+                await cluster.ProposeAsync(oldLeader, command);
+            var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
             foreach (var command in commands.Where(_ => withSameCommands))
-                await cluster.ProposeAsync(second, command);
-            await cluster.AgreeAsync(cluster.Except(first));
+                await cluster.ProposeAsync(successor, command);
+            await cluster.AgreeAsync(cluster.Except(oldLeader));
 
-            cluster.ConnectOnly(cluster.Except(second));
-            await cluster.AgreeAsync(cluster.Except(second));
+            // The old leader returns in place of its successor, so the third server's log must replace the old leader's entries.
+            cluster.ConnectOnly(cluster.Except(successor));
+            await cluster.AgreeAsync(cluster.Except(successor));
 
             cluster.World.Announce("the successor of a replaced leader returns, so all servers are connected again");
-            cluster.Reconnect(second);
+            cluster.Reconnect(successor);
             await cluster.AgreeAsync();
         }
 
@@ -268,16 +280,20 @@ public sealed class AgreementScenarios
         var first = await cluster.LeaderAsync(Rules.Election);
         var ally = cluster.Except(first)[0];
         var others = cluster.Except(first, ally);
-        cluster.Partition([first, ally], [.. others]);
-        await cluster.ProposeAsync(first, Many);
-        await ProposeManyAsync(cluster, others);
 
+        // The leader and one ally collect a long tail that they can't commit, while the other three commit different commands.
+        cluster.Partition([first, ally], [.. others]);
+        await cluster.ProposeAsync(first, LongBacklog);
+        await CommitBacklogAsync(cluster, others);
+
+        // One follower of the second leader changes sides. Now the second leader collects an uncommitted tail, while the defector, which
+        // alone can win on its side, has to overwrite the first tail. Converging then overwrites the second tail.
         var second = await cluster.LeaderAsync(Rules.Election, others);
-        var left = others.First(server => server != second);
-        cluster.Partition([first, ally, left], [.. cluster.Except(first, ally, left)]);
+        var defector = others.First(server => server != second);
+        cluster.Partition([first, ally, defector], [.. cluster.Except(first, ally, defector)]);
         await cluster.PassAsync(Waits.InFlight);
-        await cluster.ProposeAsync(second, Many);
-        await ProposeManyAsync(cluster, [first, ally, left]);
+        await cluster.ProposeAsync(second, LongBacklog);
+        await CommitBacklogAsync(cluster, [first, ally, defector]);
         await cluster.ConvergeAsync();
     }
 
@@ -292,32 +308,34 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("the leader gets 12 commands at once, and the requests are counted");
-        var (before, start) = (cluster.Network.Calls, cluster.World.Now);
+        var (callsBefore, start) = (cluster.Network.Calls, cluster.World.Now);
         var last = await cluster.ProposeTogetherAsync(leader, 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
-        var heartbeats = Rules.HeartbeatsOfThree * (cluster.World.Now - start).Ticks / TimeSpan.TicksPerSecond;
-        Rules.BurstRequests.Plus(heartbeats).Check(
-            cluster.World, cluster.Network.Calls - before, "requests to replicate 12 commands on 3 servers");
+        var heartbeatAllowance = Rules.HeartbeatsOfThree * (cluster.World.Now - start).Ticks / TimeSpan.TicksPerSecond;
+        Rules.BurstRequests.Plus(heartbeatAllowance).Check(
+            cluster.World, cluster.Network.Calls - callsBefore, "requests to replicate 12 commands on 3 servers");
 
         cluster.World.Announce("requests are counted for 5 s without commands or faults");
-        before = cluster.Network.Calls;
+        callsBefore = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
-        Rules.IdleRequests.Times(3 * 5).Check(cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands");
+        // The budget is per server and second.
+        Rules.IdleRequests.Times(3 * 5).Check(cluster.World, cluster.Network.Calls - callsBefore, "requests in 5 s without commands");
 
         cluster.World.Announce("a leader's messages take 3 to 4 s, so that the others can replace it; its successors get the same fault");
-        await LeadAgainAsync(cluster, leader);
+        await ReplaceLeadersUntilReelectedAsync(cluster, leader);
         cluster.World.Announce("requests are counted for 5 s without commands, while the last slow messages arrive");
-        before = cluster.Network.Calls;
+        callsBefore = cluster.Network.Calls;
         await cluster.PassAsync(5.Seconds());
         Rules.IdleRequests.Times(3 * 5).Check(
-            cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands, after a leader's messages had been slow");
+            cluster.World, cluster.Network.Calls - callsBefore, "requests in 5 s without commands, after a leader's messages had been slow");
     }
 
-    // Replaces the leader until it leads again. Only then do its last requests of the earlier term arrive.
-    private static async Task LeadAgainAsync(RaftCluster cluster, RaftServer first)
+    // Tries to make a server lead again before the delayed requests of its earlier term arrive. Each leader in turn is deposed by delaying
+    // its messages, until the original leader is reelected or its old requests are due.
+    private static async Task ReplaceLeadersUntilReelectedAsync(RaftCluster cluster, RaftServer original)
     {
-        var leader = first;
-        var arrival = cluster.World.Now + 3.Seconds();
+        var leader = original;
+        var earliestArrival = cluster.World.Now + 3.Seconds();
         do
         {
             cluster.SlowDown(leader, 3.Seconds(), 4.Seconds());
@@ -328,14 +346,15 @@ public sealed class AgreementScenarios
             }
             catch (FailureException) when (leader.Leads && cluster.Servers.All(server => server.Term == term))
             {
-                // A follower that sleeps for a whole timeout, and then looks for a heartbeat, may rightly miss a gap of up to 4 s.
+                // The delay causes only a single gap of 3 to 4 s between heartbeats. A correct follower that sleeps for a whole timeout,
+                // and then checks whether any heartbeat came, can miss such a gap. So keeping the slow leader is not a failure.
                 cluster.World.Note("the followers have kept their slow leader");
             }
 
             cluster.EndFaults();
             leader = await cluster.LeaderAsync(Rules.Election);
         }
-        while (leader != first && cluster.World.Now < arrival);
+        while (leader != original && cluster.World.Now < earliestArrival);
     }
 
     /// <summary>A new leader sends a follower only the few commands that it lacks, and not the whole log (5.3).</summary>
@@ -344,28 +363,29 @@ public sealed class AgreementScenarios
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_follower_gets_only_the_entries_that_it_lacks(RaftCluster cluster)
     {
-        const int size = 300, before = 60, lacking = 3;
-        await ProposeLargeAsync(cluster, cluster.Servers, before, size);
+        // The initial commands alone exceed the byte budget, so resending the whole log fails the check.
+        const int size = 300, initialCommands = 60, missedCommands = 3;
+        await CommitCommandsOfSizeAsync(cluster, cluster.Servers, initialCommands, size);
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
             cluster.Isolate(follower);
-            await ProposeLargeAsync(cluster, cluster.Except(follower), lacking, size);
+            await CommitCommandsOfSizeAsync(cluster, cluster.Except(follower), missedCommands, size);
 
-            // A leader that is cut off would keep sending the missing entries, but a paused one sends nothing. Of the other two servers,
-            // only the one with all entries can lead.
+            // Pause the leader instead of cutting it off, because it would keep sending the missing entries, and those bytes would count.
+            // Of the other two servers, only the one with all entries can be elected.
             leader.Node.Pause();
             cluster.Reconnect(follower);
-            var bytes = cluster.Network.Bytes;
+            var bytesBefore = cluster.Network.Bytes;
             await cluster.AgreeAsync(cluster.Except(leader));
-            Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - bytes, "bytes to catch up with 3 commands of 300 bytes");
+            Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - bytesBefore, "bytes to catch up with 3 commands of 300 bytes");
             cluster.EndFaults();
             await cluster.AgreeAsync();
         }
     }
 
-    private static async Task ProposeLargeAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among, int commands, int size)
+    private static async Task CommitCommandsOfSizeAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among, int commands, int size)
     {
         var leader = await cluster.LeaderAsync(Rules.Election, among);
         Proposal? last = null;
@@ -376,7 +396,8 @@ public sealed class AgreementScenarios
         await cluster.CommittedAsync(last, Rules.CatchUp, among, $"all servers to apply commands of {size} bytes");
     }
 
-    // A follower misses a command, and others follow. Although the leader still waits for a reply, the follower must soon hear from it.
+    // The request with one command is lost on its way to a follower, and more commands follow. The leader may wait seconds for the reply to
+    // the lost request, but the follower must hear from the leader before it times out.
     private static async Task MissCommandAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
@@ -386,7 +407,7 @@ public sealed class AgreementScenarios
         await cluster.ProposeToLeadersAsync([leader], 1);
         await cluster.PassAsync(10.Milliseconds());
         cluster.Reconnect(follower);
-        var others = cluster.RunAsync(async () =>
+        var proposing = cluster.RunAsync(async () =>
         {
             for (var i = 0; i < 40; i++)
             {
@@ -395,18 +416,19 @@ public sealed class AgreementScenarios
             }
         });
         await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Servers);
-        await others;
+        await proposing;
         await cluster.AgreeAsync();
     }
 
-    // New commands arrive faster than replies. The first one must be applied before they end.
+    // New commands arrive faster than replies, so the leader is never idle. The stream lasts longer than the time limit for a commit, so
+    // the first command must be applied while commands are still arriving.
     private static async Task ProposeSteadilyAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         using var story = cluster.World.Announce("the leader gets a command every 10 ms, while each message takes 20 to 30 ms");
         cluster.SlowDown(20.Milliseconds(), 30.Milliseconds());
         var first = await cluster.ProposeAsync(leader);
-        var others = cluster.RunAsync(async () =>
+        var proposing = cluster.RunAsync(async () =>
         {
             for (var i = 0; i < 120; i++)
             {
@@ -415,33 +437,34 @@ public sealed class AgreementScenarios
             }
         });
         await cluster.CommittedAsync(first, Rules.Commit, cluster.Servers, "a command to be applied while more keep arriving");
-        await others;
+        await proposing;
         await cluster.ConvergeAsync();
     }
 
-    private static async Task ProposeManyAsync(RaftCluster cluster, IReadOnlyList<RaftServer> majority)
+    private static async Task CommitBacklogAsync(RaftCluster cluster, IReadOnlyList<RaftServer> majority)
     {
         await cluster.AgreeAsync(majority);
         var leader = await cluster.LeaderAsync(Rules.Election, majority);
-        var last = await cluster.ProposeAsync(leader, Many);
-        await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"all servers to apply {Many} commands");
+        var last = await cluster.ProposeAsync(leader, LongBacklog);
+        await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"all servers to apply {LongBacklog} commands");
     }
 
-    // An old leader has more uncommitted entries than the new one sends. It helps to commit a command, and then meets the server that lacks
-    // this command. With an old entry at the end of its log, it would vote for that server.
+    // An old leader has more uncommitted entries than its successor sends it, so overwriting them one by one leaves stale entries at the
+    // end of its log. The old leader helps to commit a command, and then meets only the server that lacks this command. With a stale last
+    // entry, its log would look older than it is, and it would vote for that server.
     private static async Task ReplaceLongerTailAsync(RaftCluster cluster)
     {
-        var first = await cluster.LeaderAsync(Rules.Election);
+        var oldLeader = await cluster.LeaderAsync(Rules.Election);
         using var story = cluster.World.Announce(
             "a leader is cut off and gets eight commands; it then meets only its successor, and then only the third server");
-        cluster.Isolate(first);
-        await cluster.ProposeToLeadersAsync([first], 8);
-        await cluster.AgreeAsync(cluster.Except(first));
-        var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
-        cluster.ConnectOnly(first, second);
-        await cluster.AgreeAsync([first, second]);
-        cluster.ConnectOnly(cluster.Except(second));
-        await cluster.AgreeAsync(cluster.Except(second));
+        cluster.Isolate(oldLeader);
+        await cluster.ProposeToLeadersAsync([oldLeader], 8);
+        await cluster.AgreeAsync(cluster.Except(oldLeader));
+        var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
+        cluster.ConnectOnly(oldLeader, successor);
+        await cluster.AgreeAsync([oldLeader, successor]);
+        cluster.ConnectOnly(cluster.Except(successor));
+        await cluster.AgreeAsync(cluster.Except(successor));
         await cluster.ConvergeAsync();
     }
 }

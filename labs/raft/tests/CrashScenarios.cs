@@ -1,27 +1,38 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part C: crashes just before or after a server saves, sends, replies or applies (the paper's figure 2, 'persistent state', and
-/// section 5.5).</summary>
-/// <remarks>Every scenario also checks each command that a server applies: after each start, indexes rise one by one, and all servers apply
-/// the same command at an index, also across restarts. A probe explains failures by figure 3.</remarks>
+/// <summary>Tests that a Raft server saves its state in time, by crashing it in the middle of its work, such as just before or after it
+/// saves, sends, replies or applies (part C; 'persistent state' in the paper's figure 2).</summary>
+/// <remarks>
+/// <para>Most assertions are implicit. The cluster checks every command that a server applies: after each start, indexes rise one by one,
+/// and all servers apply the same command at an index, also across restarts. If the submission implements <c>IRaftProbe</c>, a failure
+/// report also shows which invariant of the paper's figure 3 broke first.</para>
+/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
+/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
+/// virtual time pass. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// </remarks>
 public sealed class CrashScenarios
 {
-    private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, EffectKind.Callback, null];
+    // The kinds of action at which a crash can be planned. Callback is a call to the service, such as Apply, and null means any kind.
+    private static readonly EffectKind?[] CrashKinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, EffectKind.Callback, null];
 
     private enum Crash
     {
+        // The leader or the follower crashes just before or after a randomly chosen action.
         Anywhere,
+
+        // The same, while every request arrives twice.
         AnywhereWithCopies,
 
-        // The follower's second save may be for the copy of a request.
+        // Every request arrives twice, and the follower crashes right after its second save. That save may be for the duplicate, and
+        // catches a follower that has removed the entries in order to append them again.
         AtSecondSave,
     }
 
     /// <summary>A server that crashes while it appends a command still has everything that it confirmed before the crash (figure 2,
     /// 'updated on stable storage before responding to RPCs').</summary>
-    /// <remarks>Only two servers have the command, and the other one is then cut off. Usual bugs: a follower replies before it saves; a
-    /// leader sends an entry, or counts its own copy, before it saves; a server saves only the term and the vote; when a request comes
-    /// twice, a follower removes the entries, saves, and then appends them again.</remarks>
+    /// <remarks>Only two servers have the command, and the one that doesn't crash is then cut off. Usual bugs: a follower replies before it
+    /// saves; a leader sends an entry, or counts its own copy, before it saves; a server saves only the term and the vote; when a request
+    /// comes twice, a follower removes the entries, saves, and then appends them again.</remarks>
     [Scenario(Part = "C")]
     public async Task A_server_that_crashes_around_an_append_keeps_what_it_confirmed(RaftCluster cluster)
     {
@@ -33,23 +44,26 @@ public sealed class CrashScenarios
             var (follower, absent) = random.Next(2) == 0
                 ? (cluster.Except(leader)[0], cluster.Except(leader)[1])
                 : (cluster.Except(leader)[1], cluster.Except(leader)[0]);
-            var crash = CrashIn(round);
-            using var story = cluster.World.Announce(StoryOf(crash));
+            var mode = CrashModeOf(round);
+            using var story = cluster.World.Announce(AnnouncementOf(mode));
             cluster.Isolate(absent);
             await cluster.PassAsync(Waits.InFlight);
-            if (crash != Crash.Anywhere)
+            if (mode != Crash.Anywhere)
                 cluster.Profile = Networks.TwiceAtOnce;
 
-            var victim = crash != Crash.AtSecondSave && random.Next(3) == 0 ? leader : follower;
-            if (crash == Crash.AtSecondSave)
+            // Plan the crash for the victim's n-th action of some kind from now on. That action may never happen.
+            var victim = mode != Crash.AtSecondSave && random.Next(3) == 0 ? leader : follower;
+            if (mode == Crash.AtSecondSave)
                 victim.CrashAt(EffectKind.Save, 2, Boundary.After);
             else
-                victim.CrashAt(Kinds[random.Next(Kinds.Length)], random.Next(1, 4), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
+                victim.CrashAt(
+                    CrashKinds[random.Next(CrashKinds.Length)], random.Next(1, 4), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
             await cluster.ProposeToLeadersAsync([leader], random.Next(1, 3));
             await cluster.PassUntilAsync(300.Milliseconds(), () => !victim.IsUp);
-            // Messages that it has just sent still arrive, and may be counted.
+            // Messages that the victim sent just before its crash still arrive, and may make the leader commit the command.
             await cluster.PassAsync(2.Milliseconds());
 
+            // The absent server never got the command. So if the command was committed, the victim must still have it.
             victim.Node.CancelPlannedCrash();
             victim.Restart();
             cluster.ConnectOnly([victim, absent]);
@@ -79,6 +93,7 @@ public sealed class CrashScenarios
             await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 3.Milliseconds() : 150.Milliseconds()));
             cluster.CrashAll();
             await cluster.PassAsync(random.Between(1.Milliseconds(), 100.Milliseconds()));
+            // Restart at least a majority, and at most all five.
             foreach (var server in cluster.Draw(random, random.Next(cluster.Majority, 6)))
                 server.Restart();
         }
@@ -97,6 +112,7 @@ public sealed class CrashScenarios
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);
+            // The argument is the chance, per thousand messages, of a duplicate and of a long delay.
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
             await cluster.ProposeToLeadersAsync(random.Next(1, 4));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 200.Milliseconds()));
@@ -110,13 +126,16 @@ public sealed class CrashScenarios
         }
 
         await cluster.ConvergeAsync();
+        // Random delays may miss the critical case, so stage it: an old leader's entry arrives after its index has been committed.
         await Demand.OldEntriesRefusedAsync(cluster, withRestart: true);
+        // A server that saves nothing could pass so far, so finish with a crash of all servers.
         await Demand.PersistenceAsync(cluster);
     }
 
-    /// <summary>All servers agree on one log while bare majorities take turns and servers crash, often in the middle of their work (5.4,
-    /// 5.5).</summary>
-    /// <remarks>Usual bugs: those of the same scenario in part B, and any state that is saved too late or not at all.</remarks>
+    /// <summary>All servers agree on one log while the connected majority (usually just three of five servers) keeps changing, and servers
+    /// crash, often in the middle of their work (5.4, 5.5).</summary>
+    /// <remarks>Usual bugs: those of <c>Alternating_majorities_agree_on_one_log</c> in part B, and any state that is saved too late or not
+    /// at all.</remarks>
     [Scenario(Part = "C", Servers = 5)]
     public async Task Alternating_majorities_that_crash_agree_on_one_log(RaftCluster cluster)
     {
@@ -138,6 +157,7 @@ public sealed class CrashScenarios
         for (var round = 1; round <= 40; round++)
         {
             await faults.InjectAsync(cluster.RandomFor(round));
+            // The negative key gives the number of commands a random sequence that is separate from that of the fault.
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(3));
         }
 
@@ -148,14 +168,14 @@ public sealed class CrashScenarios
         await Demand.PersistenceAsync(cluster);
     }
 
-    private static Crash CrashIn(int round)
+    private static Crash CrashModeOf(int round)
     {
         if (round >= 12)
             return Crash.AtSecondSave;
         return round % 2 == 0 ? Crash.Anywhere : Crash.AnywhereWithCopies;
     }
 
-    private static string StoryOf(Crash crash) => crash switch
+    private static string AnnouncementOf(Crash mode) => mode switch
     {
         Crash.Anywhere => "two servers get commands; one of them may crash, and then meets only the third server",
         Crash.AnywhereWithCopies => "two servers get commands, and requests arrive twice; one may crash, and then meets only the third",

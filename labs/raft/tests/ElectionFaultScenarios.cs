@@ -1,8 +1,18 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part A: elections while links, servers and clocks fail, one kind of fault at a time (5.1, 5.2, 5.4, 5.6).</summary>
-/// <remarks>After every event, every scenario also checks that no term has two leaders, that each leader was elected, and that no server's
-/// term goes back while that server stays up.</remarks>
+/// <summary>Tests Raft's elections under specific faults: links that work in only one direction, drifting clocks, pauses, and crashes
+/// around a vote (part A).</summary>
+/// <remarks>
+/// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
+/// and that no server's term goes back while that server stays up. That is why many helpers assert nothing: they set up a situation in
+/// which a faulty server would elect a second leader, and then let time pass.</para>
+/// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
+/// than the rule allows. <c>PassUntilAsync</c> just gives up, because a correct server may never reach the staged situation.
+/// <c>Demand.FailoverAsync</c> forces a change of leader if there has been none, so that a fixed leader can't pass.</para>
+/// <para>Clock speeds decide who times out first. <c>ClockDrift</c> is in parts per million: -900,000 is a tenth of the normal speed.
+/// <c>Network.Cut</c> and <c>Join</c> affect only the direction from the first node to the second, and messages that were already sent
+/// still arrive. <c>ConnectOnly</c> also resets earlier cuts and link delays. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// </remarks>
 public sealed class ElectionFaultScenarios
 {
     /// <summary>A leader that receives messages but can't send any is replaced and steps down (5.1).</summary>
@@ -24,16 +34,16 @@ public sealed class ElectionFaultScenarios
             cluster.EndFaults();
         }
 
-        await HearCandidateAsync(cluster);
-        await HearNextLeaderAsync(cluster);
+        await DeposeByVoteRequestAsync(cluster);
+        await DeposeByHeartbeatAsync(cluster);
 
         await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>A follower that can send but not receive is never elected, and the group has one leader soon after the links are repaired
     /// (5.2).</summary>
-    /// <remarks>Until then, there may be no leader: the follower's requests carry ever newer terms, and each vote that it gets delays the
-    /// voter's own election. Usual bugs: a candidate counts votes that never arrived; a server votes twice in a term.</remarks>
+    /// <remarks>While the links are cut, there may be no leader: the follower's requests carry ever newer terms, and each vote that it gets
+    /// delays the voter's own election. Usual bugs: a candidate counts votes that never arrived; a server votes twice in a term.</remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.8.0")]
     public async Task A_server_that_cannot_receive_is_never_elected(RaftCluster cluster)
     {
@@ -62,14 +72,16 @@ public sealed class ElectionFaultScenarios
     {
         for (var round = 0; round < 3; round++)
         {
-            var old = await cluster.LeaderAsync(Rules.Election);
-            cluster.Isolate(old);
-            var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(old));
-            foreach (var other in cluster.Except(old))
-                cluster.Network.Join(old.Node, other.Node);
+            var oldLeader = await cluster.LeaderAsync(Rules.Election);
+            cluster.Isolate(oldLeader);
+            var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
+
+            // Restore only the old leader's outgoing links. It never learns of the newer term, so it can go on sending stale heartbeats.
+            foreach (var other in cluster.Except(oldLeader))
+                cluster.Network.Join(oldLeader.Node, other.Node);
 
             leader.Crash();
-            await cluster.LeaderAsync(Rules.Election, cluster.Except(old, leader));
+            await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader, leader));
             cluster.EndFaults();
         }
 
@@ -84,14 +96,15 @@ public sealed class ElectionFaultScenarios
     {
         for (var round = 0; round < 3; round++)
         {
-            var old = await cluster.LeaderAsync(Rules.Election);
-            var term = old.Term;
-            cluster.Isolate(old);
-            var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(old));
+            var oldLeader = await cluster.LeaderAsync(Rules.Election);
+            var term = oldLeader.Term;
+            cluster.Isolate(oldLeader);
+            var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
 
-            cluster.Reconnect(old);
-            cluster.Separate(old, leader);
-            await cluster.StepsDownAsync(old, term);
+            // The new leader's heartbeats can't reach the old leader, but the follower's replies can.
+            cluster.Reconnect(oldLeader);
+            cluster.Separate(oldLeader, leader);
+            await cluster.StepsDownAsync(oldLeader, term);
             cluster.EndFaults();
         }
 
@@ -118,7 +131,7 @@ public sealed class ElectionFaultScenarios
             await cluster.KeepsLeadingAsync(leader, 3.Seconds(), cluster.Servers);
             cluster.World.Announce("the leader is paused until it has a successor, while clocks drift and are set back an hour");
             leader.Node.Pause();
-            // This changes the time of day, but not how long the leader has been silent.
+            // Setting the clocks back changes the time of day, but not how long the leader has been silent.
             foreach (var server in cluster.Servers)
                 server.Node.JumpClock(-3600.Seconds());
             await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
@@ -134,11 +147,9 @@ public sealed class ElectionFaultScenarios
 
     /// <summary>A server that crashes just before or after it votes gives only one vote in a term (5.2, figure 2 'updated on stable storage
     /// before responding to RPCs').</summary>
-    /// <remarks>In half of the rounds, two servers elect a leader; then one of the two restarts and is asked for its vote by the third
-    /// server, in the same term. In the others, two servers that can't reach each other ask the third one, and a server crashes around a
-    /// send, save or reply. Then a voter crashes that knew the term before it voted. Last, two servers start elections at once, and the
-    /// voter or the winner crashes. Usual bugs: a server doesn't save its vote or term, or saves it only after the reply; a candidate
-    /// doesn't save its vote for itself; a voter replies to the copy of a request before it has saved its vote.</remarks>
+    /// <remarks>Each phase restarts a server that may have voted, and lets a second candidate ask for its vote in the same term. Usual
+    /// bugs: a server doesn't save its vote or term, or saves it only after the reply; a candidate doesn't save its vote for itself; a
+    /// voter replies to a duplicated request before it has saved its vote.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task A_server_that_crashes_around_its_vote_votes_once(RaftCluster cluster)
     {
@@ -157,6 +168,8 @@ public sealed class ElectionFaultScenarios
         }
 
         await VoteInKnownTermAsync(cluster);
+        // Two servers start elections at the same instant, and the voter or the winner crashes. A submission may hold a pre-vote (a trial
+        // election before the real one), which delays the real vote by a round trip, so try both timings.
         await RivalCandidates.CrashVoterAsync(cluster, withPreVote: false);
         await RivalCandidates.CrashVoterAsync(cluster, withPreVote: true);
         await RivalCandidates.CrashWinnerAsync(cluster);
@@ -174,16 +187,18 @@ public sealed class ElectionFaultScenarios
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
-            var before = (await cluster.LeaderAsync(Rules.Election)).Term;
+            var termBefore = (await cluster.LeaderAsync(Rules.Election)).Term;
             using var story = cluster.World.Announce(
                 "one server's requests are over a second late, while the other two hold elections and one of them restarts");
             cluster.CrashAll();
             var servers = cluster.Draw(random, 3).ToArray();
             random.Shuffle(servers);
-            await AskLateAsync(cluster, before, servers[0], servers[1], servers[2]);
+            await DeliverOldVoteRequestAsync(cluster, termBefore, servers[0], servers[1], servers[2]);
             cluster.EndFaults();
         }
 
+        // With a pre-vote (a trial election before the real one), a candidate that gets no replies never starts a term, so the rounds above
+        // test nothing. This stages the same situation for such a submission.
         await OvertakenCandidate.AskLateAsync(cluster);
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
@@ -197,13 +212,14 @@ public sealed class ElectionFaultScenarios
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
+            // Crash either after an election has finished, or at a random time, when an election may be under way.
             if (random.Next(2) == 0)
             {
-                var before = cluster.LastLedTerm;
+                var lastLedTerm = cluster.LastLedTerm;
                 var leader = await cluster.LeaderAsync(Rules.Election);
                 Rules.Terms.Check(
-                    leader.Term >= before,
-                    $"{leader} leads in term {leader.Term} after all servers restarted, but the later term {before} already had a leader");
+                    leader.Term >= lastLedTerm,
+                    $"{leader} leads in term {leader.Term} after all servers restarted, but the later term {lastLedTerm} already had a leader");
             }
             else
             {
@@ -222,14 +238,16 @@ public sealed class ElectionFaultScenarios
         await Demand.FailoverAsync(cluster);
     }
 
-    // Only a candidate's request reaches the leader, which can't send. It is cut off before any candidate can have won. It
-    // may ignore the request (section 6), but must then step down as soon as the others can answer it.
-    private static async Task HearCandidateAsync(RaftCluster cluster)
+    // A leader that can't send receives a candidate's vote request, and is cut off before any candidate can have won, so it gets no
+    // heartbeat of the newer term. The leader may ignore the request (section 6 allows that), but must then step down as soon as its links
+    // work again.
+    private static async Task DeposeByVoteRequestAsync(RaftCluster cluster)
     {
         var mute = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (mute.Term, cluster.Except(mute));
         using var story = cluster.World.Announce(
             "the leader can't send, and is briefly cut off when an election begins; then all faults end");
+        // Slow messages leave time to cut the leader off while the vote request is in flight.
         cluster.SlowDown(20.Milliseconds(), 30.Milliseconds());
         foreach (var other in others)
             cluster.CutOneWay(mute, other);
@@ -249,7 +267,8 @@ public sealed class ElectionFaultScenarios
             await cluster.PassAsync(10.Milliseconds());
     }
 
-    private static async Task HearNextLeaderAsync(RaftCluster cluster)
+    // A leader that can't send misses the whole election, so only its successor's heartbeats can tell it of the newer term.
+    private static async Task DeposeByHeartbeatAsync(RaftCluster cluster)
     {
         var mute = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (mute.Term, cluster.Except(mute));
@@ -262,67 +281,75 @@ public sealed class ElectionFaultScenarios
         cluster.EndFaults();
     }
 
-    // No message waits for the paused leader, so it learns of the newer term from a reply. Then it must follow its successor.
+    // The paused leader is also cut off, so no messages queue up for it, and it learns of the newer term from a reply after it resumes. It
+    // must then follow its successor, and not start an election because its own timer ran out long ago.
     private static async Task ResumeWithoutMessagesAsync(RaftCluster cluster)
     {
         cluster.EndFaults();
-        var old = await cluster.LeaderAsync(Rules.Election);
+        var oldLeader = await cluster.LeaderAsync(Rules.Election);
         using var story = cluster.World.Announce("the leader is cut off and paused, and returns a second after the next election");
-        cluster.Isolate(old);
-        old.Node.Pause();
-        var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(old));
+        cluster.Isolate(oldLeader);
+        oldLeader.Node.Pause();
+        var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
         await cluster.PassAsync(1.Seconds());
-        cluster.Reconnect(old);
-        old.Node.Resume();
-        await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Except(old));
+        cluster.Reconnect(oldLeader);
+        oldLeader.Node.Resume();
+        await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Except(oldLeader));
     }
 
-    // The third server is about to start an election in the term in which the other two have voted.
+    // Two servers hold an election. One of them restarts, and then meets only the outsider, which is about to start an election in the same
+    // term. A server that has forgotten its vote would elect the outsider as well. All servers must be down at the start.
     private static async Task AskRestartedVoterAsync(
-        RaftCluster cluster, Random random, RaftServer one, RaftServer other, RaftServer late)
+        RaftCluster cluster, Random random, RaftServer one, RaftServer other, RaftServer outsider)
     {
         using var story = cluster.World.Announce(
             "all servers restart, and two can hold an election; one of them crashes, and then meets only the third");
-        const int drift = 100_000;
-        (one.ClockDrift, other.ClockDrift, late.ClockDrift) = (drift, drift, -drift);
-        cluster.Partition([one, other], [late]);
+        // The outsider's clock is slower, so that it tends to time out only after the other two have voted.
+        const int driftPpm = 100_000;
+        (one.ClockDrift, other.ClockDrift, outsider.ClockDrift) = (driftPpm, driftPpm, -driftPpm);
+        cluster.Partition([one, other], [outsider]);
         cluster.RestartAll();
         var victim = random.Next(2) == 0 ? one : other;
         if (random.Next(2) == 0)
         {
-            // A server that votes crashes when its first reply is sent, which may be the reply to the copy of a request.
+            // Either server may become the voter, so plan a crash for both, right after the first reply. Every request arrives twice, so
+            // that reply may answer the duplicate while the vote is still being saved.
             cluster.Profile = Networks.TwiceAtOnce;
             one.CrashAt(EffectKind.Reply, 1, Boundary.After);
             other.CrashAt(EffectKind.Reply, 1, Boundary.After);
         }
 
         await cluster.PassUntilAsync(1.Seconds(), () => one.Leads || other.Leads || !one.IsUp || !other.IsUp);
+        // If a planned crash has happened, that server is the victim.
         if (!one.IsUp || !other.IsUp)
             victim = one.IsUp ? other : one;
-        // The reply arrives.
+        // Let the voter's reply arrive.
         await cluster.PassAsync(2.Milliseconds());
         one.Node.CancelPlannedCrash();
         other.Node.CancelPlannedCrash();
         victim.Crash();
-        cluster.ConnectOnly([victim, late]);
+        cluster.ConnectOnly([victim, outsider]);
         victim.Restart();
         await cluster.PassAsync(800.Milliseconds());
     }
 
+    // Two candidates can't reach each other, so both depend on the same voter. The voter, or sometimes a candidate, crashes up to twice,
+    // just before or after it replies, saves or sends. All servers must be down at the start.
     private static async Task AskCrashingVoterAsync(
-        RaftCluster cluster, Random random, RaftServer voter, RaftServer one, RaftServer other)
+        RaftCluster cluster, Random random, RaftServer voter, RaftServer candidate, RaftServer rival)
     {
         using var story = cluster.World.Announce(
             "all servers restart; two of them reach only the third, and a server may crash around a vote");
-        cluster.Separate(one, other);
+        cluster.Separate(candidate, rival);
         if (random.Next(2) == 0)
-            cluster.Network.SetLatency(voter.Node, one.Node, 100.Milliseconds(), 400.Milliseconds());
+            cluster.Network.SetLatency(voter.Node, candidate.Node, 100.Milliseconds(), 400.Milliseconds());
 
         cluster.RestartAll();
-        var victim = random.Next(4) == 0 ? one : voter;
+        var victim = random.Next(4) == 0 ? candidate : voter;
         for (var crash = 0; crash < 2; crash++)
         {
             EffectKind?[] kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, null];
+            // Plan the crash for the victim's first, second or third action of that kind (null is any kind). It may never happen.
             victim.CrashAt(kinds[random.Next(4)], random.Next(1, 4), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.PassUntilAsync(800.Milliseconds(), () => !victim.IsUp);
             await cluster.PassAsync(random.Between(1.Milliseconds(), 60.Milliseconds()));
@@ -332,10 +359,11 @@ public sealed class ElectionFaultScenarios
         await cluster.PassAsync(400.Milliseconds());
     }
 
-    // While a candidate's requests are under way, the other two servers elect a leader in the same term. The leader then learns of a newer
-    // term from the other server's reply. A clock slows down only while its server is down, so no delay ends early.
-    private static async Task AskLateAsync(
-        RaftCluster cluster, int before, RaftServer candidate, RaftServer one, RaftServer other)
+    // While a candidate's vote requests are delayed, the other two servers elect a leader in the same term. That leader then moves to a
+    // newer term without voting in it, gets the old request, and must refuse. All servers must be down at the start. A clock is slowed only
+    // while its server is down, because pending timers would otherwise fire early by that clock.
+    private static async Task DeliverOldVoteRequestAsync(
+        RaftCluster cluster, int termBefore, RaftServer candidate, RaftServer one, RaftServer other)
     {
         foreach (var voter in cluster.Except(candidate))
         {
@@ -343,22 +371,30 @@ public sealed class ElectionFaultScenarios
             cluster.Network.SetLatency(candidate.Node, voter.Node, 1200.Milliseconds(), 1400.Milliseconds());
         }
 
-        // The slow clock keeps the candidate in its election long enough. It also makes a timeout of 2 s last for 20.
+        // The slow clock keeps the candidate in one election until its requests arrive. It also stretches the longest allowed election
+        // timeout from 2 s to 20 s, hence the long wait for that election to begin.
         candidate.ClockDrift = -900_000;
         candidate.Restart();
         var end = cluster.World.Now + 20.Seconds();
-        while (candidate.Term <= before && cluster.World.Now < end)
+        while (candidate.Term <= termBefore && cluster.World.Now < end)
             await cluster.PassAsync(50.Milliseconds());
+
+        // The other two have not heard from the candidate yet, so they hold their own election.
         cluster.RestartAll();
         await cluster.PassUntilAsync(1.Seconds(), () => one.Leads || other.Leads);
         var (leader, follower) = one.Leads ? (one, other) : (other, one);
         var term = leader.Term;
+
+        // The follower times out and starts the next term, but its vote request is lost. When the link is back, the leader learns that term
+        // from the reply to a heartbeat.
         cluster.Separate(leader, follower);
         follower.ClockDrift = 1_000_000;
         await cluster.PassUntilAsync(1.Seconds(), () => follower.Term > term);
         cluster.Network.Join(leader.Node, follower.Node);
         cluster.Network.Join(follower.Node, leader.Node);
         await cluster.PassUntilAsync(150.Milliseconds(), () => leader.Term > term);
+
+        // A slow clock keeps the former leader from starting an election, and so from voting for itself, until the old request arrives.
         leader.Crash();
         leader.ClockDrift = -900_000;
         leader.Restart();
@@ -367,47 +403,52 @@ public sealed class ElectionFaultScenarios
         cluster.CrashAll();
     }
 
+    // One server misses a term in which the others elect a leader. After a restart of all servers, it must not win that same term.
     private static async Task MissTermAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
-        var (term, late) = (leader.Term, cluster.Except(leader)[0]);
-        var voters = cluster.Except(late);
+        var (term, stale) = (leader.Term, cluster.Except(leader)[0]);
+        var voters = cluster.Except(stale);
         using var story = cluster.World.Announce("one server is down while the others restart and elect a leader; then all restart");
         cluster.CrashAll();
         foreach (var voter in voters)
             voter.Restart();
         await cluster.LeaderAsync(Rules.Election, voters);
-        await StandAfterCrashAsync(cluster, late, term, voters);
+        await LetStaleServerRunForElectionAsync(cluster, stale, term, voters);
     }
 
-    // A leader learns of the next term from a candidate's reply, which overtakes the request for its vote. So it votes in a term that it
-    // has already saved. The third server is down, and misses this term.
+    // A leader learns of the next term from a candidate's reply, which overtakes the candidate's vote request. So it votes in a term that
+    // it has already saved, which catches a server that saves only when its term changes. The third server is down and misses this term,
+    // and later asks for a vote in it.
     private static async Task VoteInKnownTermAsync(RaftCluster cluster)
     {
         var voter = await cluster.LeaderAsync(Rules.Election);
-        var (term, candidate, late) = (voter.Term, cluster.Except(voter)[0], cluster.Except(voter)[1]);
-        late.Crash();
+        var (term, candidate, stale) = (voter.Term, cluster.Except(voter)[0], cluster.Except(voter)[1]);
+        stale.Crash();
         cluster.CutOneWay(voter, candidate);
         cluster.SlowDown(candidate, 200.Milliseconds(), 200.Milliseconds());
         await cluster.PassUntilAsync(2.Seconds(), () => candidate.Term > term);
+        // This also ends the delay, so the candidate's next reply is faster than the request that is already in flight.
         cluster.ConnectOnly(voter, candidate);
         await cluster.PassUntilAsync(1.Seconds(), () => candidate.Leads);
-        // Until here, a slow vote of the previous round may still arrive.
+        // The phase is announced only here, because a delayed vote from the previous round may still arrive during the steps above.
         using var story = cluster.World.Announce("all servers restart, and a follower that has been down meets only its old leader");
-        await StandAfterCrashAsync(cluster, late, term, [voter]);
+        await LetStaleServerRunForElectionAsync(cluster, stale, term, [voter]);
     }
 
-    // All servers restart. The voters' clocks are slow, so the server that is still in an old term is the first to start an election.
-    private static async Task StandAfterCrashAsync(RaftCluster cluster, RaftServer late, int oldTerm, IReadOnlyList<RaftServer> voters)
+    // Restarts all servers, and lets the stale server, which is still in oldTerm, ask the voters for their votes in the term after it. The
+    // voters' clocks run at half speed, so that the stale server times out first.
+    private static async Task LetStaleServerRunForElectionAsync(
+        RaftCluster cluster, RaftServer stale, int oldTerm, IReadOnlyList<RaftServer> voters)
     {
         cluster.CrashAll();
-        cluster.ConnectOnly([late, .. voters]);
+        cluster.ConnectOnly([stale, .. voters]);
         foreach (var voter in voters)
             voter.ClockDrift = -500_000;
         cluster.RestartAll();
-        await cluster.PassUntilAsync(2.Seconds(), () => late.Term > oldTerm);
+        await cluster.PassUntilAsync(2.Seconds(), () => stale.Term > oldTerm);
         await cluster.PassAsync(Waits.InFlight);
-        // A timer that was set by a slow clock keeps its time.
+        // A timer that was set under a slow clock stays slow when the drift ends, so discard all timers with another crash.
         cluster.CrashAll();
         cluster.EndFaults();
     }

@@ -1,8 +1,15 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part A: servers elect a leader when they need one, and only then (the paper's section 5.2).</summary>
-/// <remarks>After every event, every scenario also checks that no term has two leaders, that each leader was elected, and that no server's
-/// term goes back while that server stays up.</remarks>
+/// <summary>Tests the basics of Raft's leader election: servers elect a leader when they need one and have a majority, keep it otherwise,
+/// and send few messages (part A).</summary>
+/// <remarks>
+/// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
+/// and that no server's term goes back while that server stays up.</para>
+/// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
+/// than the rule allows. <c>KeepsLeadingAsync</c> and <c>HasNoLeaderAsync</c> check a condition for the whole given time. Cutting a link
+/// doesn't stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. Numbers such as 5.3 are
+/// sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.</para>
+/// </remarks>
 public sealed class ElectionScenarios
 {
     /// <summary>A group elects a leader, and keeps it as long as there are no faults (5.2).</summary>
@@ -37,6 +44,8 @@ public sealed class ElectionScenarios
         cluster.World.Announce("no server reaches another for 40 s");
         cluster.Isolate(second, other);
         await cluster.PassAsync(Waits.InFlight);
+        // The old leader may go on believing that it leads, but nobody may be newly elected. The outage is long enough for timeouts that
+        // grow with each failed election to exceed the limit of the next phase.
         await cluster.HasNoLeaderAsync(40.Seconds(), cluster.Servers);
 
         cluster.World.Announce("after 40 s without a majority, two servers are connected again, and then the third");
@@ -55,17 +64,17 @@ public sealed class ElectionScenarios
         await cluster.LeaderAsync(Rules.Election);
         for (var round = 0; round < 10; round++)
         {
-            var lost = cluster.Draw(cluster.RandomFor(round), 3);
-            cluster.Isolate(lost);
-            await cluster.LeaderAsync(Rules.Election, cluster.Except(lost));
-            cluster.Reconnect(lost);
+            var cutOff = cluster.Draw(cluster.RandomFor(round), 3);
+            cluster.Isolate(cutOff);
+            await cluster.LeaderAsync(Rules.Election, cluster.Except(cutOff));
+            cluster.Reconnect(cutOff);
         }
 
         await cluster.LeaderAsync(Rules.Election);
     }
 
-    /// <summary>Each bare majority that stays connected elects a leader, although majorities often change in the middle of an election
-    /// (5.2, 5.4).</summary>
+    /// <summary>Any three of five servers that stay connected elect a leader, although the connected set often changes in the middle of an
+    /// election (5.2, 5.4).</summary>
     /// <remarks>Usual bugs: a candidate still counts votes of an earlier election; a server votes twice in a term; a candidate doesn't
     /// become a follower when it hears from the leader of its term.</remarks>
     [Scenario(Part = "A", Servers = 5)]
@@ -77,6 +86,7 @@ public sealed class ElectionScenarios
             var random = cluster.RandomFor(round);
             var majority = cluster.Draw(random, cluster.Majority);
             cluster.ConnectOnly(majority);
+            // Either require a leader, or move on after a random time, possibly in the middle of an election.
             if (random.Next(3) == 0)
                 await cluster.LeaderAsync(Rules.Election, majority);
             else
@@ -107,9 +117,10 @@ public sealed class ElectionScenarios
 
             cluster.World.Announce("the five servers are split into two pairs with slow links, and a single server");
             cluster.Partition(minority, [majority[0]], [majority[1], majority[2]]);
-            // Replies arrive during the election, but often after the request was repeated.
-            SlowDown(cluster, leader, other);
-            SlowDown(cluster, majority[1], majority[2]);
+            // On these slow links, a candidate may repeat its request before the reply arrives, and so get the same vote twice in one
+            // election. Counting both would give a pair three votes.
+            SlowDownLink(cluster, leader, other);
+            SlowDownLink(cluster, majority[1], majority[2]);
             await cluster.PassAsync(Waits.InFlight);
             await cluster.HasNoLeaderAsync(3.Seconds(), cluster.Servers);
             cluster.EndFaults();
@@ -138,7 +149,7 @@ public sealed class ElectionScenarios
             await cluster.LeaderAsync(Rules.Election);
         }
 
-        await ReturnAfterLongAsync(cluster);
+        await RestartFollowerAfterLongOutageAsync(cluster);
     }
 
     /// <summary>Servers need few messages for an election, and few without faults, however many leaders they had before.</summary>
@@ -149,6 +160,7 @@ public sealed class ElectionScenarios
     {
         cluster.World.Announce("the servers start without faults, and the requests of the first election are counted");
         var leader = await cluster.LeaderAsync(Rules.Election);
+        // An election can fail by bad luck, such as a split vote, so the budget applies to each attempt.
         var attempts = 1 + cluster.CountRepeatedElections(since: TimeSpan.Zero);
         Rules.FirstElection.Times(attempts).Check(cluster.World, cluster.Network.Calls, "requests for the first election");
         cluster.World.Announce("one leader after the other is cut off, and returns when it has a successor");
@@ -161,9 +173,10 @@ public sealed class ElectionScenarios
         }
 
         cluster.World.Announce("after 16 changes of the leader, requests are counted for 10 s without faults");
-        var before = cluster.Network.Calls;
+        var callsBefore = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 10.Seconds(), cluster.Servers);
-        Rules.IdleRequests.Times(3 * 10).Check(cluster.World, cluster.Network.Calls - before, "requests in 10 s without faults");
+        // The budget is per server and second.
+        Rules.IdleRequests.Times(3 * 10).Check(cluster.World, cluster.Network.Calls - callsBefore, "requests in 10 s without faults");
     }
 
     /// <summary>A candidate that gets more votes than it needs still sends only one series of heartbeats (5.2).</summary>
@@ -175,24 +188,25 @@ public sealed class ElectionScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
-            var before = cluster.Network.Calls;
+            var callsBefore = cluster.Network.Calls;
             await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
             Rules.IdleRequests.Times(7 * 5).Check(
-                cluster.World, cluster.Network.Calls - before, "requests from seven servers in 5 s without faults");
+                cluster.World, cluster.Network.Calls - callsBefore, "requests from seven servers in 5 s without faults");
             cluster.Isolate(leader);
             await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
             cluster.Reconnect(leader);
         }
     }
 
-    private static void SlowDown(RaftCluster cluster, RaftServer one, RaftServer other)
+    private static void SlowDownLink(RaftCluster cluster, RaftServer one, RaftServer other)
     {
         cluster.Network.SetLatency(one.Node, other.Node, 60.Milliseconds(), 120.Milliseconds());
         cluster.Network.SetLatency(other.Node, one.Node, 60.Milliseconds(), 120.Milliseconds());
     }
 
-    // However many calls have failed, a server that returns must hear its leader before it times out.
-    private static async Task ReturnAfterLongAsync(RaftCluster cluster)
+    // The leader must keep sending heartbeats to a follower that is down, however many calls have failed. Otherwise the follower times out
+    // after its restart, and deposes the leader.
+    private static async Task RestartFollowerAfterLongOutageAsync(RaftCluster cluster)
     {
         var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
         using var story = cluster.World.Announce("a follower is down for 30 s, and then restarts");

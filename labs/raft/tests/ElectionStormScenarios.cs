@@ -1,8 +1,14 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part A: elections on bad networks, and while many kinds of faults occur together (5.1, 5.2, 5.4).</summary>
-/// <remarks>After every event, every scenario also checks that no term has two leaders, that each leader was elected, and that no server's
-/// term goes back while that server stays up.</remarks>
+/// <summary>Tests Raft's elections on networks that lose, duplicate and delay messages, and in a <i>storm</i>, a random mix of all kinds of
+/// faults (part A).</summary>
+/// <remarks>
+/// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
+/// and that no server's term goes back while that server stays up.</para>
+/// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
+/// than the rule allows. <c>PassUntilAsync</c> just gives up. <c>Demand.FailoverAsync</c> forces a change of leader if there has been none,
+/// so that a fixed leader can't pass. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// </remarks>
 public sealed class ElectionStormScenarios
 {
     /// <summary>Servers elect one leader after the other although one message in ten is lost in each direction (5.1: 'servers
@@ -34,12 +40,14 @@ public sealed class ElectionStormScenarios
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Duplicated_and_late_votes_count_once_and_in_their_own_term(RaftCluster cluster)
     {
+        // The negative keys give these rounds other random numbers than the rounds below.
         for (var round = 0; round < 6; round++)
-            await VoteLateAsync(cluster, cluster.RandomFor(-1 - round));
+            await DeliverVotesInNextElectionAsync(cluster, cluster.RandomFor(-1 - round));
         for (var round = 0; round < 15; round++)
         {
             var random = cluster.RandomFor(round);
             using var story = cluster.World.Announce("messages arrive twice or late, while leaders and other servers are cut off");
+            // The argument is the chance, per thousand messages, of a duplicate and of a long delay.
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
             cluster.ConnectOnly(cluster.Draw(random, random.Next(cluster.Majority, cluster.Servers.Count + 1)));
             await cluster.PassAsync(random.Between(200.Milliseconds(), 1500.Milliseconds()));
@@ -74,80 +82,87 @@ public sealed class ElectionStormScenarios
         await Demand.FailoverAsync(cluster);
     }
 
-    // A cut of 90 ms can lose two heartbeats that are 50 ms apart. A follower with a timeout of three heartbeats may then begin an
-    // election, and if timeouts are drawn in coarse steps, that happens in half of the cuts. No count tells this from a bug. So there is
-    // a second try, with cuts that lose at most one heartbeat of any allowed leader.
+    // Checks that a lost heartbeat rarely causes an election, by cutting the leader off briefly and counting how often it keeps its term.
+    // The long cut can lose two heartbeats of a leader that sends one every 50 ms. A correct follower with a timeout of three heartbeats
+    // may then start an election, in up to half of the cuts if it picks its timeouts in coarse steps. No threshold can tell that from a
+    // bug. So a submission that fails gets a second try with the short cut, which loses at most one heartbeat at any allowed rate.
     private static async Task LoseHeartbeatsAsync(RaftCluster cluster)
     {
-        const int cuts = 20, longCut = 90, shortCut = 45;
+        const int cuts = 20, longCutMs = 90, shortCutMs = 45;
         cluster.EndFaults();
-        foreach (var milliseconds in new[] { longCut, shortCut })
+        foreach (var cutMs in new[] { longCutMs, shortCutMs })
         {
-            var kept = 0;
+            var cutsSurvived = 0;
             for (var i = 0; i < cuts; i++)
             {
                 var leader = await cluster.LeaderAsync(Rules.Election);
                 var term = leader.Term;
                 cluster.Isolate(leader);
-                await cluster.PassAsync(milliseconds.Milliseconds());
+                await cluster.PassAsync(cutMs.Milliseconds());
                 cluster.Reconnect(leader);
                 await cluster.PassAsync(cluster.RandomFor(i).Between(600.Milliseconds(), 800.Milliseconds()));
                 if (leader.LeadsIn(term))
-                    kept++;
+                    cutsSurvived++;
             }
 
-            if (kept >= Rules.ShortCuts.Limit || milliseconds == shortCut)
+            // Give the verdict if this try has passed, or if it was the last.
+            if (cutsSurvived >= Rules.ShortCuts.Limit || cutMs == shortCutMs)
             {
-                var what = $"of 20 brief partitions ({milliseconds} ms) passed without an election";
-                Rules.ShortCuts.Check(cluster.World, kept, what, "check why a server began an election");
+                var what = $"of 20 brief partitions ({cutMs} ms) passed without an election";
+                Rules.ShortCuts.Check(cluster.World, cutsSurvived, what, "check why a server began an election");
                 return;
             }
 
-            cluster.World.Announce($"after too many elections, the leader is cut off another {cuts} times, for {shortCut} ms each");
+            cluster.World.Announce($"after too many elections, the leader is cut off another {cuts} times, for {shortCutMs} ms each");
         }
     }
 
-    // A candidate is cut off in its second election, and then gets the votes of the first.
-    private static async Task VoteLateAsync(RaftCluster cluster, Random random)
+    // Delays the votes of a candidate's first election until it has started a second one, and then isolates the candidate. It must not win
+    // the second election with the votes of the first.
+    private static async Task DeliverVotesInNextElectionAsync(RaftCluster cluster, Random random)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var candidate = cluster.Except(leader)[random.Next(4)];
         using var story = cluster.World.Announce(
             "the leader is cut off; a follower gets late replies, and is cut off, too, unless it wins");
+        // The candidate's clock runs 30 % fast and the others 30 % slow, so that the candidate tends to time out first.
         foreach (var other in cluster.Except(candidate))
             other.ClockDrift = -300_000;
         candidate.ClockDrift = 300_000;
-        // Its requests are under way for longer than the scenario needs to notice the election.
+        // The scenario polls for a new term every millisecond. Slower requests leave it time to delay the replies before they are sent.
         cluster.SlowDown(candidate, 4.Milliseconds(), 5.Milliseconds());
         cluster.Isolate(leader);
-        await EntersTermAsync();
-        DelayReplies(600.Milliseconds(), 1500.Milliseconds());
+        await PassUntilNextTermAsync();
+        SetReplyLatency(600.Milliseconds(), 1500.Milliseconds());
         await cluster.PassAsync(6.Milliseconds());
-        // A server may ask whether it could win before it begins an election, so the others must be able to answer.
-        DelayReplies(100.Microseconds(), 500.Microseconds());
-        await EntersTermAsync();
+        // The delayed votes are in flight. Make later replies fast again, because a submission may hold a pre-vote (a trial election), and
+        // then needs replies before it starts its second term.
+        SetReplyLatency(100.Microseconds(), 500.Microseconds());
+        await PassUntilNextTermAsync();
         if (!candidate.Leads)
         {
             cluster.Isolate(candidate);
+            // The candidate could reach a majority up to the previous term, so only a win in its current term or later is a failure.
             await cluster.HasNoLeaderAsync(2.Seconds(), [candidate], afterTerm: candidate.Term - 1);
         }
 
         cluster.EndFaults();
 
-        Task EntersTermAsync()
+        Task PassUntilNextTermAsync()
         {
-            var before = candidate.Term;
-            return cluster.PassUntilAsync(2.Seconds(), () => candidate.Term != before);
+            var termBefore = candidate.Term;
+            return cluster.PassUntilAsync(2.Seconds(), () => candidate.Term != termBefore);
         }
 
-        void DelayReplies(TimeSpan least, TimeSpan most)
+        void SetReplyLatency(TimeSpan least, TimeSpan most)
         {
             foreach (var voter in cluster.Except(candidate))
                 cluster.Network.SetLatency(voter.Node, candidate.Node, least, most);
         }
     }
 
-    // The link is so slow that a candidate may ask again, and get the same vote twice.
+    // Two of five servers reach only each other, over a link so slow that a candidate may repeat its request and get the same vote twice.
+    // With its own vote, that would look like a majority.
     private static async Task AskOneSlowVoterAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);

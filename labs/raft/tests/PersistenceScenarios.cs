@@ -1,8 +1,18 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part C: committed commands survive crashes (the paper's figure 2, 'persistent state', and sections 5.4 and 5.5).</summary>
-/// <remarks>Every scenario also checks each command that a server applies: after each start, indexes rise one by one, and all servers apply
-/// the same command at an index, also across restarts. A probe explains failures by figure 3.</remarks>
+/// <summary>Tests that committed commands survive when Raft's servers crash and restart with only their saved state (part C; 'persistent
+/// state' in the paper's figure 2).</summary>
+/// <remarks>
+/// <para>Most assertions are implicit. The cluster checks every command that a server applies: after each start, indexes rise one by one,
+/// and all servers apply the same command at an index, also across restarts. If the submission implements <c>IRaftProbe</c>, a failure
+/// report also shows which invariant of the paper's figure 3 broke first. <c>DemandCopies(onDisk: true)</c> adds the check that a majority
+/// has saved something between a command's proposal and its first application.</para>
+/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
+/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
+/// virtual time pass. In a scenario with random faults, a server that saves nothing could pass by luck, so such scenarios also call
+/// <c>Demand.PersistenceAsync</c>, which crashes all servers and requires agreement afterwards.</para>
+/// <para>Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.</para>
+/// </remarks>
 public sealed class PersistenceScenarios
 {
     /// <summary>The log continues after restarts of all servers, of the leader, and of a follower (figure 2).</summary>
@@ -36,7 +46,8 @@ public sealed class PersistenceScenarios
             cluster.World.Announce("a follower crashes, misses a command, and restarts many seconds later");
             follower.Crash();
             var missed = await cluster.AgreeAsync(cluster.Except(follower));
-            // The leader tries many times to send the command, and no other command follows.
+            // During this long outage, the leader's attempts to send the command keep failing. It must not give up, because no new command
+            // will prompt it to send again.
             await cluster.PassAsync(round == 0 ? 5.Seconds() : 30.Seconds());
             follower.Restart();
             await cluster.CommittedAsync(missed, Rules.CatchUp, cluster.Servers, "a restarted server to apply a command that it missed");
@@ -46,29 +57,30 @@ public sealed class PersistenceScenarios
         }
 
         cluster.World.Announce("a follower is down and misses a command; it restarts after the next election, and replies slowly");
-        await RefuseHeartbeatsAsync(cluster);
+        await RestartLaggingFollowerAsync(cluster);
     }
 
-    /// <summary>All servers restart, so none of them knows what is committed. One lacks a command, but must not get the whole
-    /// log.</summary>
+    /// <summary>A follower that lacks one command is not sent the whole log, even after all servers have restarted and so have forgotten
+    /// what is committed.</summary>
     /// <remarks>Usual bug: after a mismatch, the leader goes back to a commit index.</remarks>
     [Scenario(Part = "C", AddedIn = "1.5.0")]
     public async Task After_restarts_a_follower_gets_only_the_entries_that_it_lacks(RaftCluster cluster)
     {
+        // Together, these commands exceed the byte budget, so resending the whole log fails the check.
         const int size = 3000;
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         for (var i = 0; i < 6; i++)
             await cluster.ProposeAsync(leader, cluster.NextCommand(size));
         await cluster.AgreeAsync();
-        var late = cluster.Except(leader)[0];
-        late.Crash();
-        await cluster.AgreeAsync(cluster.Except(late));
+        var lagging = cluster.Except(leader)[0];
+        lagging.Crash();
+        await cluster.AgreeAsync(cluster.Except(lagging));
         cluster.CrashAll();
         cluster.RestartAll();
-        var before = cluster.Network.Bytes;
+        var bytesBefore = cluster.Network.Bytes;
         await cluster.AgreeAsync();
-        Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes to catch up with one command after restarts");
+        Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - bytesBefore, "bytes to catch up with one command after restarts");
     }
 
     /// <summary>A group of one server elects itself, commits commands, and still has them all after a restart (5.2, 5.3, figure
@@ -90,7 +102,8 @@ public sealed class PersistenceScenarios
         await cluster.ConvergeAsync();
     }
 
-    /// <summary>Committed commands survive when majorities of five servers take turns and share only one server (5.4.1).</summary>
+    /// <summary>Committed commands survive when two successive majorities in a group of five have only one server in common
+    /// (5.4.1).</summary>
     /// <remarks>6.5840: TestPersist23C. Usual bugs: a server doesn't save its term, so an old term gets a second leader; a restarted server
     /// with an older log wins the election.</remarks>
     [Scenario(Part = "C", Servers = 5)]
@@ -100,19 +113,24 @@ public sealed class PersistenceScenarios
         {
             await cluster.AgreeAsync();
             var leader = await cluster.LeaderAsync(Rules.Election);
-            var order = Enumerable.Range(1, 4).Select(i => cluster.Servers[(leader.Id + i) % 5]).ToList();
-            order[0].Crash();
-            order[1].Crash();
-            await cluster.AgreeAsync([leader, order[2], order[3]]);
+            var followers = Enumerable.Range(1, 4).Select(i => cluster.Servers[(leader.Id + i) % 5]).ToList();
 
+            // Two followers miss a command that the other three servers commit.
+            followers[0].Crash();
+            followers[1].Crash();
+            await cluster.AgreeAsync([leader, followers[2], followers[3]]);
+
+            // Those three crash, and the two followers that lack the command restart. For a second, they are too few to elect a leader.
             leader.Crash();
-            order[2].Crash();
-            order[3].Crash();
-            order[0].Restart();
-            order[1].Restart();
+            followers[2].Crash();
+            followers[3].Crash();
+            followers[0].Restart();
+            followers[1].Restart();
             await cluster.PassAsync(1.Seconds());
-            order[2].Restart();
-            await cluster.AgreeAsync([order[0], order[1], order[2]]);
+
+            // The server that completes their majority is the only one with the command, and has it only on its disk.
+            followers[2].Restart();
+            await cluster.AgreeAsync([followers[0], followers[1], followers[2]]);
             cluster.RestartAll();
         }
 
@@ -130,16 +148,17 @@ public sealed class PersistenceScenarios
         {
             await cluster.AgreeAsync();
             var leader = await cluster.LeaderAsync(Rules.Election);
-            var (left, right) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
-            cluster.Isolate(right);
-            await cluster.AgreeAsync([leader, left]);
+            var (upToDate, lagging) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
+            cluster.Isolate(lagging);
+            await cluster.AgreeAsync([leader, upToDate]);
 
+            // Both servers that have the command crash, and only the leader restarts. So the command survives only on the leader's disk.
             leader.Crash();
-            left.Crash();
-            cluster.Reconnect(right);
+            upToDate.Crash();
+            cluster.Reconnect(lagging);
             leader.Restart();
-            await cluster.AgreeAsync([leader, right]);
-            left.Restart();
+            await cluster.AgreeAsync([leader, lagging]);
+            upToDate.Restart();
         }
 
         await cluster.ConvergeAsync();
@@ -159,11 +178,13 @@ public sealed class PersistenceScenarios
         {
             var random = cluster.RandomFor(round);
             await cluster.ProposeToLeadersAsync();
+            // Most waits are so short that the crash interrupts the replication. The occasional long wait leaves time for an election.
             await cluster.PassAsync(random.Next(10) == 0
                 ? random.Between(TimeSpan.Zero, 500.Milliseconds())
                 : random.Between(TimeSpan.Zero, 13.Milliseconds()));
             foreach (var leader in cluster.Servers.Where(server => server.Leads && random.Next(4) > 0))
                 leader.Crash();
+            // If a majority is down, restart one server.
             var down = cluster.Servers.Where(server => !server.IsUp).ToList();
             if (down.Count > 2)
                 down[random.Next(down.Count)].Restart();
@@ -184,7 +205,7 @@ public sealed class PersistenceScenarios
         cluster.Profile = cluster.Unreliable;
         for (var round = 0; round < 12; round++)
         {
-            // Four clients run at once, and each waits until one server has applied its command. A fifth must finish before the next round.
+            // Five clients run at once: these four and the one on the next line. Each waits only until one server has applied its command.
             var clients = Enumerable.Range(0, 4).Select(_ => cluster.AgreeAsync(cluster.Servers, by: 1)).ToList();
             await cluster.AgreeAsync(cluster.Servers, by: 1);
             foreach (var client in clients)
@@ -207,7 +228,7 @@ public sealed class PersistenceScenarios
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync(cluster.Servers, by: 1);
         cluster.World.Announce("leaders get commands and are often cut off, while the network loses messages");
-        var away = new List<RaftServer>();
+        var isolated = new List<RaftServer>();
         for (var round = 0; round < 250; round++)
         {
             var random = cluster.RandomFor(round);
@@ -221,12 +242,13 @@ public sealed class PersistenceScenarios
             await cluster.PassAsync(random.Next(10) == 0
                 ? random.Between(TimeSpan.Zero, 500.Milliseconds())
                 : random.Between(TimeSpan.Zero, 13.Milliseconds()));
-            away.AddRange(cluster.Servers.Where(server => server.Leads && !away.Contains(server) && random.Next(2) == 0));
-            cluster.Isolate(away);
-            if (away.Count > 2)
+            isolated.AddRange(cluster.Servers.Where(server => server.Leads && !isolated.Contains(server) && random.Next(2) == 0));
+            cluster.Isolate(isolated);
+            // If a majority is cut off, reconnect the server that has been isolated longest.
+            if (isolated.Count > 2)
             {
-                cluster.Reconnect(away[0]);
-                away.RemoveAt(0);
+                cluster.Reconnect(isolated[0]);
+                isolated.RemoveAt(0);
             }
         }
 
@@ -248,7 +270,8 @@ public sealed class PersistenceScenarios
         await Demand.PersistenceAsync(cluster);
     }
 
-    /// <summary>Committed commands survive the same faults on an unreliable network (5.3, 5.4).</summary>
+    /// <summary>Committed commands survive while servers are cut off, crash and restart, and the network also loses messages (5.3,
+    /// 5.4).</summary>
     /// <remarks>6.5840: TestUnreliableChurn3C.</remarks>
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Committed_commands_survive_churn_on_an_unreliable_network(RaftCluster cluster)
@@ -262,34 +285,38 @@ public sealed class PersistenceScenarios
         await Demand.PersistenceAsync(cluster);
     }
 
-    // A server that was down lacks a command, and refuses the heartbeats of a new leader until the leader has received the first reply.
-    // These heartbeats, too, must keep it from starting an election.
-    private static async Task RefuseHeartbeatsAsync(RaftCluster cluster)
+    // A follower that was down lacks a command, so it has to reject a new leader's heartbeats until the leader learns what is missing. The
+    // follower's replies are slow, so this lasts longer than a typical election timeout. The rejected heartbeats must still keep it from
+    // starting an election.
+    private static async Task RestartLaggingFollowerAsync(RaftCluster cluster)
     {
-        var (leader, late) = await cluster.LeaveBehindAsync();
-        cluster.Network.SetLatency(late.Node, leader.Node, 700.Milliseconds(), 900.Milliseconds());
-        late.Restart();
-        await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(late));
+        var (leader, lagging) = await cluster.LeaveBehindAsync();
+        cluster.Network.SetLatency(lagging.Node, leader.Node, 700.Milliseconds(), 900.Milliseconds());
+        lagging.Restart();
+        await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(lagging));
         cluster.EndFaults();
         await cluster.AgreeAsync();
     }
 
-    // Only a server that has applied the last command can be the next leader. So it knows that the command is committed.
+    // A new leader must bring a restarted follower up to date although no new command is proposed. In general, a leader can't commit
+    // entries of earlier terms without a new command (5.4.2). But here, the only server that can be elected has already applied them, so it
+    // knows that they are committed.
     private static async Task CatchUpWithoutCommandAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
-        var (next, late) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
-        late.Crash();
+        var (nextLeader, lagging) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
+        lagging.Crash();
         var last = await cluster.ProposeAsync(leader, 3);
-        await cluster.CommittedAsync(last, Rules.Commit, [leader, next]);
+        await cluster.CommittedAsync(last, Rules.Commit, [leader, nextLeader]);
         leader.Crash();
-        late.Restart();
-        await cluster.CommittedAsync(last, Rules.CatchUp, [next, late], "a restarted server to apply the earlier commands");
+        lagging.Restart();
+        await cluster.CommittedAsync(last, Rules.CatchUp, [nextLeader, lagging], "a restarted server to apply the earlier commands");
         leader.Restart();
         await cluster.AgreeAsync();
     }
 
-    // The follower gets every request. The leader must go on sending, without the help of a new command or an election.
+    // A follower gets every request, but its replies are lost for a moment. The leader must keep sending to that follower, without a new
+    // command or an election to prompt it.
     private static async Task LoseRepliesAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
