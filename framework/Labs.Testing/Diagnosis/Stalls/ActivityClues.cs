@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// result is a list of report rows that leads from the symptom towards the cause.</para>
 /// <para>This class and its three helpers are mutually recursive: a wait leads to calls, a call to its target, and the target to the
 /// activity of its handler. An instance remembers where it has been, so use a new one for each explanation.</para>
-/// <para>A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ". It is often empty.</para>
+/// <para>A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ".</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
 internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagging)

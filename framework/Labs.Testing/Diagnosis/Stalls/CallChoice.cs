@@ -6,8 +6,8 @@ namespace Labs.Testing;
 /// the last fact points to a bug, so the last calls to the leader are picked. <see cref="CallClues"/> and <see cref="TargetClues"/> then
 /// put them into words.</para>
 /// <para>A call's events are <c>Send</c>, <c>Receive</c> at the target, <c>Reply</c> when the target responds, and <c>Answer</c> when the
-/// reply reaches the caller (or <c>Late</c>, if the caller has given up). Those that didn't happen are null. Every array of calls must be
-/// non-empty and in the order of sending.</para>
+/// reply reaches the caller (or <c>Late</c>, if the caller has given up). Every array of calls must be non-empty and in the order of
+/// sending.</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, and so can't help each other.</param>
 internal sealed class CallChoice(StalledRun run, Wording words, string[] lagging)
@@ -78,8 +78,8 @@ internal sealed class CallChoice(StalledRun run, Wording words, string[] lagging
 
     /// <summary>Decides whether a report may blame a call (<see cref="FactKind.Wait"/>), or only mention it.</summary>
     /// <remarks>Servers of a group call each other all the time, and scenarios make calls fail on purpose, so most of these calls hold
-    /// nothing up. Such a call is blamed only if it was slow, if its reply came too late, or if an up-to-date server got a reply from a
-    /// lagging server that still lags. A call from outside the group can always be blamed.</remarks>
+    /// nothing up. Such a call is blamed only if it was slow, if its reply came too late, or if a lagging server answered an up-to-date
+    /// server and yet has not caught up. A call from outside the group can always be blamed.</remarks>
     public FactKind KindOf(TracedCall call)
     {
         bool isIgnoredByLagging = call.Answer is not null && lagging.Contains(call.Target) && !lagging.Contains(call.Caller);

@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// <para>A retry loop can make hundreds of calls, so they are summed up in one report row per request type, such as "sends Push(...) to
 /// server 2, 38 times in all". <see cref="TargetClues"/> then adds rows on what the receiver did with them.</para>
 /// <para>Every array of calls must be non-empty, come from one node, and be in the order of sending. A <c>prefix</c> is text to put before
-/// a row's first verb, such as "as leader, ". It is often empty.</para>
+/// a row's first verb, such as "as leader, ".</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
 internal sealed class CallClues(StalledRun run, Wording words, TargetClues targets, string[] lagging)
@@ -25,8 +25,8 @@ internal sealed class CallClues(StalledRun run, Wording words, TargetClues targe
         // If a handler is delaying its reply, that is what the caller is waiting for, so leave out the replies to the other types.
         return senderRows.Concat(targetRowsByType.FirstOrDefault(LeadsIntoHandler) ?? targetRowsByType.SelectMany(rows => rows));
 
-        // Infers the case from the shape of the rows. An ordinary reply or an unreachable target yields a single row that is not a wait. A
-        // slow handler, or a method that returned null on a leader, yields a wait or several rows.
+        // Infers the case from the shape of the rows. An ordinary reply, or a partition that explains a missing reply, yields a single row
+        // that is not a wait. A slow handler, or a method that returned null on a leader, yields a wait or several rows.
         static bool LeadsIntoHandler(Evidence[] rows) => rows.Length > 1 || rows is [{ Event.Event: EventKind.Waits }];
     }
 
@@ -36,7 +36,7 @@ internal sealed class CallClues(StalledRun run, Wording words, TargetClues targe
         .Select((clue, i) => clue with { Relevance = i > 0 ? Relevance.Background : Relevance.Supporting });
 
     /// <summary>Describes all the calls behind one awaited task, such as a <c>Task.WhenAll</c>, and then what became of the slow calls
-    /// among them. The last slow call decides whether the report may blame the rows for the calls.</summary>
+    /// among them. The last slow call decides whether the report may blame the calls.</summary>
     public IEnumerable<Evidence> Awaited(TracedCall[] calls, TracedCall[] slow) => calls.GroupBy(call => call.Send.Type)
         .Select(ofType => _tree.Row(ofType) with { Kind = _choice.KindOf(slow[^1]) })
         .Concat(targets.Of(slow));

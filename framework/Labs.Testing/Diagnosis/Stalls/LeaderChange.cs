@@ -82,8 +82,8 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
         {
             var role = RoleIn(happened);
             long epoch = run.Index.ConditionAfter(happened)?.EpochNumber ?? 0;
-            // The role "candidate" (Stands) is visible only if the student has written the optional probe that exposes it. Otherwise, a
-            // candidate is recognized by being the first to reach a new epoch, without having received it in a message.
+            // In Raft, the role "candidate" (Stands) is visible only if the student has written the optional probe that exposes it.
+            // Otherwise, a candidate is recognized by being the first to reach a new epoch, without having received it in a message.
             bool isCandidacy = role == StateRole.Stands || (epoch > newestEpoch && InputOf(run, happened)?.Peer is null);
             newestEpoch = Math.Max(newestEpoch, epoch);
             if (role is not null || isCandidacy || happened.Event == EventKind.Crash)

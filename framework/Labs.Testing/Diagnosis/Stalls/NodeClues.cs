@@ -10,7 +10,7 @@ namespace Labs.Testing;
 /// other code is blocked, or a loop handles only one item per delay.</remarks>
 internal sealed class NodeClues(StalledRun run, Wording words)
 {
-    // The number of evenly spaced calls that it takes to call a loop throttled.
+    // A loop counts as throttled only after this many evenly spaced calls.
     private const int ThrottledCallsMin = 10;
 
     /// <summary>Returns a report row on how work was lost or held up inside a node, or null if there is no sign of that.</summary>

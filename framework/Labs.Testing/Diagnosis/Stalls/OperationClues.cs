@@ -7,8 +7,8 @@ namespace Labs.Testing;
 /// <para>The report rows name the operation, list its remote calls, and end with what holds it up: a wait in its own code, or a server (the
 /// <i>blocker</i>) that delays its reply or keeps refusing. For example: "begins its operation on "k", which doesn't return in time",
 /// "sends Put(Number=7) to server 0, 39 times in all", "answers the last Put with PutReply(Done=false)".</para>
-/// <para>The order of the rows matters, because <see cref="Ranking"/> takes the last wait to be nearest to the bug. A row marked
-/// <see cref="FactKind.Circumstance"/> is shown but not blamed.</para>
+/// <para>The order of the rows matters, because <see cref="Ranking"/> takes the last wait to be nearest to the bug. A
+/// <see cref="FactKind.Circumstance"/> is never blamed.</para>
 /// </remarks>
 internal sealed class OperationClues(StalledRun run, Wording words)
 {

@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// single activities to <see cref="ActivityClues"/>. A node counts as still calling if it sent a request in the second half of the
 /// stall.</para>
 /// <para>The results are report rows that lead towards the cause. A row marked <see cref="FactKind.Circumstance"/> is shown but not blamed.
-/// A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ". It is often empty.</para>
+/// A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ".</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
 internal sealed class SenderClues(StalledRun run, Wording words, string[] lagging)

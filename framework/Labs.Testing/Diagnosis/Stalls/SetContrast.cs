@@ -7,7 +7,6 @@ namespace Labs.Testing;
 /// described by its size, and by which of the examples it contains.</remarks>
 internal sealed class SetContrast
 {
-    // A set with at most this many elements is listed in full.
     private const int ListedMax = 2;
 
     // A long element is shortened to this many characters from its start and its end.

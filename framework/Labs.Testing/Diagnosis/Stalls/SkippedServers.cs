@@ -36,8 +36,7 @@ internal sealed class SkippedServers(StalledRun run, Wording words)
         if (run.LeaderOf(ofType[^1].Target, caller) is { } leader && skipped.Contains(leader))
             return $"{NeverOrNoLonger([leader])} to {AsLeader(leader)}";
 
-        // Skipping the leader was handled above. Apart from that, a server must not skip a peer for long, whereas a client may stick with
-        // any server that it can reach.
+        // The leader aside, a server must not skip a peer for long, whereas a client may stick with any server that it can reach.
         bool isNeglect = first.IsWithinGroup
             ? ofType.Length / 2 >= SkippingCallsMin
             : !asked.Any(target => run.AreConnected(caller, target));

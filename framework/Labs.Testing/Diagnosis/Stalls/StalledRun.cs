@@ -30,8 +30,7 @@ internal sealed class StalledRun(RunIndex index)
 
     public TraceEvent Failure { get; } = index.Last(EventKind.Failure) ?? index.Events[^1];
 
-    /// <summary>The time from which progress was due. Usually that is when the scenario began to wait. The fallbacks are the start of the
-    /// call that it was awaiting, the last time that all links were restored, and the start of the run.</summary>
+    /// <summary>The time from which progress was due. Usually that is when the scenario began to wait.</summary>
     public TimeSpan Begin { get; } = index.Last(EventKind.Expects)?.At
         ?? index.Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited)?.At
         ?? index.Last(EventKind.Heal)?.At

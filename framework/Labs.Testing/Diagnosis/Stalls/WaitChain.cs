@@ -120,7 +120,6 @@ internal sealed class WaitChain
     private IEnumerable<Evidence> OutOfReach(string caller)
     {
         var called = Run.Calls.Where(call => call.Caller == caller).Select(call => call.Target).ToList();
-        // Consider every group that the client has called or, if it has made no call, every group that any node has called.
         var targets = called.Count > 0 ? called : Run.Calls.Select(call => call.Target);
         var servers = targets.DistinctBy(TracedEvents.GroupOf).SelectMany(Run.GroupOf).Where(server => !Reaches(caller, server));
         var reasons = servers.GroupBy(server => Run.AtEnd(server) switch

@@ -6,9 +6,8 @@ namespace Labs.Testing;
 /// <summary>Explains one long wait in a run that made no progress: says what the code is waiting for, as in "waits from now on for a lock",
 /// and then looks for whatever should have ended the wait.</summary>
 /// <remarks>
-/// <para>A lock leads to its holder, a delay to the calls before it, and a task to the calls or other work that should complete it. The
-/// results are report rows that lead towards the cause. A helper whose explanation doesn't apply returns null, so that the next explanation
-/// is tried.</para>
+/// <para>A lock leads to its holder, a delay to the calls before it, and a task to the calls or other work that should complete it. A
+/// helper whose explanation doesn't apply returns null, so that the next explanation is tried.</para>
 /// <para>Throughout, <c>begin</c> is the event from which the waiting activity (logical thread) is being followed, and <c>calls</c> are
 /// that activity's remote calls that may explain the wait. A wait is <i>open</i> if it had not ended when the run failed.</para>
 /// </remarks>
@@ -19,7 +18,7 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
     public static bool IsOpenWait(TraceEvent happened) => happened is { Event: EventKind.Waits, Wait.Lasted: null };
 
     /// <summary>Describes a wait and the reason for it.</summary>
-    /// <param name="prefix">Text to put before the first row's verb, such as "as leader, ". It is often empty.</param>
+    /// <param name="prefix">Text to put before the first row's verb, such as "as leader, ".</param>
     public IEnumerable<Evidence> Of(string prefix, TraceEvent wait, TraceEvent begin, TracedCall[] calls)
     {
         var row = new Evidence(prefix + words.Waits(wait), wait);
@@ -93,7 +92,8 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
         return [IsOpen(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
     }
 
-    // Returns a clause to append to the row of an open wait. On such a wait, Timeout is the time until a delay in the same activity is due.
+    // Returns a clause to append to the row of an open wait. Timeout is the time from the wait's start until a delay or timeout that the
+    // same code has started is due.
     private static string WhyStillOpen(TraceEvent wait) => wait.Variant switch
     {
         _ when wait.Wait?.Timeout is { } time => $"; a delay that it has started is due only at {When(wait.At + time)}",

@@ -12,7 +12,7 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     // Bounds the searches below, because an endless loop can produce any number of events and steps at one instant.
     private const int LookBackMax = 500;
 
-    // Caches inputs by event ID. A null value means that the event has no input.
+    // Caches inputs by event ID.
     private readonly Dictionary<int, TraceEvent?> _inputOfEvent = [];
 
     // Summary steps are left out. They lump together all changes after the recording has filled up, and so belong to no single turn.
@@ -35,8 +35,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return Create(step.Node, step.At, InputOf(step), index.Find(step.Event) ?? index.Events[0]);
     }
 
-    /// <summary>Lists a node's last turns before an event that changed a field, the latest first. Returns none if the recording of fields
-    /// stopped before the end of the run.</summary>
+    /// <summary>Lists the last turns in which a node changed a field before the given event, the latest first. Returns none if the
+    /// recording of fields stopped before the end of the run.</summary>
     public IEnumerable<Turn> Before(string node, TraceEvent happened)
     {
         if (!fields.IsWhole)

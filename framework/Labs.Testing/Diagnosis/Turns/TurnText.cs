@@ -5,9 +5,8 @@ namespace Labs.Testing;
 
 /// <summary>Builds the row of a failure report for a <see cref="Turn"/>: what made the node's code run, which fields it changed, and the
 /// source line that changed them.</summary>
-/// <remarks>For example: <c>gets Push(Number=7) from server 1</c>, with the change <c>_highest: 3 -> 7</c>. A turn consists of
-/// <i>steps</i>, each of which holds the changes made without a pause. A <i>path</i> is the number that identifies a field or a part of
-/// one. Both are indexes into the <see cref="FieldHistory"/>.</remarks>
+/// <remarks>For example: <c>gets Push(Number=7) from server 1</c>, with the change <c>_highest: 3 -> 7</c>. For the terms <i>step</i> and
+/// <i>path</i>, see <see cref="FieldHistory"/>.</remarks>
 internal sealed class TurnText(FailureScene scene)
 {
     private const int PathsMax = 3;
