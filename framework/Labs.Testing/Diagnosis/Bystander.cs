@@ -22,7 +22,7 @@ internal static class Bystander
         return isOfOtherKey || IsOfOtherOperation(scene.Index, operation, fact);
     }
 
-    // Whether the fact is about a call that another operation made. An activity is one chain of awaits, and 0 means none.
+    // Whether the fact is about a call that another operation made.
     private static bool IsOfOtherOperation(RunIndex index, TracedOperation operation, Evidence fact)
     {
         if (index.CallOf(fact.Input ?? fact.Event)?.Send is not { Activity: > 0 } send || send.Activity == operation.Activity)

@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>The part of a run that can have influenced its failure, by Lamport's happened-before relation.</summary>
 /// <remarks>Evidence outside this part can't be a cause, however suspicious it looks. For each node, the class keeps a <i>horizon</i>: the
 /// latest time at which the node can have influenced the failure. For example, if server 0 fails at 5 s, and the last message that it got
-/// from server 1 was sent at 3 s, then the horizons are 5 s and 3 s. Server 1's horizon then covers its own senders in the same
-/// way.</remarks>
+/// from server 1 was sent at 3 s, then the horizons are 5 s and 3 s. The messages that server 1 got up to 3 s then give their senders a
+/// horizon in the same way.</remarks>
 internal sealed class CausalPast
 {
     private readonly RunIndex _index;

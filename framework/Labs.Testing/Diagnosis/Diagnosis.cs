@@ -51,7 +51,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// <summary>The evidence that a report shows if it has room.</summary>
     public IEnumerable<Evidence> Shown => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
 
-    /// <summary>The rows of a verbose report: all evidence, with folded rows of calls expanded, except for the lead.</summary>
+    /// <summary>The rows of a verbose report: all evidence, with folded rows of calls expanded. The lead stays as it is.</summary>
     /// <remarks>Equal calls stay folded, and a very long list of calls begins with a summary.</remarks>
     public IEnumerable<Evidence> InFull => Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.InFull ?? [evidence]);
 
@@ -100,7 +100,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         }
     }
 
-    /// <summary>Sorts evidence for a timeline. At the same event, the row about all that the node did then comes first.</summary>
+    /// <summary>Sorts evidence for a timeline. At the same event, the row about the whole turn comes first.</summary>
     public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
         [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.IsOfTurn)];
 

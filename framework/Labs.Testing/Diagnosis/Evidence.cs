@@ -69,7 +69,8 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// otherwise null.</summary>
     public int? StepIndex { get; init; }
 
-    /// <summary>The input that the text describes: a message's arrival, a call of the node, or its start. Null for other facts.</summary>
+    /// <summary>The input that the text describes: a message's arrival, a timeout, a call of the node, or its start. Null for other
+    /// facts.</summary>
     public TraceEvent? Input { get; init; }
 
     /// <summary>Whether the fact describes a whole turn, even one without an <see cref="Input"/>, such as a timer's callback.</summary>
@@ -109,7 +110,8 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 /// that name fields are always about the student's code.</remarks>
 internal enum EvidenceOrigin
 {
-    /// <summary>The text quotes a message, a call or a wait of any lab. It is hidden unless the event is from the student's code.</summary>
+    /// <summary>The text quotes a message, a call or a wait of any lab. It is hidden if the event has a line of code that isn't the
+    /// student's.</summary>
     AnyLab,
 
     /// <summary>The text names only the student's methods and fields, even if an earlier lab's code has called them.</summary>

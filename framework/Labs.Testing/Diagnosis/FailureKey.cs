@@ -3,9 +3,9 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Recognizes where the student's fields store the key of a failed operation, so that a report can focus on that key.</summary>
-/// <remarks>We don't know the student's data structures, so this class goes by the names in the recorded fields. A <i>path</i> identifies
-/// one recorded value, as an index into <see cref="FieldHistory.Paths"/>. An item of a collection is named by its key or index in brackets.
-/// So the key k has the entry <c>["k"]</c>, as in <c>_table["k"]</c>, and its shard may have the entry <c>[3]</c>.</remarks>
+/// <remarks>We don't know the student's data structures, so this class goes by the names in the recorded fields. A <i>path</i> is an index
+/// into <see cref="FieldHistory.Paths"/>. An item of a collection is named by its key or index in brackets. So the key k has the entry
+/// <c>["k"]</c>, as in <c>_table["k"]</c>, and its shard may have the entry <c>[3]</c>.</remarks>
 internal sealed class FailureKey
 {
     private readonly FieldHistory _fields;

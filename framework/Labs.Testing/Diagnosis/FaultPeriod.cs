@@ -22,7 +22,6 @@ internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
         var periods = earlier.Select((change, position) => new FaultPeriod(change, earlier.ElementAtOrDefault(position + 1)));
         // Skip periods of zero length. They arise when a scenario changes several links, one after the other, at the same instant.
         var last = periods.LastOrDefault(period => isFault(period.Begin) && period.End?.At != period.Begin.At);
-        // The start of the failing work, or else of the scenario's wait in a run that timed out, or else the failure's focus.
         var workStart = scene.Followed?.Begin ?? scene.Chain?.Run.Expected ?? scene.FocusEvent;
         return last?.End?.At < workStart.At - Aftermath ? null : last;
     }

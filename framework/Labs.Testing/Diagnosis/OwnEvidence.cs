@@ -4,8 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>Redacts the evidence in a failure report, so that it reveals only the student's own code.</summary>
 /// <remarks>A student may run on top of our solution of an earlier lab, which must stay secret. Source lines of such <i>foreign</i> code
-/// are always removed. A fact whose text quotes foreign code, for example one of its messages, is dropped. But if that fact also shows the
-/// student's fields, it stays, with a neutral text.</remarks>
+/// are always removed. A fact whose text quotes foreign code, for example one of its messages, is dropped. But if that fact describes a
+/// turn and shows the student's fields, it stays, with a neutral text.</remarks>
 /// <param name="isOwn">Whether a line is the student's.</param>
 internal sealed class OwnEvidence(RunIndex index, Func<SourceLine, bool> isOwn)
 {

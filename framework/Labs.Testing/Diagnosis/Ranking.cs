@@ -28,7 +28,8 @@ internal static class Ranking
         [Divergence, Loss, Revival, Reset, Vote, Delivery, Undoing, LastSetter, FailingTurn];
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
 
-    /// <summary>Returns the informative facts, stably sorted by relevance, with <see cref="Evidence.IsCause"/> set.</summary>
+    /// <summary>Returns the informative facts, the most relevant first, with <see cref="Evidence.IsCause"/> set. Facts of equal rank keep
+    /// their order.</summary>
     public static List<Evidence> Order(FailureScene scene, IReadOnlyList<Evidence> facts)
     {
         var kinds = KindsThatExplain(scene);
@@ -105,7 +106,8 @@ internal static class Ranking
     }
 }
 
-/// <summary>How precisely a kind of cause points at the bug in at least two of three reports on mutants, in rising order.</summary>
+/// <summary>How precisely a kind of cause points at the bug in at least two of three reports on mutants. Later members are more
+/// precise.</summary>
 internal enum Trust
 {
     /// <summary>The cause is too unreliable to be marked.</summary>

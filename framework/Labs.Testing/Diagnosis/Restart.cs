@@ -55,7 +55,8 @@ internal sealed record Restart(FailureScene Scene, int StepIndex)
         var lastRevealing = Scene.Index.Events.LastOrDefault(one => one.Node == Step.Node && one.Id < Crash?.Id && Reveals(one));
         if (lastRevealing is null || Scene.Index.HasGapBetween(lastRevealing, Crash!))
             return atCrash;
-        // Don't go back past the start of the crashed incarnation: an earlier incarnation may have revealed what it loaded from disk.
+        // Don't go back past the start of the crashed incarnation: the state that it loaded from disk may have been revealed by an earlier
+        // incarnation.
         int start = Fields.StepIndexesOf(Step.Node).LastOrDefault(index => index < StepIndex && Fields.Steps[index].IsStart, -1);
         return atCrash with { StepIndex = Math.Clamp(Fields.At(Step.Node, lastRevealing).StepIndex, start, atCrash.StepIndex) };
 

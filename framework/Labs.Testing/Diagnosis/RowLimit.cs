@@ -38,7 +38,7 @@ internal static class RowLimit
         return kept;
     }
 
-    // Estimates the number of printed lines: each text after wrapping, and one more for each distinct source location.
+    // Counts each text after wrapping, and one more line for each distinct source location.
     private static int EstimatePrintedLines(List<Evidence> facts)
     {
         var texts = facts.SelectMany(fact => fact.Lines.Append(fact.Text + fact.Sequel));

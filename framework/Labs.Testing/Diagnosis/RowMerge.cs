@@ -2,10 +2,9 @@ namespace Labs.Testing;
 
 /// <summary>Merges the facts that describe the same occurrence, such as a message's arrival, so that a report shows it once.</summary>
 /// <remarks>
-/// <para>The finders of evidence work independently, and several may describe the same <see cref="Turn"/> (all that a node does at one
-/// instant because of one input), each because of different fields. For example, one says <c>restarts after its crash at 1.000 s</c>.
-/// Another describes the whole turn, as <c>restarts</c> with the change <c>_votedFor: 1 -> null</c>. The merged row has the second text,
-/// and that change.</para>
+/// <para>The finders of evidence work independently, and several may describe the same <see cref="Turn"/>, each because of different
+/// fields. For example, one says <c>restarts after its crash at 1.000 s</c>. Another describes the whole turn, as <c>restarts</c> with the
+/// change <c>_votedFor: 1 -> null</c>. The merged row has the second text, and that change.</para>
 /// <para>A row takes its position, kind and relevance from its first, most relevant fact. It takes its text, event and source line from the
 /// first fact about a whole turn, because that text quotes the whole message, or else from the first fact. Details and changes are
 /// collected from all facts, but a later fact with <see cref="Relevance.Aside"/> adds nothing.</para>

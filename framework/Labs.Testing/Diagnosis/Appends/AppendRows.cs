@@ -32,7 +32,7 @@ internal sealed class AppendRows
     // be marked as the likely cause.
     private bool IsCertain { get; init; }
 
-    // The appended text as the rows show it: quoted, and shortened if it is long.
+    // The appended text as the rows show it.
     private string Name => TraceText.Excerpt(_append.Text, at: 0);
 
     /// <summary>Returns the rows; none if the failure is not about an append, or if the student's fields don't show its text.</summary>
@@ -93,8 +93,8 @@ internal sealed class AppendRows
             yield return request;
     }
 
-    // Shows how the server handled the last request with the text that reached it. If none reached it, shows the last one that was sent,
-    // unless the report lists that call anyway.
+    // Shows how the server handled the last request with the text that reached it. If none reached it, shows the last such request that the
+    // report doesn't already list.
     private Evidence? LastRequestWithText(string server)
     {
         string quoted = FieldText.Quote(_append.Text);

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A <i>step</i> is one recorded change of a node's fields. A <i>gain</i> is a step that raises the number of copies in the
 /// <see cref="ValuePlace"/>, the fields that hold the key's value, and a <i>loss</i> is a step that lowers it.</para>
-/// <para>Most losses are innocent. Servers copy values to each other, so the server that gave the wrong answer may only have received a
+/// <para>A loss need not be the bug. Servers copy values to each other, so the server that gave the wrong answer may only have received a
 /// wrong value. Correct code also drops the text, as when a former backup clears its table. So a loss counts most if it has <i>fed the
 /// answer</i>: it happened on the answering server, or on a server whose later messages changed the place there, directly or through other
 /// servers.</para>
@@ -60,8 +60,8 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
         return HasFedAnswer(loss) && !isOverwrittenByLeader;
     }
 
-    /// <summary>Returns the first step that has fed the answer in which a server that never had the append stored a later append, and so
-    /// left a gap in the value; null if there is none.</summary>
+    /// <summary>Returns the first step in which a server stored a later append without ever having had this one, and so left a gap in the
+    /// value. Only steps that have fed the answer count. Returns null if there is none.</summary>
     public CountChange? FindGap(string laterText) => Servers.Where(node => !HasHeld(node))
         .SelectMany(node => place.ChangesOf(laterText, node))
         .Where(gain => gain.After > gain.Before && HasFedAnswer(gain) && !place.IsPartlyUnknown(append.Text, _fields.After(gain.StepIndex)))
