@@ -1,13 +1,17 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part B: terms without new commands, in which entries of older terms decide what happens next (the paper's section
-/// 5.4).</summary>
+/// <summary>Part B: what happens to the entries of older terms when a new leader has not yet committed a command of its own (section 5.4 of
+/// the Raft paper).</summary>
+/// <remarks>Numbers in parentheses are sections of the paper. Besides a scenario's own checks, the cluster checks throughout that all
+/// servers apply the same commands. So a scenario often just ends with <c>AgreeAsync</c>, which proposes a new command and waits until it
+/// is applied: if a committed command was lost, the new command takes its index, and the trial fails.</remarks>
 public sealed class QuietTermScenarios
 {
-    /// <summary>Three connected servers elect a leader although the only one whose log can win is in an older term than the others (5.1,
-    /// 5.4.1).</summary>
-    /// <remarks>In the newer term, no command was proposed. Usual bug: a candidate doesn't adopt the newer term from a reply that refuses
-    /// its request. With a pre-vote (9.6 of Ongaro's thesis), it then asks forever.</remarks>
+    /// <summary>Three connected servers elect a leader, although the only one whose log can win is in an older term than the other two
+    /// (5.1, 5.4.1).</summary>
+    /// <remarks>No command was proposed in the newer term, so the server in the older term still has the most up-to-date log. Usual bug: a
+    /// candidate doesn't adopt the newer term from a reply that refuses its request. If the candidate uses a pre-vote (a trial election
+    /// that doesn't raise its term; 9.6 of Ongaro's thesis), it then asks forever.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.9.0")]
     public async Task The_best_log_wins_although_its_term_is_older(RaftCluster cluster)
     {
@@ -17,22 +21,25 @@ public sealed class QuietTermScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(leader).ToArray();
             cluster.RandomFor(round).Shuffle(others);
-            var (best, rest) = (others[0], others[1..]);
+            var (bestFollower, rest) = (others[0], others[1..]);
             using var story = cluster.World.Announce(
                 "a command reaches only one follower, which later meets two servers that are in a newer term");
-            cluster.ConnectOnly(leader, best);
+            // Only two of the five servers get the command, so it is not committed.
+            cluster.ConnectOnly(leader, bestFollower);
             await cluster.ProposeAsync(leader);
             await cluster.PassAsync(150.Milliseconds());
+            // The other three enter a newer term, but their logs don't grow.
             cluster.ConnectOnly(rest);
-            var newer = await cluster.LeaderAsync(Rules.Election, rest);
-            cluster.ConnectOnly(cluster.Except(leader, newer));
-            await cluster.AgreeAsync(cluster.Except(leader, newer));
+            var newerLeader = await cluster.LeaderAsync(Rules.Election, rest);
+            // Without the two leaders, a candidate needs all three remaining votes, including that of the server with the longer log.
+            cluster.ConnectOnly(cluster.Except(leader, newerLeader));
+            await cluster.AgreeAsync(cluster.Except(leader, newerLeader));
             cluster.EndFaults();
         }
 
         await cluster.AgreeAsync();
         for (var round = 0; round < 2; round++)
-            await CommitBestLogAsync(cluster);
+            await ElectDespiteStaleCandidatesAsync(cluster);
     }
 
     /// <summary>A committed command survives although the next leader doesn't know that it is committed, and is replaced before it has sent
@@ -43,20 +50,22 @@ public sealed class QuietTermScenarios
     {
         for (var round = 0; round < 4; round++)
         {
-            // Afterwards, all servers are in the same term. Otherwise, one that was cut off could soon replace the leader.
+            // Bring all servers into the same term. Otherwise a server that was cut off in the previous round could soon depose the leader.
             await cluster.AgreeAsync();
             var first = await cluster.LeaderAsync(Rules.Election);
             var (second, third) = (cluster.Except(first)[round % 2], cluster.Except(first)[1 - (round % 2)]);
             await cluster.PassAsync(Waits.InFlight);
+            // The first leader commits a command with the second server alone, and is cut off as soon as it has applied the command.
             cluster.Isolate(third);
             var proposal = await cluster.ProposeAsync(first);
             await cluster.PassUntilAsync(300.Milliseconds(), () => first.LastApplied >= proposal.Index);
             cluster.ConnectOnly(second, third);
-            // The new leader is cut off while its first messages are under way.
+            // Only the second server can win. The slow link gives the test time to cut it off while its first messages are in flight.
             cluster.Network.SetLatency(second.Node, third.Node, 5.Milliseconds(), 5.Milliseconds());
             await cluster.PassUntilAsync(2.Seconds(), () => second.Leads);
             var term = second.Term;
             cluster.Isolate(second);
+            // The third server begins a newer term, which makes the second server step down when the two meet again.
             await cluster.PassUntilAsync(1.Seconds(), () => third.Term > term);
             cluster.ConnectOnly(second, third);
             await cluster.AgreeAsync([second, third]);
@@ -66,28 +75,29 @@ public sealed class QuietTermScenarios
         await cluster.AgreeAsync();
     }
 
-    /// <summary>A new leader commits commands only when a former leader, whose log has other entries at their indexes, has replaced those
-    /// entries (5.3).</summary>
-    /// <remarks>The commands arrive while the former leader replies to the first heartbeat. Usual bug: a follower replies with the last
-    /// index of its log, and the leader takes it for the last index at which their logs are equal.</remarks>
+    /// <summary>A former leader's old entries don't count as copies of the new leader's commands at the same indexes (5.3).</summary>
+    /// <remarks>The commands are proposed while the former leader's reply to its first heartbeat is in flight. Usual bug: a follower
+    /// replies with the last index of its log, and the leader assumes that their logs match up to that index.</remarks>
     [Scenario(Part = "B")]
     public async Task Entries_of_a_former_leader_are_not_counted(RaftCluster cluster)
     {
         for (var round = 0; round < 4; round++)
         {
-            // Afterwards, all servers are in the same term. Otherwise, one that was cut off could soon replace the leader.
+            // Bring all servers into the same term. Otherwise a server that was cut off in the previous round could soon depose the leader.
             await cluster.AgreeAsync();
             var former = await cluster.LeaderAsync(Rules.Election);
             await cluster.PassAsync(150.Milliseconds());
+            // The leader is cut off, and its log fills with entries that it can't commit.
             cluster.Isolate(former);
             await cluster.ProposeAsync(former, cluster.RandomFor(round).Next(4, 10));
             var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(former));
-            // The next heartbeat arrives before the former leader has learned of the newer term.
+            // Reconnect just before the next heartbeat is due, so that the former leader learns of the newer term from that heartbeat.
             await cluster.PassAsync(90.Milliseconds());
             cluster.ConnectOnly(former, leader);
             cluster.Network.SetLatency(former.Node, leader.Node, 30.Milliseconds(), 30.Milliseconds());
             await cluster.PassUntilAsync(300.Milliseconds(), () => !former.Leads);
             await cluster.ProposeToLeadersAsync([leader], 3);
+            // Let the slow reply arrive, and then cut the new leader off. Whatever it has applied must survive without it.
             await cluster.PassAsync(35.Milliseconds());
             cluster.ConnectOnly(cluster.Except(leader));
             await cluster.AgreeAsync(cluster.Except(leader));
@@ -97,8 +107,9 @@ public sealed class QuietTermScenarios
         await cluster.AgreeAsync();
     }
 
-    // The two servers enter newer terms while they are cut off. The command is committed, so it would be lost if one of them won.
-    private static async Task CommitBestLogAsync(RaftCluster cluster)
+    // Two servers miss a command, and enter newer terms while they are cut off. Then they form a majority with one server that has the
+    // command. The command is committed, so it would be lost if either of the two won the election.
+    private static async Task ElectDespiteStaleCandidatesAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);

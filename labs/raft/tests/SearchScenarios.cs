@@ -1,6 +1,9 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Searches for bugs that no other scenario was written for. <see cref="RaftSearch"/> has the steps of their plans.</summary>
+/// <summary>The randomized tests of parts A to D, which look for bugs that no handwritten scenario covers.</summary>
+/// <remarks>In each trial, <see cref="RaftSearch"/> generates a random plan of steps, such as a timeout, the delivery of a message or a
+/// crash. The seed picks the number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely. Numbers in
+/// parentheses are sections of the Raft paper.</remarks>
 public sealed class SearchScenarios
 {
     /// <summary>No term has two leaders, in whatever order servers time out, restart and get messages (5.2).</summary>
@@ -12,11 +15,11 @@ public sealed class SearchScenarios
         Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2], AddedIn = "1.2.0", ChangedIn = "1.10.0")]
     public Task Search_in_agreement(RaftCluster cluster) => new RaftSearch(cluster, part: 'B').RunAsync();
 
-    /// <summary>The same holds if servers crash after any message, save or applied command.</summary>
+    /// <summary>All servers apply the same commands, even if servers crash after any message, save or applied command.</summary>
     [Scenario(Part = "C", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1], AddedIn = "1.2.0")]
     public Task Search_in_restarts(RaftCluster cluster) => new RaftSearch(cluster, part: 'C').RunAsync();
 
-    /// <summary>The same holds if services take snapshots at any moment (7).</summary>
+    /// <summary>All servers apply the same commands, even if their services take snapshots at any moment (7).</summary>
     [Scenario(
         Part = "D", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 2, 3], AddedIn = "1.2.0", ChangedIn = "1.8.0")]
     public Task Search_in_snapshots(RaftCluster cluster) => new RaftSearch(cluster, part: 'D').RunAsync();

@@ -1,10 +1,18 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part D: crashes, delays and other faults while servers create, send and install snapshots (the paper's section 7).</summary>
-/// <remarks>Every scenario also checks each applied command and snapshot: no command is skipped, no server goes back to an older state, and
-/// a snapshot contains the state at its index. A probe explains failures by figure 3.</remarks>
+/// <summary>Part D: crashes, delays and other faults while servers create, send and install snapshots (section 7 of the Raft
+/// paper).</summary>
+/// <remarks>
+/// <para>The tests run a <i>service</i> on each server, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the number
+/// of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no command
+/// is skipped, no service goes back to an older state, and each snapshot holds the state at its index. With an <see cref="IRaftProbe"/>, a
+/// report also names the broken invariant of figure 3. Numbers in parentheses are sections of the paper.</para>
+/// <para>To expose a lost entry, a scenario connects only the suspect and one other server, and calls <c>AgreeAsync</c> to commit a new
+/// command. The calls of <see cref="Demand"/> keep a server from passing by never using snapshots.</para>
+/// </remarks>
 public sealed class SnapshotFaultScenarios
 {
+    // The actions at which a crash can be planned. Callback is a call to the service, and null matches any action.
     private static readonly EffectKind?[] Kinds = [EffectKind.Save, EffectKind.Callback, EffectKind.Reply, EffectKind.Send, null];
 
     /// <summary>A server that crashes while it installs a snapshot has matching state and snapshot on its disk, and still has everything
@@ -28,7 +36,7 @@ public sealed class SnapshotFaultScenarios
             await cluster.AgreeAsync(cluster.Except(victim));
 
             cluster.World.Announce("a follower that has missed snapshots returns, may crash, and then meets only one other server");
-            // The first saves are those of a new term, of the snapshot, and of the entries after it.
+            // Aim the crash at the installation: the follower's next saves are for a new term, the snapshot, and the entries after it.
             if (round % 2 == 0)
                 victim.CrashAt(EffectKind.Save, random.Next(1, 4), Boundary.After);
             else
@@ -44,7 +52,7 @@ public sealed class SnapshotFaultScenarios
         }
 
         for (var round = 0; round < 2; round++)
-            await VoteBeforeSnapshotAsync(cluster, voterAt: round);
+            await VoteBeforeSnapshotAsync(cluster, voterIndex: round);
 
         await cluster.ConvergeAsync();
         await Demand.InstallAsync(cluster);
@@ -83,16 +91,17 @@ public sealed class SnapshotFaultScenarios
         }
 
         for (var round = 0; round < 4; round++)
-            await VoteDuringSnapshotAsync(cluster, voterAt: round % 2);
+            await VoteDuringSnapshotAsync(cluster, voterIndex: round % 2);
 
         await cluster.ConvergeAsync();
         await Demand.RestoreAsync(cluster);
     }
 
-    /// <summary>A follower that gets a snapshot of entries that it already has keeps the entries after it, because they may count towards a
-    /// majority (7: 'retain log entries following it').</summary>
-    /// <remarks>The follower's replies are slow, so the leader doesn't know what it has. Usual bugs: a snapshot always replaces the whole
-    /// log, or does so if it ends in an earlier term than the leader's; it sets the commit index or lastApplied back.</remarks>
+    /// <summary>A follower that gets a snapshot of entries that it already has keeps the entries after the snapshot, because the leader may
+    /// have counted them towards a majority (7: 'retain log entries following it').</summary>
+    /// <remarks>The follower's replies are slow, so the leader doesn't know how far the follower's log reaches. Usual bugs: a snapshot
+    /// always replaces the whole log, or does so if it ends in an earlier term than the leader's; it sets the commit index or lastApplied
+    /// back.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Entries_after_a_snapshot_are_kept(RaftCluster cluster)
     {
@@ -130,11 +139,11 @@ public sealed class SnapshotFaultScenarios
         await Demand.InstallAsync(cluster);
     }
 
-    /// <summary>Snapshots and entries that arrive twice, or seconds after newer ones, never take a server back to an older state, nor end a
-    /// newer leadership (7).</summary>
+    /// <summary>Snapshots and entries that arrive twice, or seconds after newer ones, never take a server back to an older state, and never
+    /// depose a newer leader (7).</summary>
     /// <remarks>Usual bugs: an older snapshot replaces a newer one, especially after a restart, when the server doesn't know what is
-    /// committed; a server refuses an old AppendEntries that begins before its snapshot forever, or writes its entries to wrong indexes; a
-    /// leader follows the sender of any snapshot, even one of an old term.</remarks>
+    /// committed; a server keeps refusing an AppendEntries that begins before its snapshot, or writes the entries to wrong indexes; a
+    /// leader follows the sender of any snapshot, even a sender from an old term.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Duplicated_and_late_snapshots_undo_nothing(RaftCluster cluster)
     {
@@ -147,6 +156,7 @@ public sealed class SnapshotFaultScenarios
         await LateSnapshots.SendCoveredEntriesAsync(cluster);
         cluster.World.Announce(
             "newer messages overtake the entries and snapshots for a follower, which then meets only the other follower");
+        // Negative keys give these rounds other random numbers than the ten rounds below.
         for (var round = 0; round < 4; round++)
             await LateSnapshots.SendLateAsync(cluster, cluster.RandomFor(-1 - round), withRestart: false);
         cluster.World.Announce(
@@ -158,15 +168,15 @@ public sealed class SnapshotFaultScenarios
         {
             var random = cluster.RandomFor(round);
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
-            var away = cluster.Draw(random, 1)[0];
-            cluster.Isolate(away);
+            var isolated = cluster.Draw(random, 1)[0];
+            cluster.Isolate(isolated);
             for (var i = 0; i < 4; i++)
             {
                 await cluster.ProposeToLeadersAsync(random.Next(2, 5));
                 await cluster.PassAsync(random.Between(20.Milliseconds(), 300.Milliseconds()));
             }
 
-            cluster.Reconnect(away);
+            cluster.Reconnect(isolated);
             for (var i = 0; i < 3; i++)
             {
                 await cluster.PassAsync(random.Between(50.Milliseconds(), 600.Milliseconds()));
@@ -186,38 +196,38 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_snapshot_is_sent_only_once_and_only_if_needed(RaftCluster cluster)
     {
-        const int size = 20_000;
-        cluster.SnapshotEvery(10, size);
+        const int snapshotBytes = 20_000;
+        cluster.SnapshotEvery(10, snapshotBytes);
         await cluster.AgreeAsync();
         for (var round = 0; round < 4; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
-            var away = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
+            var isolated = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
             using var story = cluster.World.Announce("a follower is cut off, misses 25 commands and their snapshots, and returns");
-            cluster.Isolate(away);
+            cluster.Isolate(isolated);
             var last = await cluster.ProposeAsync(leader, 25);
-            await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(away));
+            await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(isolated));
             var before = cluster.Network.Bytes;
-            cluster.Reconnect(away);
+            cluster.Reconnect(isolated);
             await cluster.AgreeAsync();
-            // The follower may have entered a newer term. It then refuses the first leader's snapshots, and deposes that leader.
-            var leaders = cluster.LastLedTerm > last.Term ? 2 : 1;
-            Rules.SnapshotOnce.Times(leaders * size).Check(
+            // A follower that returns in a newer term refuses the snapshot and deposes the leader. The next leader must send it again.
+            var senders = cluster.LastLedTerm > last.Term ? 2 : 1;
+            Rules.SnapshotOnce.Times(senders * snapshotBytes).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes to catch up with a snapshot of 20,000 bytes");
 
             cluster.World.Announce("all servers are up to date, and get 12 more commands without faults");
             before = cluster.Network.Bytes;
             for (var i = 0; i < 12; i++)
                 await cluster.AgreeAsync();
-            Rules.NeedlessSnapshot.Times(4 * size).Check(
+            Rules.NeedlessSnapshot.Times(4 * snapshotBytes).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes for 12 commands that need no snapshot");
             cluster.World.Announce("a follower is cut off and misses one command; it returns while the leader is paused");
-            await CatchUpFromLogAsync(cluster, size);
-            cluster.SnapshotEvery(10, size);
+            await CatchUpFromLogAsync(cluster, snapshotBytes);
+            cluster.SnapshotEvery(10, snapshotBytes);
         }
 
         cluster.World.Announce("a follower is down and misses a command; its first replies to the next leader are 1.5 s late");
-        await RefuseLateAsync(cluster, size);
+        await RefuseLateAsync(cluster, snapshotBytes);
         await Demand.InstallAsync(cluster);
     }
 
@@ -245,7 +255,7 @@ public sealed class SnapshotFaultScenarios
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader, random.Next(6, 15)), Rules.Commit, others);
             await cluster.PassAsync(Waits.InFlight);
 
-            // In most rounds, the next leader must find out where the logs differ.
+            // In most rounds, swap the two leaders' places, so that yet another leader must find out where the logs differ.
             if (random.Next(4) > 0)
             {
                 cluster.ConnectOnly(cluster.Except(leader));
@@ -261,10 +271,10 @@ public sealed class SnapshotFaultScenarios
         await Demand.InstallAsync(cluster);
     }
 
-    /// <summary>All servers agree on one log while bare majorities take turns, servers crash, and snapshots replace the beginning of each
-    /// log (5.4, 7).</summary>
+    /// <summary>All servers agree on one log while the connected majority keeps changing, servers crash, and snapshots replace the
+    /// beginning of each log (5.4, 7).</summary>
     /// <remarks>Usual bugs: those of the same scenario in parts B and C; index arithmetic that expects the log to begin at 1; a leader that
-    /// sends a server no snapshot as long as another one, which is down, needs one, too.</remarks>
+    /// sends one snapshot at a time, so that a follower that is down holds up all others.</remarks>
     [Scenario(Part = "D", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Alternating_majorities_agree_through_snapshots(RaftCluster cluster)
     {
@@ -302,8 +312,8 @@ public sealed class SnapshotFaultScenarios
         await Demand.CompactionAsync(cluster);
     }
 
-    // The snapshot covers the leader's whole log, so no conflicting entry follows that would remove the former leader's tail. This tail
-    // doesn't fit into the limit of the saved state.
+    // The new leader's snapshot covers its whole log, so no conflicting entry follows that would remove the former leader's uncommitted
+    // tail. Only installing the snapshot can remove it. The tail is larger than Rules.SavedState allows, so a server that keeps it fails.
     private static async Task ReplaceTailWithoutEntriesAsync(RaftCluster cluster)
     {
         cluster.SnapshotEvery(1);
@@ -320,15 +330,16 @@ public sealed class SnapshotFaultScenarios
             + "does it compare these terms, discard its whole log, and save that (figure 13, step 7)?");
     }
 
-    // The leader restarts, and a follower takes part in the next election while its service creates a snapshot. The follower crashes when
-    // it has saved the snapshot. Then the third server, which was paused during the election, asks for its vote in the same term.
-    private static async Task VoteDuringSnapshotAsync(RaftCluster cluster, int voterAt)
+    // Catches a server that loses its vote when it saves its service's snapshot. A follower votes while its service is still creating a
+    // snapshot, saves the snapshot, and crashes. Then the third server, which was paused during the election, wakes up and asks for a vote
+    // in the same term. A second vote would give that term two leaders. voterIndex (0 or 1) picks the follower.
+    private static async Task VoteDuringSnapshotAsync(RaftCluster cluster, int voterIndex)
     {
         cluster.SnapshotEvery(1);
         cluster.SnapshotWithin(1500.Milliseconds());
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
-        var (voter, sleeper) = (cluster.Except(leader)[voterAt], cluster.Except(leader)[1 - voterAt]);
+        var (voter, sleeper) = (cluster.Except(leader)[voterIndex], cluster.Except(leader)[1 - voterIndex]);
         using var story = cluster.World.Announce(
             "the leader restarts while services create snapshots; a follower then crashes, and meets only a server that was paused");
         cluster.Isolate(sleeper);
@@ -337,6 +348,7 @@ public sealed class SnapshotFaultScenarios
         leader.Crash();
         leader.Restart();
         await cluster.LeaderAsync(Rules.Election, [leader, voter]);
+        // Let the voter's service finish its snapshot.
         await cluster.PassAsync(1500.Milliseconds());
         voter.Crash();
         cluster.ConnectOnly(voter, sleeper);
@@ -346,15 +358,16 @@ public sealed class SnapshotFaultScenarios
         cluster.EndFaults();
     }
 
-    // A server that was down votes for the leader, gets a snapshot that covers the leader's whole log, and crashes. Then the third server,
-    // which was paused during the election, asks for its vote in the same term.
-    private static async Task VoteBeforeSnapshotAsync(RaftCluster cluster, int voterAt)
+    // Catches a server that loses its vote when it saves the leader's snapshot. A follower that was down votes for the leader, gets a
+    // snapshot that covers the leader's whole log, and crashes. Then the third server, which was paused during the election, wakes up and
+    // asks for a vote in the same term. voterIndex (0 or 1) picks the follower.
+    private static async Task VoteBeforeSnapshotAsync(RaftCluster cluster, int voterIndex)
     {
         cluster.SnapshotEvery(1);
         cluster.SnapshotWithin(TimeSpan.Zero);
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
-        var (voter, sleeper) = (cluster.Except(leader)[voterAt], cluster.Except(leader)[1 - voterAt]);
+        var (voter, sleeper) = (cluster.Except(leader)[voterIndex], cluster.Except(leader)[1 - voterIndex]);
         using var story = cluster.World.Announce(
             "a follower misses a snapshot, returns for an election and crashes; then it meets only a server that was paused");
         voter.Crash();
@@ -364,7 +377,7 @@ public sealed class SnapshotFaultScenarios
         await cluster.PassAsync(2.Milliseconds());
         sleeper.Node.Pause();
         leader.Crash();
-        // This keeps the voter from starting an election, which it can't win.
+        // A clock at a tenth of its speed (the drift is in parts per million) keeps the voter from starting an election that it can't win.
         voter.ClockDrift = -900_000;
         voter.Restart();
         leader.Restart();
@@ -374,31 +387,32 @@ public sealed class SnapshotFaultScenarios
         voter.Restart();
         sleeper.Node.Resume();
         await cluster.PassAsync(600.Milliseconds());
-        // A timer that was set by the slow clock keeps its time.
+        // Timers that were set under the slow clock would stay slow. The crash discards them, and EndFaults restarts the voter.
         voter.Crash();
         cluster.EndFaults();
     }
 
-    // A follower lacks a command, and refuses the first heartbeat of a new leader. This reply is late, and arrives when the follower has
-    // caught up.
-    private static async Task RefuseLateAsync(RaftCluster cluster, int size)
+    // A follower lacks a command, so it refuses a new leader's first heartbeat. The refusal arrives only after the follower has caught up,
+    // and must not make the leader send a snapshot.
+    private static async Task RefuseLateAsync(RaftCluster cluster, int snapshotBytes)
     {
         var (leader, follower) = await cluster.LeaveBehindAsync();
-        // The late reply must not arrive together with that to another heartbeat, which would set nextIndex right again.
+        // The delay is no whole number of heartbeat intervals. A newer reply that arrived at the same time would repair nextIndex.
         cluster.Network.SetLatency(follower.Node, leader.Node, 1510.Milliseconds(), 1590.Milliseconds());
         follower.Restart();
         await cluster.PassAsync(150.Milliseconds());
         cluster.EndFaults();
         await cluster.ProposeToLeadersAsync([leader], 12);
         await cluster.PassAsync(500.Milliseconds());
-        // A leader that waits for the late reply has not sent the commands yet, and the follower may then need a snapshot.
+        // A correct leader may wait for the late reply before it sends the commands. The follower may then really need a snapshot.
         var isUpToDate = cluster.Servers.All(server => server.LastApplied == cluster.LastCommitted);
         var before = cluster.Network.Bytes;
         await cluster.PassAsync(2.Seconds());
         if (isUpToDate)
-            Rules.NeedlessSnapshot.Times(size).Check(cluster.World, cluster.Network.Bytes - before, "bytes after a late refusal");
+            Rules.NeedlessSnapshot.Times(snapshotBytes).Check(cluster.World, cluster.Network.Bytes - before, "bytes after a late refusal");
     }
 
+    // Two followers need a snapshot, and the first stays down. That must not keep the second from catching up.
     private static async Task CatchUpWithoutTheOtherAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
@@ -407,7 +421,7 @@ public sealed class SnapshotFaultScenarios
         {
             server.Crash();
             await cluster.ProposeToLeadersAsync([leader], 12);
-            // Services create snapshots, and the leader tries to send its own.
+            // Give the services time to create snapshots, and the leader time to try sending its snapshot to the crashed server.
             await cluster.PassAsync(500.Milliseconds());
         }
 
@@ -416,8 +430,9 @@ public sealed class SnapshotFaultScenarios
         cluster.EndFaults();
     }
 
-    // A follower lacks one command. The next leader has it in its log, but must find out first where the follower's log ends.
-    private static async Task CatchUpFromLogAsync(RaftCluster cluster, int size)
+    // A follower lacks one command. The next leader still has that command in its log, so it must not send a snapshot, although it first
+    // has to find out where the follower's log ends.
+    private static async Task CatchUpFromLogAsync(RaftCluster cluster, int snapshotBytes)
     {
         cluster.SnapshotEvery(0);
         // A service may still be creating a snapshot.
@@ -430,12 +445,14 @@ public sealed class SnapshotFaultScenarios
         cluster.Reconnect(follower);
         var before = cluster.Network.Bytes;
         await cluster.AgreeAsync(cluster.Except(leader));
-        Rules.NeedlessSnapshot.Times(size).Check(cluster.World, cluster.Network.Bytes - before, "bytes to catch up with one command");
+        Rules.NeedlessSnapshot.Times(snapshotBytes).Check(
+            cluster.World, cluster.Network.Bytes - before, "bytes to catch up with one command");
         cluster.EndFaults();
         await cluster.AgreeAsync();
     }
 
-    // A leader may send a large snapshot in chunks. The follower crashes after a reply, and is up again when the next request arrives.
+    // A leader may send a large snapshot in chunks, so crash the follower after its first or second reply. The slow link lets the follower
+    // restart before the next chunk arrives, having forgotten any chunks that it kept only in memory.
     private static async Task CrashBetweenChunksAsync(RaftCluster cluster)
     {
         cluster.SnapshotEvery(5, bytes: 10_000);

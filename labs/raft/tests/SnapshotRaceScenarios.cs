@@ -1,9 +1,14 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part D: snapshots that arrive while a server applies commands, and snapshots that are not needed (the paper's section
-/// 7).</summary>
+/// <summary>Part D: snapshots that arrive while a server is applying commands, and snapshots that nobody needs (section 7 of the Raft
+/// paper).</summary>
+/// <remarks>The tests run a <i>service</i> on each server, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the
+/// number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no
+/// service skips a command or goes back to an older state. The calls of <see cref="Demand"/> keep a server from passing by never using
+/// snapshots.</remarks>
 public sealed class SnapshotRaceScenarios
 {
+    // What a follower needs when it returns: only entries of the leader's log, or a snapshot.
     private enum Missed
     {
         Entries,
@@ -17,9 +22,10 @@ public sealed class SnapshotRaceScenarios
     }
 
     /// <summary>A server that gets a snapshot while it is still applying earlier commands never goes back to an older state.</summary>
-    /// <remarks>In other rounds, the server gets a snapshot twice, with new commands in between. Usual bugs: a loop applies committed
-    /// entries one by one, with awaits in between, and ignores a newer snapshot; a server compares a snapshot with lastApplied, waits for
-    /// its disk, and then installs the snapshot; a leader takes a reply to an older snapshot for a reply to its newest one.</remarks>
+    /// <remarks>In every other round, the server instead gets a snapshot twice, with new commands in between. Usual bugs: a loop applies
+    /// committed entries one by one, with awaits in between, and ignores a newer snapshot; a server compares a snapshot with lastApplied,
+    /// waits for its disk, and then installs the snapshot; a leader mistakes a reply to an older snapshot for a reply to its newest
+    /// snapshot.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_snapshot_between_commands_undoes_nothing(RaftCluster cluster)
     {
@@ -29,23 +35,25 @@ public sealed class SnapshotRaceScenarios
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
-            var away = cluster.Except(leader)[random.Next(2)];
+            var lagging = cluster.Except(leader)[random.Next(2)];
             var missed = round % 2 == 0 ? Missed.Entries : Missed.Snapshots;
             using var story = cluster.World.Announce(missed == Missed.Entries
                 ? "a follower misses commands; it returns with slow replies, while more commands and snapshots follow"
                 : "a follower misses commands and snapshots; it returns while requests arrive twice and more commands follow");
-            cluster.Isolate(away);
+            // The follower falls about 20 commands behind.
+            cluster.Isolate(lagging);
             cluster.SnapshotEvery(missed == Missed.Entries ? 0 : 4);
             var last = await cluster.ProposeAsync(leader, random.Next(18, 24));
-            await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(away));
+            await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(lagging));
             cluster.SnapshotEvery(4);
-            var size = away.Node.PersistedSize;
+            var savedBytes = lagging.Node.PersistedSize;
             if (missed == Missed.Entries)
-                cluster.Network.SetLatency(away.Node, leader.Node, 15.Milliseconds(), 25.Milliseconds());
+                cluster.Network.SetLatency(lagging.Node, leader.Node, 15.Milliseconds(), 25.Milliseconds());
             else
                 cluster.Profile = Networks.TwiceAtOnce;
-            cluster.Reconnect(away);
-            await cluster.PassUntilAsync(300.Milliseconds(), () => away.Node.PersistedSize != size);
+            // The follower returns. Once its first save shows that it is catching up, more commands and snapshots follow.
+            cluster.Reconnect(lagging);
+            await cluster.PassUntilAsync(300.Milliseconds(), () => lagging.Node.PersistedSize != savedBytes);
             for (var i = 0; i < 30; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
@@ -53,7 +61,7 @@ public sealed class SnapshotRaceScenarios
             }
 
             await cluster.PassAsync(50.Milliseconds());
-            // A newer snapshot would help a server that is stuck.
+            // Stop the snapshots, because a newer one would rescue a server that is stuck, and so hide its bug.
             cluster.SnapshotEvery(0);
             cluster.EndFaults();
             await cluster.AgreeAsync();
@@ -62,16 +70,17 @@ public sealed class SnapshotRaceScenarios
         await Demand.InstallAsync(cluster);
     }
 
-    /// <summary>The leader sends no snapshot to servers that lack nothing, even after late and lost replies, elections and
+    /// <summary>The leader sends no snapshot to servers that are up to date, even after late and lost replies, elections and
     /// restarts.</summary>
-    /// <remarks>Usual bugs: a new leader first sends its snapshot to every follower, or does so if its log is empty; a late or lost reply
-    /// sets nextIndex back.</remarks>
+    /// <remarks>The test can't tell which messages are snapshots, so it makes them large and counts the bytes that the group sends. Usual
+    /// bugs: a new leader first sends its snapshot to every follower, or does so if its log is empty; a late or lost reply sets nextIndex
+    /// back.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Servers_that_are_up_to_date_get_no_snapshot(RaftCluster cluster)
     {
-        const int size = 20_000;
+        const int snapshotBytes = 20_000;
         cluster.SnapshotWithin(TimeSpan.Zero);
-        cluster.SnapshotEvery(5, size);
+        cluster.SnapshotEvery(5, snapshotBytes);
         await cluster.AgreeAsync();
         for (var round = 0; round < 6; round++)
         {
@@ -83,7 +92,7 @@ public sealed class SnapshotRaceScenarios
                 : "services create snapshots; then a server restarts, and bytes are counted without new commands");
             if (fault == Fault.LateReplies)
                 cluster.Profile = Networks.SomeAnswersLate;
-            // Before a restart, the snapshot covers the whole log.
+            // Before a restart, end at an index that is a multiple of 5, so that the last snapshot covers the whole log.
             for (var i = fault == Fault.LateReplies ? 0 : cluster.LastCommitted % 5; i < 25; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
@@ -92,9 +101,10 @@ public sealed class SnapshotRaceScenarios
 
             cluster.Profile = cluster.Reliable;
             await cluster.PassAsync(300.Milliseconds());
-            // A leader that waits for a late reply has not sent all commands to that server, which may then need a snapshot.
+            // A correct leader may wait for a late reply before it sends more commands. That follower may then really need a snapshot, so
+            // the bytes count only if all servers are up to date.
             var isUpToDate = cluster.Servers.All(server => server.LastApplied == cluster.LastCommitted);
-            var before = cluster.Network.Bytes;
+            var bytesBefore = cluster.Network.Bytes;
             if (fault == Fault.Restart)
             {
                 var restarted = random.Next(2) == 0 ? leader : cluster.Except(leader)[0];
@@ -105,21 +115,21 @@ public sealed class SnapshotRaceScenarios
 
             await cluster.PassAsync(2.Seconds());
             if (isUpToDate)
-                Rules.NeedlessSnapshot.Times(size).Check(
-                    cluster.World, cluster.Network.Bytes - before, "bytes for servers that are up to date");
+                Rules.NeedlessSnapshot.Times(snapshotBytes).Check(
+                    cluster.World, cluster.Network.Bytes - bytesBefore, "bytes for servers that are up to date");
         }
 
-        // Two heartbeats to each server are lost. The leader learns of it up to 7 s later.
+        // Last phase: about two heartbeats to each follower are lost. Such a call can take 7 s to fail, so count the bytes for 8 s.
         await cluster.AgreeAsync();
-        var last = await cluster.LeaderAsync(Rules.Election);
+        var lastLeader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("the leader is cut off for 200 ms; then bytes are counted for 8 s without commands");
-        cluster.Isolate(last);
+        cluster.Isolate(lastLeader);
         await cluster.PassAsync(200.Milliseconds());
-        cluster.Reconnect(last);
-        var bytes = cluster.Network.Bytes;
+        cluster.Reconnect(lastLeader);
+        var bytesAtReconnect = cluster.Network.Bytes;
         await cluster.PassAsync(8.Seconds());
-        Rules.NeedlessSnapshot.Times(3 * size).Check(
-            cluster.World, cluster.Network.Bytes - bytes, "bytes for servers that missed only heartbeats");
+        Rules.NeedlessSnapshot.Times(3 * snapshotBytes).Check(
+            cluster.World, cluster.Network.Bytes - bytesAtReconnect, "bytes for servers that missed only heartbeats");
         await Demand.CompactionAsync(cluster);
     }
 }

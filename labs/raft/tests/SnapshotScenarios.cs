@@ -1,9 +1,16 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part D: snapshots keep the logs short, and a server that is too far behind gets one (the paper's section 7).</summary>
-/// <remarks>Services create a snapshot every few commands, immediately or a little later. Every scenario also checks each applied command
-/// and snapshot: no command is skipped, no server goes back to an older state, and a snapshot contains the state at its index. A probe
-/// explains failures by figure 3.</remarks>
+/// <summary>Part D: snapshots keep the logs short, and a server that is too far behind gets the leader's snapshot (section 7 of the Raft
+/// paper).</summary>
+/// <remarks>
+/// <para>The tests run a <i>service</i> on each server, which executes commands and hands snapshots to the server. <c>SnapshotEvery</c>
+/// sets the number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes; by default, every other
+/// snapshot is handed over a little later. <c>AgreeAsync</c> proposes a new command and waits until it is applied.</para>
+/// <para>The cluster checks throughout that no command is skipped, no service goes back to an older state, and each snapshot holds the
+/// state at its index. With an <see cref="IRaftProbe"/>, a report also names the broken invariant of figure 3. The calls of
+/// <see cref="Demand"/> keep a server from passing by never using snapshots.</para>
+/// <para>Numbers in parentheses are sections of the paper. "6.5840" names the corresponding test of that MIT course.</para>
+/// </remarks>
 public sealed class SnapshotScenarios
 {
     private static readonly TimeSpan BetweenCommands = 8.Milliseconds();
@@ -21,7 +28,7 @@ public sealed class SnapshotScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Snapshots_keep_the_log_short(RaftCluster cluster)
     {
-        // A snapshot is larger than the limit of the saved state, but doesn't count.
+        // The snapshots are larger than Rules.SavedState allows, so a server fails if it saves its snapshot as a part of its state.
         cluster.SnapshotEvery(10, bytes: 3000);
         await cluster.AgreeAsync();
         cluster.World.Announce("the leader gets commands without faults, and services create a snapshot after every ten");
@@ -61,6 +68,7 @@ public sealed class SnapshotScenarios
     public async Task A_server_that_was_down_gets_a_snapshot(RaftCluster cluster)
     {
         await RunAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
+        // More outages, with commands streaming in. The logs must stay short, and the follower's return must not depose the leader.
         foreach (var (round, outage) in Enum.GetValues<Outage>().Index())
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
@@ -69,23 +77,23 @@ public sealed class SnapshotScenarios
                 ? "a follower is down while commands keep arriving, and services create snapshots inside Apply"
                 : "a follower is down while commands keep arriving, and services take 20 ms for each snapshot");
             follower.Crash();
-            // A service that takes time for a snapshot has executed more commands when it has finished.
+            // A snapshot that takes 20 ms is already behind when it is handed over, because more commands have been applied meanwhile.
             cluster.SnapshotWithin(outage == Outage.ShortWithSnapshotsInApply ? TimeSpan.Zero : 20.Milliseconds());
-            var before = leader.LastApplied;
+            var appliedBefore = leader.LastApplied;
             for (var i = 0; i < Demand.TooManyToSave; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
                 await cluster.PassAsync(BetweenCommands);
             }
 
-            await CheckUnderLoadAsync(cluster, leader, cluster.Except(follower), before);
+            await CheckUnderLoadAsync(cluster, leader, cluster.Except(follower), appliedBefore);
 
             cluster.World.Announce(outage == Outage.Long
                 ? "a follower that has missed many snapshots restarts after another 30 s, and replies slowly at first"
                 : "a follower that has missed many snapshots restarts, and replies slowly at first");
-            // The leader has tried to send its snapshot, and such a call can take seconds. In a long outage, it has tried many times.
+            // Let the leader try to send its snapshot to the crashed follower, many times in a long outage. Each call can take seconds.
             await cluster.PassAsync(outage == Outage.Long ? 30.Seconds() : 1.Seconds());
-            // Until the first reply arrives, the leader may send nothing but snapshots.
+            // Until the first slow reply arrives, the follower may get nothing but snapshots, which must keep it from starting an election.
             cluster.Network.SetLatency(follower.Node, leader.Node, 700.Milliseconds(), 900.Milliseconds());
             follower.Restart();
             await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(follower));
@@ -155,6 +163,7 @@ public sealed class SnapshotScenarios
     [Scenario(Part = "D", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
     public async Task A_restarted_server_passes_its_snapshot_to_the_service(RaftCluster cluster)
     {
+        // In other scenarios, a restarted service that gets no snapshot reads it from the disk. Here, the server must pass it on.
         cluster.DemandRestore();
         cluster.SnapshotEvery(3);
         for (var round = 0; round < 3; round++)
@@ -173,16 +182,18 @@ public sealed class SnapshotScenarios
         await Demand.RestoreAsync(cluster);
     }
 
-    /// <summary>A server ignores a snapshot of its service if it already has a newer one.</summary>
-    /// <remarks>The newer one is first the service's own, and then the leader's. Usual bugs: a server looks up an entry that it has
-    /// removed; it saves the old snapshot with the new index.</remarks>
+    /// <summary>A server ignores a snapshot from its service if it already has a newer snapshot.</summary>
+    /// <remarks>In the first round, the newer snapshot comes from the same service, and in the second round from the leader. Usual bugs: a
+    /// server looks up an entry that it has removed; it saves the old snapshot with the new index.</remarks>
     [Scenario(Part = "D", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
     public async Task A_call_of_Snapshot_with_an_old_index_changes_nothing(RaftCluster cluster)
     {
+        // In most scenarios, a service drops a snapshot that a newer one has overtaken.
         cluster.HandOverOldSnapshots();
         cluster.SnapshotEvery(1);
         foreach (var isFromLeader in new[] { false, true })
         {
+            // Each service begins a slow snapshot, which the instant snapshots of the next commands overtake.
             cluster.SnapshotWithin(3.Seconds());
             await cluster.AgreeAsync();
             cluster.World.Announce(isFromLeader
@@ -195,6 +206,7 @@ public sealed class SnapshotScenarios
             await cluster.ProposeToLeadersAsync(3);
             await cluster.AgreeAsync(cluster.Except(follower));
             cluster.EndFaults();
+            // Wait until the slow snapshots have been handed over. The restart then shows what the servers have saved.
             await cluster.PassAsync(4.Seconds());
             cluster.CrashAll();
             cluster.RestartAll();
@@ -205,32 +217,35 @@ public sealed class SnapshotScenarios
     }
 
     /// <summary>A snapshot without any bytes is saved, sent and applied like any other.</summary>
-    /// <remarks>The last commands all remove the data. One server was down, and gets the snapshot from the next leader. Usual bug: a
-    /// server treats an empty snapshot as a missing one.</remarks>
+    /// <remarks>The command <see cref="ServiceState.Clear"/> removes all of the service's data, so its snapshots are then empty. One server
+    /// misses these commands, and gets the snapshot from the next leader. Usual bug: a server treats an empty snapshot as a missing
+    /// one.</remarks>
     [Scenario(Part = "D", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
     public async Task A_snapshot_can_be_empty(RaftCluster cluster)
     {
         cluster.SnapshotEvery(1);
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
-        var late = cluster.Except(leader)[0];
-        late.Crash();
+        var crashed = cluster.Except(leader)[0];
+        crashed.Crash();
+        // Propose so many commands that the logs must be shortened, in batches that the leader can commit in time.
         for (var count = 1; count <= Demand.TooManyToSave; count++)
         {
             var proposal = await cluster.ProposeAsync(leader, ServiceState.Clear);
             if (count % Demand.Burst == 0)
-                await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Except(late));
+                await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Except(crashed));
         }
 
-        await Demand.ShortLogsAsync(cluster, cluster.Except(late));
-        // A newer snapshot, which has data again, would help a server that ignores the empty one.
+        await Demand.ShortLogsAsync(cluster, cluster.Except(crashed));
+        // Stop the snapshots, because the next one would have data again, and would rescue a server that ignores the empty snapshot.
         cluster.SnapshotEvery(0);
         cluster.CrashAll();
         cluster.RestartAll();
         await cluster.AgreeAsync();
     }
 
-    // Removes a server, the leader in one round of three, while the others commit more commands than they keep in their logs.
+    // In each round, one server is taken out while the others commit enough commands to create a snapshot, and must then catch up. In every
+    // third round, that server is the leader.
     private static async Task RunAsync(RaftCluster cluster, Action<RaftServer> remove, Action<RaftServer> bringBack, int rounds)
     {
         cluster.SnapshotEvery(10);
@@ -260,8 +275,9 @@ public sealed class SnapshotScenarios
         await Demand.InstallAsync(cluster);
     }
 
-    // The logs must become short although commands keep arriving.
-    private static Task CheckUnderLoadAsync(RaftCluster cluster, RaftServer leader, IReadOnlyList<RaftServer> among, int before)
+    // Checks that the saved logs become short although commands keep arriving. appliedBefore is the leader's last applied index before the
+    // stream of commands began.
+    private static Task CheckUnderLoadAsync(RaftCluster cluster, RaftServer leader, IReadOnlyList<RaftServer> among, int appliedBefore)
     {
         return new SavedStateCheck(cluster) { Advice = AdviceFor, Meanwhile = ProposeAsync }.RunAsync(among);
 
@@ -271,16 +287,17 @@ public sealed class SnapshotScenarios
             await cluster.PassAsync(BetweenCommands);
         }
 
+        // If a server has applied too few of the Demand.TooManyToSave commands, its long log is only a symptom.
         string AdviceFor(RaftServer server)
         {
-            var applied = Math.Max(0, server.LastApplied - before);
+            var applied = Math.Max(0, server.LastApplied - appliedBefore);
             return applied < 180
                 ? $"{server} has applied only {applied} of the last 200 commands, so it can't compact its log; first find out why it is stuck"
                 : $"look at the last save of {server}";
         }
     }
 
-    // Waits first, because a service may still be creating a snapshot.
+    // Checks the size of each server's saved state. It waits first, because a service may still be creating a snapshot.
     private static async Task CheckSavedStateAsync(RaftCluster cluster)
     {
         await cluster.PassAsync(Waits.InFlight);

@@ -1,22 +1,27 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part A: two servers ask a third one for its vote in the same term, at the same time or one after the other (the paper's section
-/// 5.2).</summary>
+/// <summary>Part A: two candidates ask the same server for its vote in the same term, at the same time or one after the other (section 5.2
+/// of the Raft paper).</summary>
+/// <remarks>If the voter grants both requests, the term gets two leaders, and the cluster fails the trial at once. So most scenarios need
+/// no check of their own. They control who starts an election by pausing servers and by changing the speed of their clocks. The final
+/// <see cref="Demand.FailoverAsync"/> keeps a solution from passing by always electing the same server.</remarks>
 public sealed class VoteOrderScenarios
 {
+    // A clock drift in parts per million, which gives a tenth of the normal speed. It keeps the voter from starting an election of its own.
     private const int Slow = -900_000;
 
+    // The link between the two candidates.
     private enum Link
     {
         Cut,
         Slow,
     }
 
-    /// <summary>If the requests of two candidates reach a voter within a millisecond, only one of them wins the term, and the other one
+    /// <summary>If the requests of two candidates reach a voter within a millisecond, only one candidate wins the term, and the loser
     /// follows it.</summary>
     /// <remarks>Both candidates are paused until their election timeouts have passed, and resume together. Usual bugs: a voter checks that
-    /// it has not voted, awaits something such as its disk, and then votes; a candidate refuses the leader of its own term; a leader gives
-    /// up when the other candidate's request arrives.</remarks>
+    /// it has not voted, awaits something such as its disk, and then votes; a candidate refuses the leader of its own term; a leader steps
+    /// down when the other candidate's request arrives.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task Two_simultaneous_candidates_do_not_both_win(RaftCluster cluster)
     {
@@ -27,6 +32,7 @@ public sealed class VoteOrderScenarios
             using var story = cluster.World.Announce(link == Link.Cut
                 ? "the leader restarts; two paused followers resume together, and can't reach each other"
                 : "the leader restarts; two paused followers resume together, with a slow link between them");
+            // The leader restarts as a follower, and the other two stay paused for the longest election timeout that is allowed.
             cluster.Isolate(voter);
             foreach (var candidate in candidates)
                 candidate.Node.Pause();
@@ -45,20 +51,21 @@ public sealed class VoteOrderScenarios
                 cluster.Network.SetLatency(candidates[1].Node, candidates[0].Node, 20.Milliseconds(), 30.Milliseconds());
             }
 
+            // Both election timers are overdue, so both candidates ask at once.
             foreach (var candidate in candidates)
                 candidate.Node.Resume();
             await cluster.PassAsync(10.Milliseconds());
             var winner = candidates.FirstOrDefault(candidate => candidate.Leads);
-            // If the link is slow, the request of the candidate that lost reaches the winner only now.
+            // Over the slow link, the loser's request has yet to reach the winner, and must not make it step down.
             if (link == Link.Slow && winner is not null)
                 await cluster.KeepsLeadingAsync(winner, 90.Milliseconds(), [winner, voter]);
             else
                 await cluster.PassAsync(90.Milliseconds());
             cluster.World.Announce("after two paused followers have resumed together, the third server restarts and all faults end");
-            // A timer that was set by the slow clock keeps its time, so an election timeout of a second would last for ten.
+            // Timers that were set under the slow clock would stay slow. The crash discards them, and EndFaults restarts the voter.
             voter.Crash();
             cluster.EndFaults();
-            // The candidate that lost now hears from the winner.
+            // The loser hears from the winner, and must follow it.
             await cluster.PassAsync(150.Milliseconds());
             var leader = await cluster.LeaderAsync(Rules.Election);
             await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Servers);
@@ -68,9 +75,9 @@ public sealed class VoteOrderScenarios
         await Demand.FailoverAsync(cluster);
     }
 
-    /// <summary>A voter that crashes while it enters a newer term doesn't vote again in the older one.</summary>
-    /// <remarks>The second request comes from a server that was paused meanwhile. Usual bug: a server saves its term and its vote one after
-    /// the other. Between the two saves, the disk says that it has not voted in the older term.</remarks>
+    /// <summary>A voter that crashes while it enters a newer term doesn't vote a second time in the older term.</summary>
+    /// <remarks>The second request comes from a server that was paused during the older term's election. Usual bug: a server saves its term
+    /// and its vote separately. Between the two saves, the disk says that it has not voted in the older term.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.9.0")]
     public async Task A_crash_between_two_terms_gives_no_second_vote(RaftCluster cluster)
     {
@@ -81,28 +88,30 @@ public sealed class VoteOrderScenarios
             var sleeper = cluster.Except(leader)[random.Next(2)];
             using var story = cluster.World.Announce(
                 "a server is paused while leaders restart; a voter crashes, and then meets only that server");
+            // The sleeper stays in the current term. Call that term T.
             cluster.Isolate(sleeper);
             await cluster.PassAsync(2.Milliseconds());
             sleeper.Node.Pause();
-            // The next term gets a leader, with the votes of both other servers.
+            // The other two elect a leader for T + 1, which takes both of their votes.
             leader.Crash();
             leader.Restart();
             leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(sleeper));
             var voter = cluster.Except(sleeper, leader)[0];
-            // The leader restarts, and asks for votes in the following term.
+            // The leader restarts and asks for votes in T + 2. The voter crashes around its first or second save in that election.
             voter.ClockDrift = Slow;
             leader.Crash();
             leader.Restart();
             voter.CrashAt(EffectKind.Save, random.Next(1, 3), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
             await cluster.PassUntilAsync(1.Seconds(), () => !voter.IsUp);
             voter.Node.CancelPlannedCrash();
-            // A voter that has saved less often crashes now.
+            // If the voter never reached the chosen save, it crashes here.
             voter.Crash();
+            // The sleeper wakes up with an overdue election timer, and asks for a vote in T + 1.
             cluster.ConnectOnly(voter, sleeper);
             voter.Restart();
             sleeper.Node.Resume();
             await cluster.PassAsync(600.Milliseconds());
-            // A timer that was set by the slow clock keeps its time.
+            // Discard the timers that were set under the slow clock. EndFaults restarts the voter.
             voter.Crash();
             cluster.EndFaults();
         }
@@ -113,8 +122,8 @@ public sealed class VoteOrderScenarios
 
     /// <summary>A server keeps its vote until its term ends, even if it has lost its leader and is about to start an election when another
     /// request arrives.</summary>
-    /// <remarks>Only messages after the candidate's first request are late, so a pre-vote (9.6 of Ongaro's thesis) succeeds. Usual bug: a
-    /// server forgets its vote when it begins a pre-vote, although it stays in its term.</remarks>
+    /// <remarks>This is aimed at solutions with a pre-vote, a trial election that doesn't raise the term (9.6 of Ongaro's thesis). Usual
+    /// bug: a server forgets its vote when it begins a pre-vote, although it stays in its term.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task A_vote_is_not_taken_back(RaftCluster cluster)
     {
@@ -126,16 +135,18 @@ public sealed class VoteOrderScenarios
                 "all servers restart; two reach only the third, one with late requests, and the other is soon cut off");
             cluster.CrashAll();
             cluster.Separate(late, winner);
-            // The clocks make the servers start elections in this order, and the voter would be the last.
+            // Clocks at three times and twice the normal speed make "late" time out first and "winner" second. The voter restarts last.
             (late.ClockDrift, winner.ClockDrift) = (2_000_000, 1_000_000);
             late.Restart();
             winner.Restart();
             await cluster.PassAsync(80.Milliseconds());
             voter.Restart();
-            var calls = late.Node.Calls;
-            await cluster.PassUntilAsync(1.Seconds(), () => late.Node.Calls > calls);
+            // Let the late candidate's first request through, so that a pre-vote succeeds. Its real request for the vote is then delayed.
+            var callsBefore = late.Node.Calls;
+            await cluster.PassUntilAsync(1.Seconds(), () => late.Node.Calls > callsBefore);
             cluster.Network.SetLatency(late.Node, voter.Node, 1500.Milliseconds(), 1600.Milliseconds());
             await cluster.PassUntilAsync(1.Seconds(), () => winner.Leads);
+            // The voter loses the leader that it has voted for, and times out. Then the delayed request arrives.
             cluster.Isolate(winner);
             await cluster.PassAsync(2.Seconds());
             cluster.EndFaults();

@@ -1,14 +1,15 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Crashes, restarts and cuts off servers continuously, while clients propose commands without a pause.</summary>
-/// <remarks>The probabilities are those of 6.5840's churn tests.</remarks>
+/// <summary>A stress test that keeps crashing, restarting and cutting off random servers while clients propose commands.</summary>
+/// <remarks>The clients don't wait for their commands, and this class checks nothing itself: the cluster checks Raft's safety after every
+/// event. The probabilities are those of the churn tests in MIT's course 6.5840.</remarks>
 internal sealed class Churn(RaftCluster cluster)
 {
     private const int Clients = 3;
 
     private bool _isOver;
 
-    /// <summary>Runs the clients during the given number of rounds, each of which takes 0.7 s.</summary>
+    /// <summary>Runs the clients for the given number of rounds of faults. The caller must end the faults that remain.</summary>
     public async Task RunAsync(int rounds)
     {
         for (var client = 0; client < Clients; client++)
@@ -37,16 +38,17 @@ internal sealed class Churn(RaftCluster cluster)
 
     private void Strike(Random random)
     {
-        var drawn = Enumerable.Range(0, 3).Select(_ => cluster.Draw(random, 1)[0]).ToArray();
+        // One target for each of the three actions. They are picked independently, so a server may be picked twice.
+        var targets = Enumerable.Range(0, 3).Select(_ => cluster.Draw(random, 1)[0]).ToArray();
         if (random.Next(1000) < 200)
-            cluster.Isolate(drawn[0]);
+            cluster.Isolate(targets[0]);
         if (random.Next(1000) < 500)
         {
-            drawn[1].Restart();
-            cluster.Reconnect(drawn[1]);
+            targets[1].Restart();
+            cluster.Reconnect(targets[1]);
         }
 
         if (random.Next(1000) < 200)
-            drawn[2].Crash();
+            targets[2].Crash();
     }
 }

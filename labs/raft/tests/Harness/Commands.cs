@@ -3,9 +3,13 @@ using System.Text;
 
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Converts commands to text, which is easy to compare and to show.</summary>
+/// <summary>Converts between a command's bytes and the string by which the tests compare and show it.</summary>
+/// <remarks>The encoding is Latin-1, which maps each byte to one character, so any bytes survive the round trip. A membership change is
+/// represented as a string too, such as <c>members 0,1,2</c>, so that the checks of commands also cover changes. No ordinary command may
+/// begin with that prefix.</remarks>
 internal static class Commands
 {
+    // The number of characters that a message shows of a command that it truncates.
     private const int ShownMax = 24;
     private const string Change = "members ";
 
@@ -13,27 +17,29 @@ internal static class Commands
 
     public static ReadOnlyMemory<byte> Bytes(string command) => Encoding.Latin1.GetBytes(command);
 
-    /// <summary>Returns the command for a text of a plan. A letter that is not one byte is spelled out, as in <c>\u20ac</c>, and so is the
-    /// first letter of a text that looks like a change of the members.</summary>
+    /// <summary>Turns arbitrary text from a search's plan into a valid command.</summary>
+    /// <remarks>A character that doesn't fit into one byte is escaped, as in <c>\u20ac</c>. So is the first character of a text that would
+    /// be mistaken for a membership change.</remarks>
     public static string OfText(string text) => text.AsSpan().ContainsAnyExceptInRange('\0', '\u00ff') || IsChange(text)
-        ? string.Concat(text.Select((letter, i) => letter > '\u00ff' || (i == 0 && IsChange(text)) ? $"\\u{(int)letter:x4}" : $"{letter}"))
+        ? string.Concat(text.Select((c, i) => c > '\u00ff' || (i == 0 && IsChange(text)) ? $"\\u{(int)c:x4}" : $"{c}"))
         : text;
 
-    /// <summary>Returns the text that stands for a change of the members, so that all checks of commands hold for changes, too.</summary>
+    /// <summary>Returns the string that represents a membership change to these servers.</summary>
     public static string OfChange(IEnumerable<int> members) => $"{Change}{string.Join(',', members.Order())}";
 
-    /// <summary>Returns the members in a text of <see cref="OfChange"/>; <see langword="null"/> for any other command.</summary>
+    /// <summary>Parses a string from <see cref="OfChange"/>. Returns <see langword="null"/> for an ordinary command.</summary>
     public static IReadOnlyList<int>? MembersIn(string command) => IsChange(command)
         ? [.. command[Change.Length..].Split(',').Select(id => int.Parse(id, CultureInfo.InvariantCulture))]
         : null;
 
-    /// <summary>Formats a command for a message.</summary>
+    /// <summary>Formats a command for a failure message. A long command is truncated, but only if that makes the message shorter.</summary>
     public static string Show(string command) =>
         command.Any(char.IsControl) ? $"{command.Length} bytes with control characters"
         : command.Length > ShownMax + "... (99 bytes)".Length ? $"\"{command[..ShownMax]}...\" ({command.Length} bytes)"
         : $"\"{command}\"";
 
-    /// <summary>Formats a command for a message that contrasts it with another command, and shows where the two differ.</summary>
+    /// <summary>Formats a command for a message that also shows <paramref name="other"/>. If <see cref="Show"/> would hide the difference
+    /// between the two, this shows the part where they begin to differ.</summary>
     public static string Contrast(string command, string other)
     {
         var looksAlike = Show(command) == Show(other) || command.AsSpan().CommonPrefixLength(other) >= ShownMax;

@@ -1,19 +1,21 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The last steps of scenarios that a server could pass by leaving their subject out.</summary>
-/// <remarks>A server that never shortens its log, for example, never gets a snapshot wrong. So if a scenario has not seen its subject, it
-/// goes on to a situation in which the rules leave no choice. Call these methods after all servers have agreed.</remarks>
+/// <summary>Final steps for scenarios that a server could otherwise pass by not implementing the feature under test.</summary>
+/// <remarks>For example, a server that never shortens its log never gets a snapshot wrong. So these methods create a situation in which the
+/// rules force the server to use the feature. Most of them do nothing if the trial has already seen it in use. Call them only after all
+/// servers have agreed. Their announcements pass <c>line: 0</c>, so that a failure report points to the scenario instead of this
+/// file.</remarks>
 internal static class Demand
 {
-    /// <summary>A number of commands whose entries don't fit into the limit of the saved state.</summary>
+    /// <summary>So many commands that their log entries exceed the limit of <see cref="Rules.SavedState"/>.</summary>
     public const int TooManyToSave = 200;
 
-    /// <summary>The number of commands that a leader must commit together in time.</summary>
+    /// <summary>The most commands that may be proposed at once if the time limit of <see cref="Rules.Commit"/> is to apply.</summary>
     public const int Burst = 25;
 
     private const int SnapshotBytes = 64;
 
-    /// <summary>Demands that more than one server can be elected.</summary>
+    /// <summary>Forces a change of leader, unless more than one server has led already.</summary>
     public static async Task FailoverAsync(RaftCluster cluster)
     {
         if (cluster.HasChangedLeader)
@@ -25,32 +27,34 @@ internal static class Demand
         await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader));
     }
 
-    /// <summary>Demands that a command stays committed when an old leader's entry for the same index arrives late.</summary>
+    /// <summary>Checks that a command stays committed when an old leader's entry for the same index arrives late. With
+    /// <paramref name="withRestart"/>, the old leader also restarts while its entry is in flight.</summary>
     public static async Task OldEntriesRefusedAsync(RaftCluster cluster, bool withRestart)
     {
         var delay = 2.Seconds();
-        var old = await cluster.LeaderAsync(Rules.Election);
+        var oldLeader = await cluster.LeaderAsync(Rules.Election);
         var text = withRestart
             ? "a leader whose messages take 2 s gets a command, is cut off and restarts; the others get another command"
             : "a leader whose messages take 2 s gets a command and is cut off; the others get another command";
         using var story = cluster.World.Announce(text, line: 0);
-        cluster.SlowDown(old, delay, delay);
-        await cluster.ProposeToLeadersAsync([old], 1);
+        cluster.SlowDown(oldLeader, delay, delay);
+        await cluster.ProposeToLeadersAsync([oldLeader], 1);
         // A leader may send the entry only with its next heartbeat.
         await cluster.PassAsync(Waits.FirstHeartbeat);
-        cluster.Isolate(old);
+        cluster.Isolate(oldLeader);
         if (withRestart)
         {
-            old.Crash();
-            old.Restart();
+            oldLeader.Crash();
+            oldLeader.Restart();
         }
 
-        await cluster.AgreeAsync(cluster.Except(old));
+        // The others commit a different command at that index, and then the delayed entry reaches them.
+        await cluster.AgreeAsync(cluster.Except(oldLeader));
         await cluster.PassAsync(delay);
         await cluster.ConvergeAsync();
     }
 
-    /// <summary>Demands that the commands so far are on the disks.</summary>
+    /// <summary>Checks that the committed commands are on disk, by restarting all servers and committing another command.</summary>
     public static async Task PersistenceAsync(RaftCluster cluster)
     {
         using var story = cluster.World.Announce("all servers crash and restart, and must then apply a new command", line: 0);
@@ -59,26 +63,29 @@ internal static class Demand
         await cluster.AgreeAsync();
     }
 
-    /// <summary>Demands that snapshots shorten the saved logs.</summary>
+    /// <summary>Forces the servers to shorten their saved logs, unless a snapshot has already shortened a log.</summary>
+    /// <remarks>This and the next two methods do nothing in a search whose plan has not asked for them
+    /// (<see cref="RaftCluster.DemandsSnapshots"/>).</remarks>
     public static async Task CompactionAsync(RaftCluster cluster)
     {
         if (!cluster.DemandsSnapshots || cluster.Snapshots.HasShortenedLog)
             return;
 
-        await OverfillAsync(cluster, cluster.Servers);
+        await ForceCompactionAsync(cluster, cluster.Servers);
     }
 
-    /// <summary>Demands that servers restart from a snapshot.</summary>
+    /// <summary>Forces the servers to restart from a snapshot, unless the trial has already seen both that and a shortened log.</summary>
     public static async Task RestoreAsync(RaftCluster cluster)
     {
         if (!cluster.DemandsSnapshots || cluster.Snapshots is { HasShortenedLog: true, WasRestored: true })
             return;
 
-        await OverfillAsync(cluster, cluster.Servers);
+        await ForceCompactionAsync(cluster, cluster.Servers);
         await PersistenceAsync(cluster);
     }
 
-    /// <summary>Demands that a follower catches up by the leader's snapshot.</summary>
+    /// <summary>Forces a follower to catch up from the leader's snapshot, unless the trial has already seen both that and a shortened
+    /// log.</summary>
     public static async Task InstallAsync(RaftCluster cluster)
     {
         if (!cluster.DemandsSnapshots || cluster.Snapshots is { HasShortenedLog: true, WasInstalled: true })
@@ -86,16 +93,18 @@ internal static class Demand
 
         var follower = cluster.Except(await cluster.LeaderAsync(Rules.LongElection))[0];
         follower.Crash();
-        await OverfillAsync(cluster, cluster.Except(follower));
-        // A leader may have more entries in its memory than on its disk.
+        await ForceCompactionAsync(cluster, cluster.Except(follower));
+        // Restart all servers, not just the follower. A leader may still have the missing entries in memory, and would need no snapshot.
         await PersistenceAsync(cluster);
     }
 
-    /// <summary>Checks all that these servers have on their disks, except for a snapshot of the usual size.</summary>
+    /// <summary>Checks that these servers keep no more on disk than <see cref="Rules.SavedState"/> allows.</summary>
+    /// <remarks>Any part of a snapshot beyond <see cref="SnapshotBytes"/> counts too, so a server can't hide its log there. The services
+    /// must therefore not be set to create larger snapshots.</remarks>
     public static Task ShortLogsAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among) =>
         ShortLogsAsync(cluster, among, server => $"does {server} save a shorter log after each snapshot, its own or the leader's?");
 
-    /// <summary>Checks the same, and ends a failure's message with the given advice.</summary>
+    /// <summary>Like the other overload, but ends a failure's message with the given advice.</summary>
     internal static async Task ShortLogsAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among, Func<RaftServer, string> advice)
     {
         // A service may still be creating a snapshot.
@@ -108,7 +117,8 @@ internal static class Demand
         await check.RunAsync(among);
     }
 
-    private static async Task OverfillAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among)
+    // Commits more commands than a saved log may hold, with frequent snapshots, and then checks that the logs are short.
+    private static async Task ForceCompactionAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among)
     {
         var text = among.Count < cluster.Servers.Count
             ? "a follower is down while the others get many more commands, and their services create snapshots"
@@ -120,6 +130,7 @@ internal static class Demand
         var end = cluster.LastCommitted + TooManyToSave;
         while (cluster.LastCommitted < end)
         {
+            // AgreeAsync proposes the burst's last command.
             await cluster.ProposeToLeadersAsync(among, Burst - 1);
             await cluster.AgreeAsync(among);
         }

@@ -1,10 +1,13 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Rounds in which entries or a snapshot reach a server that no longer needs them.</summary>
+/// <summary>Phases of a part D scenario in which entries or a snapshot reach a server that no longer needs them, and must do no
+/// harm.</summary>
+/// <remarks>Each method expects three servers without faults, whose services create a snapshot every four commands, and leaves them that
+/// way. The cluster's own checks notice if a server loses an entry or goes back to an older state. <c>SnapshotEvery(0)</c> turns snapshots
+/// off.</remarks>
 internal static class LateSnapshots
 {
-    // A follower's replies are lost, so the leader sends entries again that the follower's snapshot covers by now. The leader itself has no
-    // such snapshot.
+    /// <summary>Makes the leader resend entries that the follower's snapshot already covers, by dropping the follower's replies.</summary>
     public static async Task SendCoveredEntriesAsync(RaftCluster cluster)
     {
         cluster.SnapshotEvery(0);
@@ -15,6 +18,7 @@ internal static class LateSnapshots
         cluster.CutOneWay(follower, leader);
         var last = await cluster.ProposeAsync(leader, 4);
         await cluster.PassUntilAsync(1.Seconds(), () => leader.LastApplied >= last.Index);
+        // Turn snapshots on after the leader has applied the commands, but before the follower does, so only the follower creates any.
         cluster.SnapshotEvery(1);
         await cluster.PassUntilAsync(1.Seconds(), () => follower.LastApplied >= last.Index);
         cluster.SnapshotEvery(0);
@@ -23,54 +27,61 @@ internal static class LateSnapshots
         cluster.SnapshotEvery(4);
     }
 
-    // A leader sends its snapshot to a server that was down. When the snapshot arrives, this server leads in a newer term.
+    /// <summary>Delays a leader's snapshot until its receiver leads in a newer term. The receiver must keep leading.</summary>
     public static async Task SendToNextLeaderAsync(RaftCluster cluster)
     {
-        var old = await cluster.LeaderAsync(Rules.Election);
-        var (next, other) = (cluster.Except(old)[0], cluster.Except(old)[1]);
-        next.Crash();
-        await cluster.CommittedAsync(await cluster.ProposeAsync(old, 12), Rules.Commit, [old, other]);
+        var oldLeader = await cluster.LeaderAsync(Rules.Election);
+        var (nextLeader, other) = (cluster.Except(oldLeader)[0], cluster.Except(oldLeader)[1]);
+        // The future leader misses enough commands to need a snapshot.
+        nextLeader.Crash();
+        await cluster.CommittedAsync(await cluster.ProposeAsync(oldLeader, 12), Rules.Commit, [oldLeader, other]);
         // A service may still be creating a snapshot.
         await cluster.PassAsync(Waits.InFlight);
-        cluster.Network.SetLatency(old.Node, next.Node, 5.Seconds(), 5.Seconds());
-        next.Restart();
+        // It restarts, and the old leader sends the snapshot over a slow link before crashing. The third server then helps it catch up.
+        cluster.Network.SetLatency(oldLeader.Node, nextLeader.Node, 5.Seconds(), 5.Seconds());
+        nextLeader.Restart();
         await cluster.PassAsync(250.Milliseconds());
-        old.Crash();
-        await cluster.AgreeAsync([next, other]);
-        // The old leader lacks the last command, so only the next one can win.
+        oldLeader.Crash();
+        await cluster.AgreeAsync([nextLeader, other]);
+        // The old leader lacks the last command, so only nextLeader can win. The delayed snapshot arrives during KeepsLeadingAsync.
         other.Crash();
-        cluster.ConnectOnly(old, next);
-        old.Restart();
-        var leader = await cluster.LeaderAsync(Rules.Election, [old, next]);
-        await cluster.KeepsLeadingAsync(leader, 5.Seconds(), [old, next]);
+        cluster.ConnectOnly(oldLeader, nextLeader);
+        oldLeader.Restart();
+        var leader = await cluster.LeaderAsync(Rules.Election, [oldLeader, nextLeader]);
+        await cluster.KeepsLeadingAsync(leader, 5.Seconds(), [oldLeader, nextLeader]);
         cluster.EndFaults();
         await cluster.AgreeAsync();
     }
 
-    // Entries and a snapshot are delayed. Another copy of the snapshot, newer entries, and the follower's own snapshot overtake them. Then
-    // a majority depends on the entries that the follower has, or that it still has after a restart.
+    /// <summary>Delays entries and a snapshot on their way to a follower, until newer messages and the follower's own snapshot have
+    /// overtaken them.</summary>
+    /// <remarks>The leader commits the newer entries with this follower alone, and is then cut off. So these entries are lost if the
+    /// delayed messages make the follower drop them. With <paramref name="withRestart"/>, the follower restarts before the delayed messages
+    /// arrive.</remarks>
     public static async Task SendLateAsync(RaftCluster cluster, Random random, bool withRestart)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);
         var (late, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
-        // The follower hears nothing for a while. The slow clock keeps it from starting an election.
+        // The follower hears nothing for a while. A clock at half speed (in parts per million) keeps it from starting an election.
         late.ClockDrift = -500_000;
         cluster.Network.SetLatency(leader.Node, late.Node, 600.Milliseconds(), 900.Milliseconds());
         await cluster.ProposeToLeadersAsync([leader], random.Next(8, 12));
         await cluster.PassAsync(random.Between(270.Milliseconds(), 320.Milliseconds()));
+        // The link is fast again, so new messages overtake the delayed ones. Without the other follower, each commit needs this one.
         cluster.Isolate(absent);
         cluster.Network.SetLatency(leader.Node, late.Node, TimeSpan.Zero, 1.Milliseconds());
         await SlowFollower.ProposeSlowlyAsync(cluster, leader, random, 10);
         if (withRestart)
         {
-            // Only delayed messages arrive after the restart, when the server knows nothing of newer ones.
+            // Slow the link down again, so that the restarted follower gets the old messages before it hears anything newer.
             cluster.Network.SetLatency(leader.Node, late.Node, 1.Seconds(), 2.Seconds());
             await cluster.PassAsync(Waits.InFlight);
             late.Crash();
             late.Restart();
         }
 
+        // Let the delayed messages arrive. Then the two followers must go on without the leader.
         await cluster.PassAsync(1.Seconds());
         late.ClockDrift = 0;
         cluster.ConnectOnly([late, absent]);

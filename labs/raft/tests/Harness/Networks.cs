@@ -1,10 +1,10 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Networks that only a few scenarios use.</summary>
+/// <summary>Variants of the reliable network (<see cref="NetworkProfile.Labrpc"/>), each with one kind of fault.</summary>
 internal static class Networks
 {
-    /// <summary>A network on which every request arrives twice. The copy comes within 5 ms, about as long as a write to the disk
-    /// takes.</summary>
+    /// <summary>A network on which every request arrives twice. The copy comes within 5 ms, about as long as a disk write takes, so it can
+    /// catch a handler that is still waiting for its disk.</summary>
     public static NetworkProfile TwiceAtOnce { get; } = NetworkProfile.Labrpc with
     {
         DuplicateRequestPerMille = 1000,

@@ -1,11 +1,14 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>A candidate that passes its pre-vote, and whose requests for votes arrive when its term is over.</summary>
+/// <summary>Delivers a candidate's request for a vote after its term is over, in a way that also works for solutions with a
+/// pre-vote.</summary>
 /// <remarks>
-/// <para>With pre-votes, a server that is cut off begins no term. So each fault here begins after a candidate's first request. Servers
-/// restart with slow or fast clocks, which decides whose election timer fires next.</para>
-/// <para>If all begin in term 1, the candidate asks for votes in term 2, and these requests are delayed. A voter wins term 2. It then
-/// enters term 3 without voting, and gets the old request. It must refuse, although it has no vote in its current term.</para>
+/// <para>Suppose that all servers begin in term 1. The candidate asks for votes in term 2, and these requests are delayed. Another server
+/// wins term 2, enters term 3 without voting, and then gets the old request. It must refuse, although it has not voted in its current term.
+/// Otherwise term 2 gets a second leader, and the cluster fails the trial.</para>
+/// <para>A pre-vote is a trial election: a server enters a new term only if a majority would vote for it. Such a server never enters a new
+/// term while it is cut off. So each fault here begins just after a candidate's first request, which lets the pre-vote through and hits the
+/// real request. To decide whose election timer fires next, servers are restarted with slow or fast clocks.</para>
 /// </remarks>
 internal static class OvertakenCandidate
 {
@@ -16,11 +19,10 @@ internal static class OvertakenCandidate
     // The time that a message takes in one direction.
     private static readonly TimeSpan Latency = 5.Milliseconds();
 
-    // By its slow clock, even a candidate with the shortest election timeout still waits then.
+    // Just under the shortest election timeout on a slow clock, so the candidate is still in the same election when its request arrives.
     private static readonly TimeSpan RequestDelay = (10 * Waits.ElectionTimeoutMin) - Waits.InFlight;
 
-    /// <summary>Lets another server lead in the candidate's term. That server then enters the next term without a vote, and gets the
-    /// candidate's request.</summary>
+    /// <summary>Stages the whole sequence, and ends all faults afterwards.</summary>
     /// <param name="cluster">Three servers without faults.</param>
     public static async Task AskLateAsync(RaftCluster cluster)
     {
@@ -32,36 +34,39 @@ internal static class OvertakenCandidate
         cluster.SlowDown(Latency, Latency);
         Restart(candidate, TenTimesSlower);
         await cluster.PassAsync(Latency);
-        // Even by its slow clock, the candidate's timer is overdue after this pause. So it asks first when it resumes.
+        // After this pause, the candidate's election timer is overdue even on its slow clock. So it is the first to ask when it resumes.
         candidate.Node.Pause();
         await cluster.PassAsync(10 * Waits.ElectionTimeoutMax);
         foreach (var voter in voters)
             Restart(voter, ThreeTimesFaster);
         candidate.Node.Resume();
         await PassUntilRequestAsync(cluster, candidate);
-        // Its first requests are under way. Their replies are back after two latencies, and its next requests are then delayed.
+        // The first requests are in flight. If they are pre-votes, the replies take until two latencies from now, and the real requests
+        // that follow are delayed. The candidate is cut off once those have left.
         cluster.SlowDown(candidate, RequestDelay, RequestDelay);
         await cluster.PassAsync(3 * Latency);
         cluster.Isolate(candidate);
-        var arrival = cluster.PassAsync(RequestDelay + Latency);
+        var requestArrival = cluster.PassAsync(RequestDelay + Latency);
 
-        // Meanwhile, the voters elect one of them, with their fast clocks.
+        // Meanwhile, the two voters' fast clocks make them elect a leader. If they don't manage that in time, the rest is skipped.
         await cluster.PassUntilAsync(RequestDelay, () => voters.Any(voter => voter.Leads));
         if (voters.FirstOrDefault(voter => voter.Leads) is { } leader)
         {
             await EnterNextTermAsync(cluster, leader, cluster.Except(candidate, leader)[0]);
+            // The slow clock keeps the former leader from starting an election, and so voting for itself, before the old request arrives.
             Restart(leader, TenTimesSlower);
             cluster.ConnectOnly(leader, candidate);
         }
 
-        await arrival;
-        // A timer that was set by a slow clock keeps its time.
+        await requestArrival;
+        // Timers that were set under a slow clock would stay slow. The crash discards them, and EndFaults restarts the servers.
         cluster.CrashAll();
         cluster.EndFaults();
         await cluster.PassAsync(RequestDelay);
     }
 
-    // The follower gets the former leader's pre-vote, but its request for the vote is lost. The leader learns the term from a reply.
+    // Brings the leader into the next term without a vote. The follower starts an election, and the restarted leader grants its pre-vote,
+    // but the real request is lost. The former leader then learns the new term from a reply, which gives it nobody to vote for.
     private static async Task EnterNextTermAsync(RaftCluster cluster, RaftServer leader, RaftServer follower)
     {
         var term = leader.Term;
@@ -70,7 +75,7 @@ internal static class OvertakenCandidate
         cluster.CutOneWay(follower, leader);
         await cluster.PassAsync(3 * Latency);
 
-        // Now the former leader's timer fires first, and the follower's reply has the new term.
+        // Swap the clocks, so that the former leader times out first. The follower's reply to its request carries the new term.
         Restart(follower, TenTimesSlower);
         Restart(leader, ThreeTimesFaster);
         cluster.ConnectOnly(leader, follower);
@@ -80,11 +85,12 @@ internal static class OvertakenCandidate
 
     private static Task PassUntilRequestAsync(RaftCluster cluster, RaftServer server)
     {
-        var calls = server.Node.Calls;
-        return cluster.PassUntilAsync(Waits.ElectionTimeoutMax, () => server.Node.Calls > calls);
+        var callsBefore = server.Node.Calls;
+        return cluster.PassUntilAsync(Waits.ElectionTimeoutMax, () => server.Node.Calls > callsBefore);
     }
 
-    // A clock changes only while its server is down, so no delay ends early.
+    // Timers that are already set ignore a change of the clock's speed, and by the new clock could fire early. So change it only while the
+    // server is down.
     private static void Restart(RaftServer server, int drift)
     {
         server.Crash();
