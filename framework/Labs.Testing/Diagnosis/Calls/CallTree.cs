@@ -11,7 +11,8 @@ namespace Labs.Testing;
 /// <para>Second, a long run of folds in the middle of the list forms a <i>stretch</i>. Its rows share one summary row,
 /// <see cref="Evidence.CountedIn"/>, which replaces them if the report would be too long. In the other direction,
 /// <see cref="Evidence.InFull"/> holds the less condensed rows for a verbose report.</para>
-/// <para>Timeouts are explained with these rows, too: that code only chooses the calls. The tests are in <c>CallTreeTests</c>.</para>
+/// <para>The explanation of a timeout chooses its own calls, but gets their rows from this class, too. The tests are in
+/// <c>CallTreeTests</c>.</para>
 /// </remarks>
 internal sealed class CallTree(RunIndex index, Wording words)
 {

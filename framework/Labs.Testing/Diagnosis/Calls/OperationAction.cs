@@ -19,7 +19,7 @@ internal sealed record OperationAction(TraceEvent Event)
     public TraceEvent? Reply { get; init; }
 
     /// <summary>The return of the suite's method that made the call on the student's behalf; null if the student's code made the call
-    /// itself.</summary>
+    /// itself, or if no such return was found.</summary>
     public TraceEvent? SuiteResult { get; init; }
 
     /// <summary>How long the caller was idle between the end of its calls so far and its next call. It is null if the next action is not a

@@ -53,7 +53,7 @@ internal sealed class OperationActions(RunIndex index)
     private static bool IsAction(TraceEvent happened) =>
         happened.Event is EventKind.Send or EventKind.Read or EventKind.Write or EventKind.Rename;
 
-    // "end" is as in FromEvents. Answer is the arrival of the reply, and Reply is its sending. A comparison with a null ID is false.
+    // "end" is as in FromEvents. Answer is the arrival of the reply, and Reply is its sending.
     private static CallFate FateOf(TracedCall call, TraceEvent? end)
     {
         if (call.Answer is { } answer)

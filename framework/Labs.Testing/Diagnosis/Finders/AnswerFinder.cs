@@ -9,8 +9,8 @@ namespace Labs.Testing;
 /// <para>For example, the client gets the row <c>GetAsync returns ""</c>, and the server <c>answers Get with GetReply(Value=""), without
 /// asking another server</c>. The same is then shown for the earlier write that the result contradicts. If the failure is not about a
 /// result, the finder only lists the calls of the operation in question, <see cref="FailureScene.Followed"/>.</para>
-/// <para>A row of kind <see cref="FactKind.Result"/> may be marked as the likely bug. So code that merely forwards a value should not be
-/// blamed in this way. A row that <see cref="Evidence.IsCited"/> is needed to understand the failure's message.</para>
+/// <para>A row of kind <see cref="FactKind.Result"/> may be marked as the likely bug. So the row of code that merely forwards a value
+/// should not get that kind.</para>
 /// </remarks>
 internal sealed class AnswerFinder(FailureScene scene)
 {
@@ -89,7 +89,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         if (LastAnswered(actions) is not { } lastCall)
             return [];
         // One background row is enough if the write arrived exactly once, the check didn't object to it, and the server waited for its
-        // peers. Unanswered attempts count as arrivals too, because they may have been executed.
+        // peers. An unanswered attempt counts too if it arrived, because it may have been executed.
         int arrivals = actions.Where(action => action.Call?.Send == lastCall.Send || action.Fate != CallFate.Answered)
             .Sum(action => action.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
         bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(lastCall);

@@ -52,7 +52,7 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     private Evidence? LagAndFaultsRow(StalledRun run)
     {
-        // Expected is the event at which the scenario began the wait that timed out. Its Nodes are the servers that were late.
+        // Expected is the event at which the scenario began the wait that timed out. Its Wait.Nodes are the servers that were late.
         if (run.Expected?.Wait?.Nodes is not [var firstLagging, ..] lagging)
             return null;
         var onTime = NotesOfTimeout().LastOrDefault(note => note.Wait is not null)?.Wait?.Nodes;
@@ -94,7 +94,7 @@ internal sealed class EndStateFinder(FailureScene scene)
     }
 
     // Compares the two most important running nodes of the stall, if they are peers, and shows the numbers and collection sizes that are
-    // furthest apart. A "path" is an index that identifies one value in the recorded fields.
+    // furthest apart.
     private Evidence? DifferentNumbersRow()
     {
         if (!scene.IsStall || scene.Demand is not null)

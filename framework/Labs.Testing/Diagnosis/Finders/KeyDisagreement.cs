@@ -57,7 +57,6 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
     // print alike. Their clauses then also name a part in which they differ.
     private List<string> ClausePerValue(List<NodeState> states)
     {
-        // Group equal states, with the first state of each group as its key.
         var statesByValue = states.GroupBy(state => states.First(first => AreEqual(first, state))).ToList();
         return statesByValue.ConvertAll(equal =>
         {

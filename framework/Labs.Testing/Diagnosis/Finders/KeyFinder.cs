@@ -8,9 +8,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>For example, a get misses a put, and a row shows the command that caused <c>_table["k"]: "b" -> "a"</c>. <see cref="KeyTrail"/>
 /// supplies the key's changes, and decides which of them is a <i>loss</i>: a removal, or a return to an older value. This class chooses the
-/// rows. Appends and transactions have specialized rows, which take precedence.</para>
-/// <para>A row's <see cref="FactKind"/> decides whether it can be ranked as a cause of the failure, and its <see cref="Relevance"/> decides
-/// how readily the report drops it.</para>
+/// rows. Appends get additional rows, and the rows about a transaction replace all others.</para>
 /// </remarks>
 internal sealed class KeyFinder(FailureScene scene)
 {
@@ -70,7 +68,7 @@ internal sealed class KeyFinder(FailureScene scene)
 
     // Whether the operation's only mistake is that it returned at all, in which case no loss of the key explains the failure. For example,
     // a server that is cut off from the majority answers a get that it should leave waiting. This is assumed if a read got the last value
-    // written, or if another operation has no result.
+    // written, or if the operation is not a read and returns no value.
     private bool IsWrongOnlyByReturning()
     {
         if (Failing.IsRead)
