@@ -37,7 +37,8 @@ internal sealed class ReplyText(FailureScene scene)
             : new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
     }
 
-    /// <summary>Whether the server got confirmation from its peers before it replied, or had no peer to ask.</summary>
+    /// <summary>Whether the server got confirmation from its peers before it replied, or had no peer to ask. A handler that takes time to
+    /// reply, but makes no call itself, is assumed to have waited for its peers.</summary>
     public bool IsConfirmed(TracedCall call)
     {
         if (IsAnsweredAtOnce(call))

@@ -11,7 +11,6 @@ namespace Labs.Testing;
 /// <para>The failed check cites the events that it is about, and the citations other than the decision tell which vote is suspect. A
 /// citation without a value is a rival decision, such as a second leader in the same term, so some peer has voted twice. A citation with a
 /// value, such as a command that the new leader lacks, points to a voter that held this value.</para>
-/// <para>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input, such as a message.</para>
 /// </remarks>
 internal sealed class RoundFinder(FailureScene scene)
 {
@@ -69,7 +68,7 @@ internal sealed class RoundFinder(FailureScene scene)
         var trail = new ValueTrail(_fields, value);
         var vote = round.Find(call => trail.IsIn(StateOfVoter(call)))
             ?? round.Find(call => HasLostRevealedValue(trail, StateOfVoter(call)));
-        // If the candidate held the value, too, then the voter was right to support it.
+        // If the candidate held the value, too, then that value is no reason to suspect the vote.
         if (vote is null || trail.IsIn(_fields.At(vote.Caller, vote.Send)))
             return [];
         var voter = StateOfVoter(vote);

@@ -12,7 +12,7 @@ internal static class TurningPointFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        // No single event exceeds a budget, so scene.Nodes would only be the nodes that happened to run last.
+        // If no particular event has exceeded the budget, scene.Nodes are only the nodes that happened to run last.
         if (scene is { Run.Failure.Kind: FailureKind.Budget, OffendingEvent: null })
             return [];
         // If several nodes of a group have the same event at the same instant, keep one row. It names the other nodes only for a crash or a

@@ -24,7 +24,7 @@ internal sealed class ValueTrail
     // The texts as which the value may have been recorded: as a string, as bytes, or verbatim if it is a number or already quoted.
     private readonly HashSet<string?> _spellings;
 
-    // Every path that has held the value at some time, on any node.
+    // Every path in the tested lab's objects that has held the value at some time, on any node.
     private readonly List<int> _paths;
 
     public ValueTrail(FieldHistory fields, string value)

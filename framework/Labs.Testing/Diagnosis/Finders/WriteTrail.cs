@@ -4,8 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>Finds where the servers stored the value of one client write, and where they dropped it, for a failure report.</summary>
 /// <remarks>A key has an <i>entry</i> in each of the student's tables that mention it, and a value may move between them, for example from
-/// <c>_locks["k"]</c> to <c>_values["k"]</c>. So a server counts as holding the value if its text appears anywhere in these
-/// entries.</remarks>
+/// <c>_locks["k"]</c> to <c>_values["k"]</c>. So a server counts as holding the value if its text, with quotation marks, appears anywhere
+/// in these entries.</remarks>
 /// <param name="changes">The changes of the key's entries, oldest first. Those before the write, or on its client, are ignored.</param>
 /// <param name="call">The event with which the client began the write.</param>
 internal sealed class WriteTrail(FailureScene scene, List<EntryChange> changes, TraceEvent call, string value)

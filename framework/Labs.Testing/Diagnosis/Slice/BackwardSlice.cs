@@ -4,9 +4,9 @@ namespace Labs.Testing;
 
 /// <summary>Computes a dynamic backward slice: the earlier changes of fields on which some events, such as a wrong reply, depend.</summary>
 /// <remarks>
-/// <para>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input. It records its changes of
-/// fields as <i>steps</i> (see <see cref="FieldHistory"/>). The search is breadth first, along two kinds of edges: from a value that a turn
-/// read to the step that set it, and from a message that a turn handled to its sender. Each edge adds 1 to the distance.</para>
+/// <para>A <see cref="Turn"/>, a node's handling of one input, changes fields in <i>steps</i> (see <see cref="FieldHistory"/>). The search
+/// is breadth first, along two kinds of edges: from a value that a turn read to the step that set it, and from a message that a turn
+/// handled to its sender. Each edge adds 1 to the distance.</para>
 /// <para>For example, a leader commits after reading <c>_match[1]</c>. The step that set this number is at distance 1. That step handled a
 /// follower's reply, whose sending is at distance 2, so the steps that set what the follower read for its reply are at distance 3.</para>
 /// </remarks>

@@ -14,8 +14,8 @@ internal sealed class DecisionFinder(FailureScene scene)
     private readonly FieldHistory _fields = scene.Fields;
     private readonly SliceRows _rows = new(scene);
 
-    /// <summary>For an operation that never returns, explains the last reply that a handler gave it without waiting, which is typically a
-    /// rejection.</summary>
+    /// <summary>For an operation that never returns, explains the last reply in its chain of waits that no slow handler held up. That reply
+    /// is typically a rejection.</summary>
     public IEnumerable<Evidence> FindForRefusal()
     {
         if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsPlainAnswer) is not { } refusal)
@@ -33,7 +33,7 @@ internal sealed class DecisionFinder(FailureScene scene)
         var events = new OperationActions(scene.Index).EventsOf(work);
         if (events.Find(IsRequestToOtherGroup) is not { } request)
             return [];
-        // An Exit without a variant is the return of one of the student's own methods.
+        // An Exit without a variant is the return of a solution's method, as opposed to a method of the suite.
         var lastExit = events.Where(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
         var resultRows = lastExit.SelectMany(exit => Explain(exit, "for its result", _ => true));
 

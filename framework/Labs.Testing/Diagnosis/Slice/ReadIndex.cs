@@ -5,10 +5,10 @@ namespace Labs.Testing;
 /// <summary>Looks up which field values a node's code had read at some point, and which earlier changes had produced them, so that a
 /// failure can be traced back through its data.</summary>
 /// <remarks>
-/// <para>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input. Only values that a turn
-/// inherits from earlier turns count as its reads. If a handler reads <c>_term</c>, sets <c>_votedFor</c>, reads <c>_votedFor</c> and
-/// replies, its only read is <c>_term</c>. Also omitted are the fields of a lab that this lab builds on, and collections that were recorded
-/// only in part. Each list starts with the read that most likely decided what the code did.</para>
+/// <para>Only values that a <see cref="Turn"/> (a node's handling of one input) inherits from earlier turns count as its reads. If a
+/// handler reads <c>_term</c>, sets <c>_votedFor</c>, reads <c>_votedFor</c> and replies, its only read is <c>_term</c>. Also omitted are
+/// the fields of a lab that this lab builds on, and collections that were recorded only in part. Each list starts with the read that most
+/// likely decided what the code did.</para>
 /// <para>The run records reads in batches (<see cref="FieldReads"/>). A batch is placed in time by the last event and the last <i>step</i>
 /// before it. For steps (recorded changes) and <i>paths</i> (single values within fields), see <see cref="FieldHistory"/>.</para>
 /// </remarks>

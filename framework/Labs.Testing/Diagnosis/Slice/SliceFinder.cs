@@ -5,13 +5,12 @@ namespace Labs.Testing;
 /// <summary>Traces a failure back through the student's data for the report: the code that failed, the values that it read, and the earlier
 /// code that set those values.</summary>
 /// <remarks>
-/// <para>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input, and a <i>step</i> is a
-/// recorded set of changes to fields within a turn. If a leader commits too early, one row shows that turn, with <c>reads _match[1] =
-/// 5</c>, and another row shows the step that set this number. Correct code resets votes, compacts logs and gets late messages all the
-/// time, so such a change is shown only if the failure depends on a value that it set.</para>
+/// <para>A <see cref="Turn"/> is a node's handling of one input, and a <i>step</i> is a recorded set of changes to fields within a turn. If
+/// a leader commits too early, one row shows that turn, with <c>reads _match[1] = 5</c>, and another row shows the step that set this
+/// number. Correct code resets votes, compacts logs and gets late messages all the time, so such a change is shown only if the failure
+/// depends on a value that it set.</para>
 /// <para><see cref="SliceStart"/> chooses the events (<i>actions</i>) to start from, <see cref="BackwardSlice"/> follows their reads and
-/// messages, and <see cref="SuspicionRule"/> rates the changes found. This class chooses which of them become rows. A row's
-/// <see cref="FactKind"/> decides whether <see cref="Ranking"/> may mark it as the likely cause.</para>
+/// messages, and <see cref="SuspicionRule"/> rates the changes found. This class chooses which of them become rows.</para>
 /// <para><c>SliceTests</c> has the cases. If a run fails to record some kind of read, add it to <see cref="FieldWeaver"/> and to
 /// <c>FieldUseTests</c>.</para>
 /// </remarks>

@@ -4,8 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>Turns the results of a <see cref="BackwardSlice"/> into rows of a failure report, which show what the student's code changed
 /// and what it read.</summary>
-/// <remarks>A <see cref="Turn"/> is everything that a node's code does at one instant in response to one input, and a <i>step</i> is a
-/// recorded set of changes within a turn. Each changed value is identified by a <i>path</i>; see <see cref="FieldHistory"/>.</remarks>
+/// <remarks>A <see cref="Turn"/> is a node's handling of one input, and a <i>step</i> is a recorded set of changes within a turn. Each
+/// changed value is identified by a <i>path</i>; see <see cref="FieldHistory"/>.</remarks>
 internal sealed class SliceRows(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
@@ -17,7 +17,7 @@ internal sealed class SliceRows(FailureScene scene)
         List<FieldChange> changes = [.. step.Paths.SelectMany(path => ChangesIn(step.StepIndex, path)).DistinctBy(change => change.Path)];
         var paths = changes.ConvertAll(change => change.Path);
         var turn = scene.Turns.At(step.StepIndex);
-        // If the suite called a method (Enter), describe that call, which says more than the log index that OfStep may give.
+        // If the turn began with a call of a method (Enter), describe that call, which says more than the log index that OfStep may give.
         var row = turn.Input?.Event == EventKind.Enter ? _text.Of(turn, changes) : _text.OfStep(step.StepIndex, [], []);
         return row with
         {

@@ -14,7 +14,7 @@ internal enum Suspicion
     /// <summary>The value went back for another reason, although the node's term or view stayed the same.</summary>
     Undone,
 
-    /// <summary>A late or duplicate message changed the value without setting it back.</summary>
+    /// <summary>A late or duplicate message changed the value in any other way, including a deliberate reset.</summary>
     OldMessage,
 
     /// <summary>Nothing is unusual about the change.</summary>

@@ -35,8 +35,8 @@ internal sealed class SuspicionRule(FailureScene scene)
     /// <summary>Whether the node changed its role at the instant of a turn, and so has reason to reinitialize fields.</summary>
     public bool HasNewRole(Turn turn) => ConditionBefore(turn)?.Role != ConditionAfter(turn)?.Role;
 
-    // Whatever a restart changes counts as lost, with two exceptions. A state machine recovers its values from the log. And a value that
-    // was last set by an earlier start, such as a random id, is meant to be new each time.
+    // An existing value that a restart changes counts as lost, with two exceptions. A state machine recovers its values from the log. And a
+    // value that was last set by an earlier start, such as a random id, is meant to be new each time.
     private bool IsLostInRestart(FieldChange change)
     {
         int previous = change.Before.LastChangeOf(change.Path);
