@@ -3,7 +3,8 @@ namespace Labs.Simulation;
 /// <summary>Recognizes timestamps and dates in a node's fields, so that a failure report can show them in the run's virtual time.</summary>
 /// <remarks>A node's clock has its own offset, so a raw timestamp means nothing to a reader, and it is just a <c>long</c> like any counter.
 /// This class therefore remembers the timestamps that the clock has returned. A number counts as a time if it equals one of them, or looks
-/// like a deadline computed from the latest. This is a heuristic, and only affects how a value is shown.</remarks>
+/// like a deadline computed from the latest. A wrong guess matters: the path is then marked <see cref="FieldPath.IsTime"/>, and the
+/// diagnosis ignores it when it compares states.</remarks>
 internal sealed class ClockReadings(SimulatedNode node)
 {
     // A number counts as a deadline if it is at most this far after a timestamp that the code got at the current virtual time.

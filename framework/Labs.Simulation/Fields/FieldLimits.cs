@@ -21,7 +21,7 @@ internal static class FieldLimits
     /// each shift is logged as a change.</summary>
     public const int QueuedItems = 5;
 
-    /// <summary>The longest text that is shown in full. In a longer text, a hash replaces the middle.</summary>
+    /// <summary>The longest text that a step records in full. In a longer text, a hash replaces the middle.</summary>
     public const int Characters = 160;
 
     /// <summary>How many characters a run's <see cref="TextEditLog"/> may store. Long texts that no longer fit have unknown

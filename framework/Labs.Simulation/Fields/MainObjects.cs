@@ -5,7 +5,7 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para><i>Given</i> objects are those that the test suite has created or received, such as the server or the target of a request handler.
 /// They stay until the node crashes. <i>Found</i> objects are discovered in the fields of other main objects, for example because they
-/// implement an interface of the lab's contract. They last for one snapshot.</para>
+/// implement an interface of the lab's contract. They last for one snapshot, except that an object behind a wrapper counts as given.</para>
 /// <para>Objects must be compared by reference, because calling a student's <c>Equals</c> could change the run.</para>
 /// </remarks>
 internal sealed class MainObjects(TypeLayouts layouts)
@@ -85,7 +85,6 @@ internal sealed class MainObjects(TypeLayouts layouts)
         }
     }
 
-    // Types of .NET and of the simulator are never searched.
     private static bool CanWrap(Type type) => !TypeLayout.IsOfBaseLibrary(type) && type.Assembly != typeof(World).Assembly;
 
     private void AddTo(List<object> objects, object value)

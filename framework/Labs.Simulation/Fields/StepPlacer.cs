@@ -61,7 +61,6 @@ internal sealed class StepPlacer(RenumberedEvents events)
         return FindAtNodeAndTimeOf(recorded.Step, recorded.Cause) ?? firstOfStep;
     }
 
-    // Whether the event stands for a direct call of the step's code.
     private static bool DirectlyInvokedStep(TraceEvent happened, FieldStep step)
     {
         // A Call event is a call from the node to the test suite. Here it has delivered an entry of the replicated log, which the suite has
