@@ -1,28 +1,36 @@
 namespace Labs.RaftLab.Tests;
 
-/// <content>Methods for changes of the members, which are part G. The other waits of this class count machines, not members.</content>
+/// <content>
+/// <para>Lets the scenarios of the optional part G add and remove members. All of the cluster's servers run all the time, but only the
+/// <i>members</i> vote and count towards a majority.</para>
+/// <para>A server that is not a member may never hear of a command. The cluster's ordinary waits, such as <c>AgreeAsync</c>, count all
+/// servers, so a scenario that changes the members needs the waits in this file.</para>
+/// </content>
 public sealed partial class RaftCluster
 {
-    private MemberWatch? _members;
+    // Null unless the scenario has called BeginWith.
+    private MemberWatch? _memberWatch;
 
-    /// <summary>The members by the last change that any server has applied.</summary>
-    public IReadOnlyList<RaftServer> Members => _members is null ? Servers : [.. _members.Committed.Select(id => Servers[id])];
+    /// <summary>The members according to the last change that any server has applied.</summary>
+    public IReadOnlyList<RaftServer> Members =>
+        _memberWatch is null ? Servers : [.. _memberWatch.Committed.Select(id => Servers[id])];
 
-    /// <summary>Returns the numbers of these servers.</summary>
+    /// <summary>Returns the ids of these servers in ascending order.</summary>
     public static IReadOnlyList<int> Ids(params IEnumerable<RaftServer> servers) => [.. servers.Select(server => server.Id).Order()];
 
-    /// <summary>Makes the servers with the lowest numbers the first members, and allows changes. Call it before the first wait.</summary>
+    /// <summary>Makes the servers with the lowest ids the initial members, and enables membership changes.</summary>
+    /// <remarks>Call it before the first wait, because the servers learn the initial members when they boot.</remarks>
     /// <param name="members">The number of members.</param>
     /// <param name="spares">The number of other servers that the scenario needs.</param>
     public void BeginWith(int members, int spares = 0)
     {
         RequireServers(members + spares);
-        var watch = _members = new MemberWatch(Ids(Servers.Take(members)), Servers.Count, _committedLog);
+        var watch = _memberWatch = new MemberWatch(Ids(Servers.Take(members)), Servers.Count, _committedLog);
         foreach (var server in Servers)
             server.MemberWatch = watch;
         World.AddInvariant(node => watch.Check(Servers[node.Id]));
         World.AtAnyEnd(watch.CheckAtEnd);
-        // Only the leader knows among which members it counts the copies.
+        // Turn off the check that a majority has each applied command: only the leader knows which members it counted.
         _committedLog.Copies = null;
     }
 
@@ -30,7 +38,7 @@ public sealed partial class RaftCluster
     /// <param name="among">The servers that are connected; by default, all that are up.</param>
     /// <returns>The leader that has committed the command. It is a member, and still leads.</returns>
     public Task<RaftServer> MembersAgreeAsync(IReadOnlyList<RaftServer>? among = null) =>
-        RetryAsync("all members to apply a command", among, _ => Task.FromResult(true));
+        CommitUntilAsync("all members to apply a command", among, _ => Task.FromResult(true));
 
     /// <summary>Adds a member, and waits until all members that are up have applied a command after the change.</summary>
     /// <returns>The leader.</returns>
@@ -52,10 +60,12 @@ public sealed partial class RaftCluster
                 $"{leader} refused a change to {MemberWatch.Show(ids)}, although all earlier changes and a command of its term were committed");
     }
 
-    /// <summary>Waits, and fails the trial if an entry is applied that no majority of the members can have.</summary>
+    /// <summary>Lets time pass, and fails the trial if an entry is applied that no majority of the members can have.
+    /// <paramref name="reason"/> ends the message.</summary>
     public async Task LacksMajorityAsync(Proposal proposal, string reason)
     {
         await PassAsync(Waits.NoCommit);
+        // Another leader's entry may take the index. And if shrinking has suppressed a fault, the leader may have had a majority after all.
         var holds = _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed;
         if (!holds)
             _committedLog[proposal.Index].Cite();
@@ -72,7 +82,7 @@ public sealed partial class RaftCluster
         await MembersAgreeAsync();
     }
 
-    /// <summary>Adds a member, or removes one if all servers are members.</summary>
+    /// <summary>Checks that some change still works: adds a member, or removes one if all servers are members.</summary>
     internal Task AddOrRemoveAsync()
     {
         if (Except(Members) is [var newcomer, ..])
@@ -81,18 +91,22 @@ public sealed partial class RaftCluster
         return Servers.Count > 1 ? RemoveAsync(Servers[0]) : Task.CompletedTask;
     }
 
+    // Requests the change until it is committed. The callback returns false even if its request succeeds, so that another command follows
+    // the change. If a leader has removed itself, the remaining members may need that command to learn that the change is committed.
     private Task<RaftServer> ChangeAsync(IReadOnlyList<int> members, IReadOnlyList<RaftServer>? among) =>
-        RetryAsync("all members to apply a change", among, async leader =>
+        CommitUntilAsync("all members to apply a change", among, async leader =>
         {
-            if (_members!.Committed.SequenceEqual(members))
+            if (_memberWatch!.Committed.SequenceEqual(members))
                 return true;
             if (await leader.ChangeAsync(members) is { } change)
                 await WaitWhileLeadsAsync(leader, change, () => LastCommitted >= change.Index);
             return false;
         });
 
-    // Commits one command after the other, each with the newest leader, until the last step says that it is done.
-    private async Task<RaftServer> RetryAsync(string what, IReadOnlyList<RaftServer>? among, Func<RaftServer, Task<bool>> isDoneAsync)
+    // Proposes commands to the newest leader until isDoneAsync returns true, and returns that leader. isDoneAsync is called each time all
+    // members among the servers have applied a command, if its leader is a member and still leads. Such a leader has committed an entry of
+    // its own term, as it must before it accepts a change.
+    private async Task<RaftServer> CommitUntilAsync(string what, IReadOnlyList<RaftServer>? among, Func<RaftServer, Task<bool>> isDoneAsync)
     {
         var servers = among ?? [.. Servers.Where(server => server.IsUp)];
         World.WaitingFor = what;
@@ -101,32 +115,34 @@ public sealed partial class RaftCluster
         for (; !IsPastLimit(Rules.Change, start); await PassAsync(PollInterval))
         {
             // A server that is not a member may lead, too, until it has committed its own removal.
-            if (Leaders.LastOrDefault(servers.Contains) is not { } leader || await leader.ProposeAsync(NextCommand()) is not { } place)
+            if (Leaders.LastOrDefault(servers.Contains) is not { } leader || await leader.ProposeAsync(NextCommand()) is not { } entry)
                 continue;
 
-            await WaitWhileLeadsAsync(leader, place, () => IsApplied(place));
-            if (IsApplied(place) && leader.LeadsIn(place.Term) && Members.Contains(leader) && await isDoneAsync(leader))
+            await WaitWhileLeadsAsync(leader, entry, () => IsApplied(entry));
+            if (IsApplied(entry) && leader.LeadsIn(entry.Term) && Members.Contains(leader) && await isDoneAsync(leader))
             {
                 NoteEndOfWait(Rules.Change, start, what);
                 return leader;
             }
         }
 
-        var beliefs = Servers.Where(server => server.IsUp).Select(server => $"{server.Id}: {MemberWatch.Show(server.Members)}");
+        var membersByServer = Servers.Where(server => server.IsUp)
+            .Select(server => $"{server.Id}: {MemberWatch.Show(server.Members)}");
         var rule = ExtendedSince(Rules.Change, start);
         throw rule.Broken(
-            $"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", beliefs)}");
+            $"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", membersByServer)}");
 
-        bool IsApplied(Proposal place) =>
-            LastCommitted >= place.Index && Members.Intersect(servers).All(member => member.LastApplied >= place.Index);
+        bool IsApplied(Proposal proposal) =>
+            LastCommitted >= proposal.Index && Members.Intersect(servers).All(member => member.LastApplied >= proposal.Index);
     }
 
-    private async Task WaitWhileLeadsAsync(RaftServer leader, Proposal place, Func<bool> isDone)
+    private async Task WaitWhileLeadsAsync(RaftServer leader, Proposal proposal, Func<bool> isDone)
     {
-        for (var end = World.Now + Waits.Attempt; !isDone() && leader.LeadsIn(place.Term) && World.Now < end;)
+        for (var end = World.Now + Waits.Attempt; !isDone() && leader.LeadsIn(proposal.Term) && World.Now < end;)
             await PassAsync(PollInterval);
     }
 
+    // The members that a server believes in, for the trace and the picture of the run.
     private IEnumerable<StateValue> ShownMembers(IRaft raft) =>
-        _members is null ? [] : [new("members", string.Join(' ', ((IRaftMembership)raft).Members.Order()))];
+        _memberWatch is null ? [] : [new("members", string.Join(' ', ((IRaftMembership)raft).Members.Order()))];
 }

@@ -1,9 +1,15 @@
 namespace Labs.RaftLab.Tests;
 
-/// <content>Methods for reads, leases and transfers, which are parts E and F.</content>
+/// <content>
+/// <para>Lets scenarios test the optional parts E (reads and leases) and F (leadership transfer).</para>
+/// <para>A <i>read</i> is a call of <see cref="IRaftReads.ReadIndexAsync"/>. It returns a log index that covers all earlier commits, or
+/// null if the server can't confirm that it leads. With a <i>lease</i>, a leader relies on its clock instead of asking a majority.
+/// <see cref="ReadWatch"/> checks every index that is returned, so the methods here only set up situations and demand progress.</para>
+/// </content>
 public sealed partial class RaftCluster
 {
-    private ReadWatch? _reads;
+    // Null until the first read.
+    private ReadWatch? _readWatch;
 
     /// <summary>Whether the solution has part E.</summary>
     public bool HasReads => Subject.Implements(typeof(IRaftReads));
@@ -11,19 +17,22 @@ public sealed partial class RaftCluster
     /// <summary>Whether the solution has part F.</summary>
     public bool HasTransfers => Subject.Implements(typeof(IRaftTransfer));
 
-    /// <summary>The servers that believe that they lead, the newest one last.</summary>
+    /// <summary>The servers that believe that they lead, ordered by term, so that the newest leader is last.</summary>
     public IReadOnlyList<RaftServer> Leaders => [.. Servers.Where(server => server.Leads).OrderBy(server => server.Term)];
 
     /// <summary>Whether the servers may use leases.</summary>
     internal bool UsesLeases { get; private set; }
 
     /// <summary>The number of reads that are under way.</summary>
-    internal int PendingReads => _reads?.Pending ?? 0;
+    internal int PendingReads => _readWatch?.Pending ?? 0;
 
-    /// <summary>Allows all servers to use leases. Call it before the first wait.</summary>
+    /// <summary>Allows all servers to use leases. Call it before the first wait, because the servers are told when they boot.</summary>
     public void UseLeases() => UsesLeases = true;
 
-    /// <summary>Gives a server the slowest clock that is allowed, and all others the fastest.</summary>
+    /// <summary>Makes a leader's clock 10 % slow and all other clocks 10 % fast, which is the worst drift that leases must
+    /// tolerate.</summary>
+    /// <remarks>The leader's lease then ends as late as possible, and the followers' promises not to vote end as early as possible.
+    /// <c>ClockDrift</c> is in parts per million.</remarks>
     public void DriftAgainst(RaftServer leader)
     {
         foreach (var server in Servers)
@@ -32,23 +41,24 @@ public sealed partial class RaftCluster
 
     /// <summary>Asks a server for a read index, and checks the answer. A paused server is asked when it resumes.</summary>
     /// <param name="server">The server.</param>
-    /// <param name="isNeeded">Whether the scenario depends on the read. If not, a shrunk run may leave it out.</param>
+    /// <param name="isNeeded">Whether the scenario depends on the read. If not, shrinking a failed trial may leave it out.</param>
     /// <returns>The index; <see langword="null"/> if the server has none, is down, or crashes before it answers.</returns>
     public Task<int?> ReadAsync(RaftServer server, bool isNeeded = true)
     {
-        if (_reads is null)
+        if (_readWatch is null)
         {
-            _reads = new ReadWatch(this, _committedLog);
-            World.AddInvariant(_ => _reads.CheckApplied());
+            _readWatch = new ReadWatch(this, _committedLog);
+            World.AddInvariant(_ => _readWatch.CheckApplied());
         }
 
-        return _reads.ReadAsync(server, isNeeded);
+        return _readWatch.ReadAsync(server, isNeeded);
     }
 
     /// <summary>Begins a read, and doesn't wait for it.</summary>
     public void BeginRead(RaftServer server) => World.Tester.Start(() => ReadAsync(server, isNeeded: false));
 
-    /// <summary>Waits for a read while no message is lost or late. The answer may be <see langword="null"/>.</summary>
+    /// <summary>Reads, and fails the trial if the server takes too long to return an index or <see langword="null"/>. Use it only while no
+    /// message is lost or late.</summary>
     public async Task<int?> ReadSoonAsync(RaftServer server)
     {
         var read = ReadAsync(server);
@@ -56,7 +66,8 @@ public sealed partial class RaftCluster
         return await read;
     }
 
-    /// <summary>Waits for a read of a leader that has committed a command and can reach a majority, and so must have an index.</summary>
+    /// <summary>Reads, and fails the trial unless the leader returns an index. The leader must have committed a command of its term, and be
+    /// able to reach a majority.</summary>
     public async Task ReadsAsync(RaftServer leader)
     {
         if (await ReadSoonAsync(leader) is null)
@@ -72,11 +83,12 @@ public sealed partial class RaftCluster
         await UntilAsync(
             Rules.ReadAfterFaults,
             "a read index after the end of all faults",
-            TryAsync,
+            CommitAndReadAsync,
             index => index is not null,
             _ => "the leader returns null");
 
-        async Task<int?> TryAsync()
+        // A new leader returns null until it has committed a command of its own term.
+        async Task<int?> CommitAndReadAsync()
         {
             await AgreeAsync();
             var read = Leaders is [.., var leader] ? ReadAsync(leader) : Task.FromResult<int?>(null);
@@ -88,17 +100,20 @@ public sealed partial class RaftCluster
     /// <summary>Waits until all reads have returned. Call it after the end of all faults.</summary>
     public async Task ReadsReturnAsync()
     {
-        // Reads that were begun in this instant count, too.
+        // BeginRead starts its read in a later event. Let such reads start, so that they count as pending.
         await PassAsync(1.Milliseconds());
         await UntilAsync(Rules.ReadAfterFaults, "the answers to all reads", "after the end of all faults", () =>
         {
-            if (_reads?.Oldest is { } read)
+            // If the wait times out, the report explains the oldest pending read.
+            if (_readWatch?.Oldest is { } read)
                 World.NoteLate(read);
             return PendingReads == 0;
         });
     }
 
-    /// <summary>Lets the successor of a leader commit a command as early as possible, and then begins a read at the old leader.</summary>
+    /// <summary>Tries to provoke a stale read: lets a leader's successor commit a command as early as possible, and then begins a read at
+    /// the old leader.</summary>
+    /// <remarks>The old leader lacks that command, so it must not return an index. A solution without part E gets no read.</remarks>
     /// <param name="old">The old leader.</param>
     /// <param name="term">Its term.</param>
     /// <param name="atMost">The time to wait for a successor. If there is none by then, the read begins anyway.</param>
@@ -121,7 +136,8 @@ public sealed partial class RaftCluster
         await TakesOverAsync(target, term);
     }
 
-    /// <summary>Waits for the first leader after a term, which must be the target of a transfer.</summary>
+    /// <summary>Waits until a server has led in a term after <paramref name="term"/>, and fails the trial unless the target of the transfer
+    /// then leads.</summary>
     public async Task TakesOverAsync(RaftServer target, int term)
     {
         await UntilAsync(Rules.Transfer, "the target of a transfer to lead", $"{target}", () => LastLedTerm > term);
@@ -138,11 +154,11 @@ public sealed partial class RaftCluster
             throw new InconclusiveException($"the scenario needs {count} servers, but there are only {Servers.Count}");
     }
 
-    // The service tells its server these things right after the constructor.
+    // Makes the setup calls that the interfaces of the optional parts promise right after each constructor, including those of restarts.
     private void Configure(IRaft raft)
     {
-        if (_members is not null && _members.First.Count < Servers.Count)
-            ((IRaftMembership)raft).SetFirstMembers(_members.First.ToHashSet());
+        if (_memberWatch is not null && _memberWatch.First.Count < Servers.Count)
+            ((IRaftMembership)raft).SetFirstMembers(_memberWatch.First.ToHashSet());
         if (UsesLeases)
             ((IRaftReads)raft).UseLeases();
     }

@@ -1,6 +1,12 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>A server of the cluster, as a scenario uses it. It never exposes the student's object.</summary>
+/// <summary>A scenario's handle on one Raft server, through which it reads the server's status and proposes commands.</summary>
+/// <remarks>
+/// <para>The handle lasts for the whole trial, while the student's object is created anew at each restart, and is never exposed to
+/// scenarios. The <i>service</i> is the tests' state machine, to which the server applies its commands.</para>
+/// <para>Every proposal must be registered with <see cref="CommittedLog"/> before the server sees it. Otherwise, applying the command would
+/// count as applying something that nobody proposed.</para>
+/// </remarks>
 public sealed partial class RaftServer : NodeHandle
 {
     private readonly CommittedLog _committedLog;
@@ -23,40 +29,42 @@ public sealed partial class RaftServer : NodeHandle
     /// <summary>The last index that the server's service has applied since its last start; 0 while the server is down.</summary>
     public int LastApplied => IsUp ? Applied?.Last ?? 0 : 0;
 
-    /// <summary>The highest index that the server's service has applied, also before its last start.</summary>
+    /// <summary>The highest index that the server's service has ever applied, across restarts.</summary>
     internal int HighestApplied { get; set; }
 
-    /// <summary>The number of finished events in which the server's code has run. While it stays the same, the server learns
-    /// nothing.</summary>
+    /// <summary>The number of finished events in which the server's code has run. If it hasn't changed, the server can't have received
+    /// anything.</summary>
     internal long Events { get; set; }
 
-    /// <summary>The entries that the server's service has applied since its last start.</summary>
+    /// <summary>Tracks what the server's service has applied since its last start. Each start replaces it; it is null before the
+    /// first.</summary>
     internal AppliedLog? Applied { get; set; }
 
-    /// <summary>The last step of the service inside Apply. It gets the server and the executed command, and can call the server
-    /// again.</summary>
+    /// <summary>A hook that the service calls at the end of each Apply, with the student's object and the command, so that a test can call
+    /// Raft reentrantly.</summary>
     internal Action<IRaft, string>? Executed { get; set; }
 
-    /// <summary>Lists the numbers of these servers for a message.</summary>
+    /// <summary>Lists the ids of these servers for a message.</summary>
     internal static string Numbers(IReadOnlyList<RaftServer> servers) =>
         servers.Count == 0 ? "none" : string.Join(", ", servers.Select(server => server.Id));
 
     /// <summary>Whether the server is up and believes that it leads in this term.</summary>
     public bool LeadsIn(int term) => Status == new RaftStatus(term, IsLeader: true);
 
-    /// <summary>Proposes a command, for the first time or again.</summary>
+    /// <summary>Proposes a command, and checks the result. The command may equal an earlier one.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="isNeeded">Whether the scenario depends on the command. If not, a shrunk run may leave it out.</param>
-    /// <returns>The promised position; <see langword="null"/> if the server doesn't lead, is paused or down, or crashes before it
-    /// answers.</returns>
+    /// <param name="isNeeded">Whether the scenario depends on the command. If not, shrinking a failed trial may leave it out.</param>
+    /// <returns>The index and term that the server has promised; <see langword="null"/> if it doesn't lead, is paused or down, or crashes
+    /// before it answers.</returns>
     public Task<Proposal?> ProposeAsync(string command, bool isNeeded = true) => ProposeTogetherAsync([command], isNeeded);
 
     /// <summary>Proposes commands in one event, so that no other code of the server runs between them.</summary>
-    /// <returns>The result of <see cref="ProposeAsync"/> for the last one.</returns>
+    /// <returns>The result of <see cref="ProposeAsync"/> for the last command.</returns>
     internal async Task<Proposal?> ProposeTogetherAsync(IReadOnlyList<string> commands, bool isNeeded = true)
     {
         if (!IsUp || Node.IsPaused)
             return null;
+        // ShouldInclude is always true, except while a failed trial is being shrunk.
         var included = commands
             .Where(command => Node.World.ShouldInclude(Node.Address, () => $"{command} is proposed to {this}", isNeeded))
             .ToList();
@@ -65,21 +73,21 @@ public sealed partial class RaftServer : NodeHandle
 
         foreach (string command in included)
             _committedLog.Offer(command);
-        var life = Node.Incarnation;
+        var incarnation = Node.Incarnation;
         try
         {
             return await Node.InvokeAsync<IRaft, Proposal?>(raft =>
             {
-                Proposal? answer = null;
+                Proposal? proposal = null;
                 foreach (string command in included)
                 {
-                    answer = raft.Propose(Commands.Bytes(command));
-                    // The answer of a crashed server doesn't count.
-                    if (Node.IsRunning && Node.Incarnation == life)
-                        _committedLog.Answer(this, command, answer, raft.Status, MayRefuse(raft));
+                    proposal = raft.Propose(Commands.Bytes(command));
+                    // A planned crash can strike inside Propose. What a crashed server returns doesn't count.
+                    if (Node.IsRunning && Node.Incarnation == incarnation)
+                        _committedLog.Answer(this, command, proposal, raft.Status, MayRefuse(raft));
                 }
 
-                return answer;
+                return proposal;
             });
         }
         catch (NodeDownException)

@@ -1,15 +1,24 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Two of three servers that start elections at the same instant, whatever their timeouts are. One of them has slower
-/// links.</summary>
+/// <summary>Tests that a server remembers its vote across a restart, by making two of three servers run for election in the same
+/// term.</summary>
+/// <remarks>
+/// <para>The tests don't know a solution's election timeouts. So both candidates are paused until any allowed timeout has expired, and then
+/// resumed together. The <i>near</i> candidate's requests reach the third server, the voter, shortly before those of the <i>far</i>
+/// candidate. A server that has voted restarts in that gap.</para>
+/// <para>If it has forgotten its vote, it votes again and the term gets two leaders, which the cluster detects by itself.</para>
+/// </remarks>
 internal static class RivalCandidates
 {
-    // Two round trips end long before the shortest election timeout. The winner's heartbeats arrive after its rival's request.
-    private static readonly TimeSpan Near = 30.Milliseconds();
-    private static readonly TimeSpan Far = 40.Milliseconds();
+    // The delays of the candidates' messages; the voter's replies are fast. Two round trips (pre-vote and vote) must end long before the
+    // shortest election timeout, and the winner's first heartbeat must reach the voter after its rival's request.
+    private static readonly TimeSpan NearDelay = 30.Milliseconds();
+    private static readonly TimeSpan FarDelay = 40.Milliseconds();
 
-    /// <summary>Crashes the voter after its first reply to the nearer candidate, whose request arrives twice. The voter has restarted when
-    /// the other candidate's request arrives.</summary>
+    /// <summary>Crashes the voter right after its first reply to the near candidate, and restarts it before the far candidate's request
+    /// arrives.</summary>
+    /// <remarks>The near candidate's request arrives twice. This catches a voter that replies to the duplicate before it has saved its
+    /// vote.</remarks>
     /// <param name="cluster">Three servers without faults.</param>
     /// <param name="withPreVote">Whether to let one round trip pass first, in which the candidates may ask for pre-votes.</param>
     public static async Task CrashVoterAsync(RaftCluster cluster, bool withPreVote)
@@ -17,29 +26,32 @@ internal static class RivalCandidates
         var (voter, _, _) = await BeginAsync(cluster);
         using var story = cluster.World.Announce(
             "two paused followers resume together, and requests arrive twice; the third server may crash after a reply");
-        var arrival = withPreVote ? Near + Near : Near;
+        // Plan the crash 1 ms before the near candidate's request arrives, and restart 1 ms before the far candidate's request does.
+        var arrival = withPreVote ? NearDelay + NearDelay : NearDelay;
         await cluster.PassAsync(arrival - 1.Milliseconds());
         voter.CrashAt(EffectKind.Reply, 1, Boundary.After);
-        await cluster.PassAsync(Far - Near);
+        await cluster.PassAsync(FarDelay - NearDelay);
         voter.Node.CancelPlannedCrash();
         voter.Restart();
         await EndAsync(cluster);
     }
 
-    /// <summary>Restarts the nearer candidate as soon as it has won. Then the other candidate's request reaches it.</summary>
+    /// <summary>Restarts the near candidate as soon as it has won, to test that it remembers its vote for itself when the far candidate's
+    /// request arrives.</summary>
     /// <param name="cluster">Three servers without faults.</param>
     public static async Task CrashWinnerAsync(RaftCluster cluster)
     {
         var (_, near, far) = await BeginAsync(cluster);
         using var story = cluster.World.Announce("two paused followers resume together, and the one with the faster link soon restarts");
-        await cluster.PassUntilAsync(Far + Far, () => near.Leads);
+        await cluster.PassUntilAsync(FarDelay + FarDelay, () => near.Leads);
         near.Crash();
         near.Restart();
+        // Restore the link that BeginAsync has cut, so that a second vote would reach the far candidate.
         cluster.Network.Join(near.Node, far.Node);
         await EndAsync(cluster);
     }
 
-    // The candidates are paused until their timeouts have passed. The farther one hears nothing from the nearer one.
+    // Returns at the instant at which both candidates resume with expired election timeouts. The current leader becomes the voter.
     private static async Task<(RaftServer Voter, RaftServer Near, RaftServer Far)> BeginAsync(RaftCluster cluster)
     {
         var voter = await cluster.LeaderAsync(Rules.Election);
@@ -50,19 +62,21 @@ internal static class RivalCandidates
         far.Node.Pause();
         await cluster.PassAsync(Waits.ElectionTimeoutMax);
 
+        // Every request arrives twice, and the far candidate hears nothing from the near one, so it doesn't learn that it has lost.
         cluster.Profile = Networks.TwiceAtOnce;
         cluster.CutOneWay(near, far);
-        cluster.Network.SetLatency(near.Node, voter.Node, Near, Near);
-        cluster.SlowDown(far, Far, Far);
+        cluster.Network.SetLatency(near.Node, voter.Node, NearDelay, NearDelay);
+        cluster.SlowDown(far, FarDelay, FarDelay);
         voter.Restart();
         near.Node.Resume();
         far.Node.Resume();
         return (voter, near, far);
     }
 
+    // Lets the far candidate's request take effect, and then ends the faults.
     private static async Task EndAsync(RaftCluster cluster)
     {
-        await cluster.PassAsync(Far);
+        await cluster.PassAsync(FarDelay);
         cluster.EndFaults();
         await cluster.PassAsync(Waits.InFlight);
     }

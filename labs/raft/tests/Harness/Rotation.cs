@@ -1,33 +1,41 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Connects one bare majority after the other, while commands are proposed to each server that believes it leads.</summary>
-/// <remarks>Leaders are mostly cut off in the middle of their work, and servers that were cut off earlier return with their old entries.
-/// This combines old and new entries in many ways that crashes rarely produce.</remarks>
+/// <summary>Makes the servers' logs diverge, by connecting one bare majority after another while commands are proposed to each server that
+/// believes it leads.</summary>
+/// <remarks>
+/// <para>Leaders are mostly cut off in the middle of their work, and servers that were cut off earlier return with their old entries. This
+/// mixes entries of different terms in many ways that crashes alone rarely produce. The class checks nothing itself: the cluster checks
+/// every applied command.</para>
+/// <para>Adding or reordering a call of <c>random</c> changes the trial that a stored seed produces.</para>
+/// </remarks>
 internal sealed class Rotation(RaftCluster cluster, bool withCrashes = false)
 {
-    private IReadOnlyList<RaftServer> _away = [];
+    // The servers that are cut off. While the next majority is being chosen, these are still those of the previous round.
+    private IReadOnlyList<RaftServer> _disconnected = [];
 
-    /// <summary>Runs one turn: connects servers, proposes commands and waits, all for random values.</summary>
+    /// <summary>Runs one round: connects a random set of servers, proposes a few commands, waits, and may propose another.</summary>
+    /// <param name="round">The round's number, which selects its sequence of random numbers.</param>
     public async Task TurnAsync(int round)
     {
         var random = cluster.RandomFor(round);
+        // Usually connect a bare majority that needs a new leader. Sometimes connect any number of servers, or choose them freely.
         var size = random.Next(4) < 3 ? cluster.Majority : random.Next(1, cluster.Servers.Count + 1);
-        var connected = random.Next(4) < 3 ? WithoutLeaders(random, size) : cluster.Draw(random, size);
+        var connected = random.Next(4) < 3 ? ChooseAvoidingLeaders(random, size) : cluster.Draw(random, size);
         cluster.ConnectOnly(connected);
-        _away = cluster.Except(connected);
+        _disconnected = cluster.Except(connected);
         if (withCrashes)
             Crash(random, connected);
         await cluster.ProposeToLeadersAsync(random.Next(3));
         // Often, this is just enough time for an election and one or two heartbeats.
-        var most = random.Next(2) == 0 ? 700.Milliseconds() : 1500.Milliseconds();
-        await cluster.PassAsync(random.Between(50.Milliseconds(), most));
+        var longestWait = random.Next(2) == 0 ? 700.Milliseconds() : 1500.Milliseconds();
+        await cluster.PassAsync(random.Between(50.Milliseconds(), longestWait));
         await cluster.ProposeToLeadersAsync(random.Next(2));
     }
 
-    // Some disconnected servers crash, some connected ones restart with an empty memory, and one may crash soon.
+    // Crashes some disconnected servers, reboots some connected ones, and makes sure that all connected servers are up.
     private void Crash(Random random, IReadOnlyList<RaftServer> connected)
     {
-        foreach (var server in _away.Where(_ => random.Next(3) == 0))
+        foreach (var server in _disconnected.Where(_ => random.Next(3) == 0))
             server.Crash();
         foreach (var server in connected)
         {
@@ -38,18 +46,19 @@ internal sealed class Rotation(RaftCluster cluster, bool withCrashes = false)
 
         if (random.Next(3) == 0)
         {
+            // Plan one more crash, just before or after one of a server's next effects of any kind, such as a send or a save.
             var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;
             connected[random.Next(connected.Count)].CrashAt(null, random.Next(1, 12), boundary);
         }
     }
 
-    // Prefers servers that were cut off, and avoids current leaders.
-    private List<RaftServer> WithoutLeaders(Random random, int size)
+    // Takes the servers that were cut off first, then the connected followers, and the connected leaders last. Ties are broken at random.
+    private List<RaftServer> ChooseAvoidingLeaders(Random random, int size)
     {
-        var leaders = cluster.Servers.Where(server => server.Leads && !_away.Contains(server)).ToList();
-        var drawn = cluster.Draw(random, cluster.Servers.Count).ToArray();
-        random.Shuffle(drawn);
-        var chosen = drawn.OrderBy(server => leaders.Contains(server) ? 2 : _away.Contains(server) ? 0 : 1).Take(size);
+        var leaders = cluster.Servers.Where(server => server.Leads && !_disconnected.Contains(server)).ToList();
+        var shuffled = cluster.Draw(random, cluster.Servers.Count).ToArray();
+        random.Shuffle(shuffled);
+        var chosen = shuffled.OrderBy(server => leaders.Contains(server) ? 2 : _disconnected.Contains(server) ? 0 : 1).Take(size);
         return [.. chosen.OrderBy(server => server.Id)];
     }
 }

@@ -1,16 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Checks the rule <see cref="Rules.SavedState"/>. It waits only for servers whose saved state is too large.</summary>
-/// <param name="cluster">The group.</param>
+/// <summary>Checks that snapshots keep the saved logs short, as <see cref="Rules.SavedState"/> demands.</summary>
+/// <remarks>A server need not save its shortened log at once, and new commands make the log grow again. So a single measurement would be
+/// unfair. This class polls the disks, and a server passes as soon as it is seen within the limit. No time passes if all servers already
+/// are.</remarks>
 internal sealed class SavedStateCheck(RaftCluster cluster)
 {
-    /// <summary>Computes the bytes that count from the sizes of a server's saved state and of its snapshot.</summary>
+    /// <summary>Computes the number of bytes to compare with the limit, from the sizes of a server's saved state and of its snapshot. By
+    /// default, the snapshot doesn't count.</summary>
     public Func<long, long, long> Count { get; init; } = (state, _) => state;
 
-    /// <summary>The end of the failure's message.</summary>
+    /// <summary>Returns the hint that ends the failure's message.</summary>
     public Func<RaftServer, string> Advice { get; init; } = server => $"look at the last save of {server}";
 
-    /// <summary>What happens between two looks at the disks. It must let time pass.</summary>
+    /// <summary>Runs between two polls, for example to keep proposing commands. It must let virtual time pass, or the check never
+    /// ends.</summary>
     public Func<Task> Meanwhile { get; init; } = () => cluster.PassAsync(1.Milliseconds());
 
     /// <summary>Demands that each of these servers has a small saved state at some moment within the rule's time.</summary>
@@ -20,6 +24,7 @@ internal sealed class SavedStateCheck(RaftCluster cluster)
         var pending = among.ToList();
         while (true)
         {
+            // CheckDisk gives the final verdict, so call it only once a server is within the limit, or the time is up.
             foreach (var server in pending.FindAll(server => Size(server) <= Rules.SavedState.Limit || cluster.World.Now >= end))
             {
                 Rules.SavedState.CheckDisk(server.Node, Count, "bytes of saved state", Advice(server));

@@ -2,27 +2,31 @@ using System.Buffers.Binary;
 
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The state of a minimal service: a hash of all executed commands in their order.</summary>
+/// <summary>The state and the snapshot format of the minimal state machine that the tests run on top of Raft.</summary>
+/// <remarks>The state is a hash of all executed commands and their terms, in order, so a single number shows whether a service has the
+/// right history. The state 0 means that the service has no data. A snapshot consists of the index (4 bytes), the state (8 bytes), and
+/// padding up to the size that the scenario wants.</remarks>
 internal static class ServiceState
 {
-    /// <summary>The length of the shortest snapshot of a service with data, which contains an index and a state.</summary>
+    /// <summary>The length of a snapshot without padding. Only the snapshot of a service without data is shorter: it is empty.</summary>
     public const int BytesMin = 12;
 
-    /// <summary>The command that removes all data. A snapshot of the service is then empty.</summary>
+    /// <summary>The command that removes all data, so that scenarios can test empty snapshots.</summary>
     public const string Clear = "clear";
 
-    private const ulong Prime = 0x0000_0100_0000_01B3;
+    private const ulong FnvPrime = 0x0000_0100_0000_01B3;
 
-    /// <summary>Returns the state after another command; 0 if there is no data.</summary>
+    /// <summary>Returns the state after executing one more command.</summary>
     public static ulong After(ulong state, int term, string command)
     {
         if (string.Equals(command, Clear, StringComparison.Ordinal))
             return 0;
 
-        var rolled = (state ^ (uint)term ^ 0xCBF2_9CE4_8422_2325) * Prime;
-        foreach (var letter in command)
-            rolled = (rolled ^ letter) * Prime;
-        return rolled;
+        // This is 64-bit FNV-1a, with the previous state and the term mixed into its offset basis.
+        var hash = (state ^ (uint)term ^ 0xCBF2_9CE4_8422_2325) * FnvPrime;
+        foreach (var character in command)
+            hash = (hash ^ character) * FnvPrime;
+        return hash;
     }
 
     /// <summary>Returns a snapshot of a state with the given length, or an empty one if there is no data.</summary>
@@ -34,6 +38,7 @@ internal static class ServiceState
         var snapshot = new byte[Math.Max(bytes, BytesMin)];
         BinaryPrimitives.WriteInt32LittleEndian(snapshot, index);
         BinaryPrimitives.WriteUInt64LittleEndian(snapshot.AsSpan(sizeof(int)), state);
+        // The padding must be reproducible, because SnapshotWatch checks a snapshot by building it again and comparing all bytes.
         for (var i = BytesMin; i < snapshot.Length; i++)
             snapshot[i] = (byte)(snapshot[i - sizeof(ulong)] + i);
         return snapshot;

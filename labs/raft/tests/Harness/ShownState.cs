@@ -1,20 +1,27 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The state of a Raft server in the picture of a run: all values of its probe, or only role and term if it has none. Suites of
-/// labs that build on Raft compile this file, too.</summary>
+/// <summary>Formats a Raft server's state for failure reports and the picture of a run.</summary>
+/// <remarks>
+/// <para>A student may implement <see cref="IRaftProbe"/>, an optional interface that exposes the server's fields. Without this
+/// <i>probe</i>, only the term and whether the server leads are known.</para>
+/// <para>The suites of labs that build on Raft compile this file too, so it must not use any other type of this suite.</para>
+/// </remarks>
 internal static class ShownState
 {
+    // Only this many entries at the end of a log are shown.
     private const int EntriesMax = 24;
 
     /// <summary>Reads a server's state, for <see cref="SimulatedNode.Inspect"/>.</summary>
     public static List<StateValue> Of(IRaft raft) =>
         OfProbe(raft) ?? Of(raft.Status.IsLeader ? RaftRole.Leader : RaftRole.Follower, raft.Status.Term);
 
-    /// <summary>Returns the state of a server of which only role and term are known. If it doesn't lead, it may be a candidate.</summary>
+    /// <summary>Returns the state of a server of which only role and term are known.</summary>
+    /// <remarks>A follower is shown as "not leader", because without a probe it may really be a candidate.</remarks>
     public static List<StateValue> Of(RaftRole role, int term) =>
         [role == RaftRole.Follower ? new("role", "not leader", StateRole.Follows) : Role(role), Term(term)];
 
-    /// <summary>Reads all values of a server's probe; returns <see langword="null"/> if one of them is not written.</summary>
+    /// <summary>Reads all values of a server's probe; returns <see langword="null"/> if it has no probe, or a member of the probe is not
+    /// implemented yet.</summary>
     /// <param name="raft">The server.</param>
     /// <param name="textOf">Formats a command; by default, the log shows indexes.</param>
     public static List<StateValue>? OfProbe(IRaft raft, Func<ReadOnlyMemory<byte>, string>? textOf = null)
@@ -22,7 +29,7 @@ internal static class ShownState
         try
         {
             if (raft is IRaftProbe probe)
-                return Look(probe, textOf);
+                return ReadProbe(probe, textOf);
         }
         catch (NotImplementedException)
         {
@@ -35,18 +42,20 @@ internal static class ShownState
     /// <summary>Converts an index that a probe has returned. Many solutions write -1 for 'no index', where the tests use 0.</summary>
     public static int IndexOrZero(int index) => Math.Max(0, index);
 
-    private static List<StateValue> Look(IRaftProbe probe, Func<ReadOnlyMemory<byte>, string>? textOf)
+    // The log is formatted as StateRole.Log requires. For example, "40 2:a 3:b" means 40 omitted entries, followed by the commands a and b
+    // of terms 2 and 3.
+    private static List<StateValue> ReadProbe(IRaftProbe probe, Func<ReadOnlyMemory<byte>, string>? textOf)
     {
         int last = IndexOrZero(probe.LastLogIndex);
-        int first = Math.Max(IndexOrZero(probe.LastIncludedIndex), last - EntriesMax);
-        var log = Enumerable.Range(first + 1, Math.Max(0, last - first))
+        int lastOmitted = Math.Max(IndexOrZero(probe.LastIncludedIndex), last - EntriesMax);
+        var log = Enumerable.Range(lastOmitted + 1, Math.Max(0, last - lastOmitted))
             .Select(index => $"{probe.TermAt(index)}:{textOf?.Invoke(probe.CommandAt(index)) ?? $"{index}"}");
         return
         [
             Role(probe.Role),
             Term(probe.CurrentTerm),
             new("vote", probe.VotedFor is >= 0 and var vote ? $"for {vote}" : ""),
-            new("log", string.Join(' ', first > 0 ? log.Prepend($"{first}") : log), StateRole.Log),
+            new("log", string.Join(' ', lastOmitted > 0 ? log.Prepend($"{lastOmitted}") : log), StateRole.Log),
             new("commit", $"{IndexOrZero(probe.CommitIndex)}", StateRole.Commit),
             new("applied", $"{IndexOrZero(probe.LastApplied)}"),
         ];

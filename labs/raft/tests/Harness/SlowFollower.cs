@@ -1,10 +1,21 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Rounds in which a follower's replies are so slow that it gets a snapshot of entries which it already has.</summary>
+/// <summary>Sets up situations in which a follower gets a snapshot of entries that it already has, because its replies are late or
+/// lost.</summary>
+/// <remarks>
+/// <para>The leader doesn't know how far the follower has got, so it may send a snapshot that covers only a prefix of the follower's log.
+/// The follower must keep the later entries, because its delayed replies still count them towards a majority. If it drops them, a committed
+/// command can be lost, which the cluster detects by itself.</para>
+/// <para>There are three servers: the leader, the <i>slow</i> follower, and the <i>absent</i> follower, which confirms enough entries for a
+/// snapshot and is then cut off. Replies that are already in flight survive that cut. The delays are chosen relative to each other, so
+/// change them together.</para>
+/// </remarks>
 internal static class SlowFollower
 {
-    // The slow follower has all entries of the other two servers, and more. The leader hears first from the absent follower, and sends a
-    // snapshot. Then the slow follower's reply arrives and completes a majority.
+    /// <summary>Makes a late reply commit entries after the follower has been sent an older snapshot.</summary>
+    /// <remarks>Both followers get the first commands, but only the slow follower gets the rest. The leader hears from the absent follower
+    /// first, commits the first commands, and sends the slow follower a snapshot. Then the slow follower's replies arrive, and complete a
+    /// majority for the rest. The caller must have enabled snapshots.</remarks>
     public static async Task AnswerLateAsync(
         RaftCluster cluster, Random random, RaftServer leader, RaftServer slow, RaftServer absent)
     {
@@ -18,8 +29,10 @@ internal static class SlowFollower
         await cluster.PassAsync(random.Between(1.Seconds(), 1300.Milliseconds()));
     }
 
-    // Services take long to create snapshots. When the slow follower gets one, it has already applied more than the snapshot covers, but
-    // the leader doesn't know that yet. New commands follow, so this can happen at any point.
+    /// <summary>Sends the slow follower snapshots that cover less than it has already applied.</summary>
+    /// <remarks>Services take long to create snapshots here, so a snapshot is out of date by the time it is sent. The leader doesn't know
+    /// yet that the follower is further ahead. Commands keep arriving, so this can happen at any point. The caller must have enabled
+    /// snapshots.</remarks>
     public static async Task AnswerSlowlyAsync(
         RaftCluster cluster, Random random, RaftServer leader, RaftServer slow, RaftServer absent)
     {
@@ -33,22 +46,26 @@ internal static class SlowFollower
         await ProposeSlowlyAsync(cluster, leader, random, 15);
     }
 
-    // The same as in AnswerLateAsync, but under a new leader whose snapshot ends with an entry of the term before.
+    /// <summary>Sets up the situation of <see cref="AnswerLateAsync"/> under a new leader, whose snapshot ends with an entry of an earlier
+    /// term.</summary>
     public static async Task AnswerInNextTermAsync(RaftCluster cluster)
     {
+        // With snapshots turned off, the slow follower misses one command.
         cluster.SnapshotEvery(0);
         var slow = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
         var others = cluster.Except(slow);
         slow.Crash();
         var missed = await cluster.AgreeAsync(others);
-        // The next leader must not know that this command is committed, or the follower would learn that, and ignore the snapshot.
+        // Restart the others, so that the next leader doesn't know that this command is committed. Otherwise the follower would learn that
+        // from the leader, and ignore the snapshot.
         cluster.CrashAll();
         foreach (var server in others)
             server.Restart();
         var leader = await cluster.LeaderAsync(Rules.Election, others);
         var absent = cluster.Except(leader, slow)[0];
 
-        // The follower's refusal arrives after 0.7 s, and its confirmation of all entries after 1.4 s. The snapshot is made in between.
+        // The slow follower's rejection of the first request arrives after 0.7 s, and its confirmation of all entries after 1.4 s. In
+        // between, the absent follower's reply commits the missed command, and the leader makes a snapshot at that index.
         cluster.Network.SetLatency(slow.Node, leader.Node, 700.Milliseconds(), 700.Milliseconds());
         cluster.Network.SetLatency(absent.Node, leader.Node, 950.Milliseconds(), 950.Milliseconds());
         cluster.SnapshotWithin(TimeSpan.Zero);
@@ -60,12 +77,16 @@ internal static class SlowFollower
         await cluster.ProposeToLeadersAsync([leader], 2);
         await cluster.PassAsync(1700.Milliseconds());
 
+        // Without the leader, the last commands survive only if the slow follower has kept them.
         cluster.ConnectOnly(slow, absent);
         await cluster.AgreeAsync([slow, absent]);
         await cluster.ConvergeAsync();
     }
 
-    // The follower applies four commands, but its replies are lost. Then only the leader gets a snapshot, which covers three of them.
+    /// <summary>Lets a follower apply four commands while its replies are lost, and then gives only the leader a snapshot, which covers the
+    /// first three.</summary>
+    /// <remarks>The leader believes that the follower lacks these entries, so it may send a snapshot that is older than the follower's
+    /// state.</remarks>
     public static async Task AnswerNothingAsync(RaftCluster cluster)
     {
         cluster.SnapshotEvery(0);
@@ -82,6 +103,7 @@ internal static class SlowFollower
         await cluster.AgreeAsync();
     }
 
+    /// <summary>Proposes commands one at a time, with a short random pause after each.</summary>
     public static async Task ProposeSlowlyAsync(RaftCluster cluster, RaftServer leader, Random random, int commands)
     {
         for (var i = 0; i < commands; i++)

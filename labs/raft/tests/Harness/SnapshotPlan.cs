@@ -1,25 +1,30 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Says whether and when the services of a cluster create snapshots.</summary>
+/// <summary>The snapshot settings that a scenario chooses for the <i>services</i>, the state machines that the tests run on top of each
+/// Raft server.</summary>
+/// <remarks>All services of a cluster share one instance, so a change takes effect at once and survives restarts.</remarks>
 internal sealed class SnapshotPlan
 {
-    /// <summary>The number of commands between two snapshots; 0 for no snapshots.</summary>
+    /// <summary>A service creates a snapshot at each log index that is a multiple of this number; 0 for no snapshots.</summary>
     public int Every { get; set; }
 
-    /// <summary>The size of a snapshot.</summary>
+    /// <summary>The size of a snapshot in bytes.</summary>
     public int Bytes { get; set; } = 64;
 
-    /// <summary>The time that a service takes to create a snapshot, while commands continue; <see langword="null"/> for no time and 20 ms
-    /// in turn.</summary>
+    /// <summary>The time that a service takes to create a snapshot, while it keeps applying commands. With <see langword="null"/>,
+    /// snapshots alternate between taking no time and taking 20 ms.</summary>
     public TimeSpan? Time { get; set; }
 
-    /// <summary>Whether a service also hands over a snapshot that a newer one has overtaken. Otherwise it drops it.</summary>
+    /// <summary>Whether a service passes a finished snapshot to its server even if the server already has a newer one. Otherwise the
+    /// service drops the outdated snapshot.</summary>
     public bool HandsOverOld { get; set; }
 
-    /// <summary>Whether a restarted service must get the saved snapshot from its server, after the constructor. Otherwise it accepts the
-    /// snapshot earlier, too, and reads it from the disk if it gets none.</summary>
+    /// <summary>Whether a restarted server must pass its saved snapshot to the service, and only after its constructor has
+    /// returned.</summary>
+    /// <remarks>If not, the service is lenient: it also accepts the snapshot during the constructor, and reads it from the disk if the
+    /// server never passes it.</remarks>
     public bool DemandsRestore { get; set; }
 
-    /// <summary>Returns the time that the snapshot at an index takes.</summary>
+    /// <summary>Returns the time that creating the snapshot at an index takes. <see cref="Every"/> must not be 0.</summary>
     public TimeSpan TimeAt(int index) => Time ?? (index / Every % 2 == 1 ? TimeSpan.Zero : 20.Milliseconds());
 }

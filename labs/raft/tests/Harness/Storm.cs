@@ -1,13 +1,17 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>A random mix of all faults, during which leaders get commands and the calls of an optional part.</summary>
+/// <summary>The stress test that the lab's optional parts share: leaders get commands, and that part's reads, transfers or membership
+/// changes, during a random mix of all faults.</summary>
+/// <remarks>The cluster checks safety throughout. The storm demands no progress, so the scenario must check afterwards that the group has
+/// recovered.</remarks>
 internal static class Storm
 {
+    // The number of rounds, each of which injects one fault.
     private const int Faults = 20;
 
     /// <summary>Runs the storm, ends all faults, and waits until no late message can still arrive.</summary>
     /// <param name="cluster">The servers.</param>
-    /// <param name="use">Begins a call at a server that believes that it leads.</param>
+    /// <param name="use">Starts the optional part's call on a server that believes it leads, without waiting for the result.</param>
     public static async Task RunAsync(RaftCluster cluster, Action<RaftServer, Random> use)
     {
         cluster.SnapshotEvery(7);
@@ -25,6 +29,8 @@ internal static class Storm
                 await cluster.ProposeToLeadersAsync(random.Next(2));
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 250.Milliseconds()));
                 foreach (var leader in cluster.Leaders)
+                    // Each call gets its own random sequence, numbered by round, repetition and server. So neither the number of leaders
+                    // nor what the callback draws can change the other random choices.
                     use(leader, cluster.World.RandomFor("use", (((round * 3) + i) * cluster.Servers.Count) + leader.Id));
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 150.Milliseconds()));
             }

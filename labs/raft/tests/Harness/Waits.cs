@@ -1,13 +1,16 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Times for which scenarios wait. They demand nothing of a solution.</summary>
+/// <summary>Lengths of virtual time for which scenarios wait, to let something happen.</summary>
+/// <remarks>Unlike the time limits in <see cref="Rules"/>, they are not deadlines: a solution does not fail just because one of them runs
+/// out.</remarks>
 internal static class Waits
 {
-    /// <summary>The time after which no message sent before a cut can still arrive on the reliable network, where a request and its reply
-    /// take at most half a millisecond each.</summary>
+    /// <summary>Long enough for all messages that were sent before a link was cut to arrive. This holds on the reliable network, where a
+    /// request and its reply take at most half a millisecond each.</summary>
     public static readonly TimeSpan InFlight = 50.Milliseconds();
 
-    /// <summary>The time in which a new leader sends its first heartbeats, even if it waits for its next round.</summary>
+    /// <summary>Long enough for a new leader to send its first heartbeats, even if it waits for the next tick of its heartbeat
+    /// timer.</summary>
     public static readonly TimeSpan FirstHeartbeat = 300.Milliseconds();
 
     /// <summary>The shortest election timeout that the README allows.</summary>
@@ -16,12 +19,13 @@ internal static class Waits
     /// <summary>The longest election timeout that the README allows.</summary>
     public static readonly TimeSpan ElectionTimeoutMax = 2.Seconds();
 
-    /// <summary>The time after the end of all faults in which messages sent before can still arrive.</summary>
+    /// <summary>Long enough, after all faults have ended, for the messages that they delayed to arrive.</summary>
     public static readonly TimeSpan LateMessages = 3.Seconds();
 
-    /// <summary>The time after which another command is proposed if the last one is not yet agreed on, as in 6.5840.</summary>
+    /// <summary>How long a scenario waits for a command to be applied before it tries another command, as in the tests of MIT's course
+    /// 6.5840.</summary>
     public static readonly TimeSpan Attempt = 2.Seconds();
 
-    /// <summary>The time for which a scenario watches a leader without a majority, as in 6.5840.</summary>
+    /// <summary>How long a scenario watches a leader without a majority to see that it commits nothing, as in 6.5840.</summary>
     public static readonly TimeSpan NoCommit = 2.Seconds();
 }

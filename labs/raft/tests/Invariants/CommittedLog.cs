@@ -1,29 +1,44 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The log that the group has agreed on, as seen by the services: the first entry that any server applied at each index. It is
-/// never reset, so it reveals entries that are lost or changed after any number of restarts.</summary>
-/// <remarks>A command can be proposed several times, and may be applied as often, but only at the places that were promised. While
-/// the answer to one of its proposals is unknown, for example because the server has crashed, any place is accepted.</remarks>
+/// <summary>Checks Raft's safety from the outside, by comparing everything that servers apply with what was proposed and what was applied
+/// before.</summary>
+/// <remarks>
+/// <para>The first entry that any server applies at an index defines the group's log at that index. This log is never reset, so it reveals
+/// entries that are lost or changed after any number of restarts.</para>
+/// <para>A proposal is reported in two steps: <see cref="Offer"/> before the call of <c>Propose</c>, and <see cref="Answer"/> with its
+/// result. The index and term in that result are a <i>promise</i>. A command may be proposed several times and applied as often, but only
+/// at promised positions. While the result of one of its proposals is unknown, for example because the server has crashed, any position is
+/// accepted.</para>
+/// <para>A rule's <c>Check</c> formats its message only on failure. Several messages rely on that, and use indexes that are otherwise out
+/// of range.</para>
+/// </remarks>
 internal sealed class CommittedLog
 {
     private readonly List<Entry> _entries = [];
-    private readonly Dictionary<string, CommandHistory> _proposed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CommandHistory> _histories = new(StringComparer.Ordinal);
+    // The command to which each position was promised.
     private readonly Dictionary<(int Index, int Term), string> _promised = [];
+    // The last index that each leader has promised in a term. The incarnation is part of the key, because a leader that restarts may have
+    // lost unsaved entries.
     private readonly Dictionary<(RaftServer Server, int Incarnation, int Term), int> _lastPromised = [];
-    private (RaftServer Server, int Incarnation, Action Check)? _inner;
+    // The check that AnswerLater has postponed; null if there is none.
+    private (RaftServer Server, int Incarnation, Action Check)? _deferredAnswer;
 
     /// <summary>The last index that any server has applied.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The number of entries whose <see cref="Entry.CommittedBy"/> is final.</summary>
+    /// <summary>The number of entries, from the start of the log, for which <see cref="Date"/> has set
+    /// <see cref="Entry.CommittedBy"/>.</summary>
     public int Dated { get; private set; }
 
     /// <summary>The number of proposals so far. No log can be longer.</summary>
     public int Offers { get; private set; }
 
-    /// <summary>The check that enough servers can have each applied command; null if the members change.</summary>
+    /// <summary>The check that a majority can have each command when it is first applied; null if the scenario changes the
+    /// members.</summary>
     public CopyWatch? Copies { get; set; }
 
+    /// <summary>The entry at a log index, counted from 1.</summary>
     public Entry this[int index] => _entries[index - 1];
 
     // ---- Proposals -----------------------------------------------------------------------------------------------------------
@@ -33,23 +48,24 @@ internal sealed class CommittedLog
     {
         Offers++;
         Copies?.Offer(command);
-        _proposed.TryAdd(command, new CommandHistory());
-        _proposed[command].Proposals++;
+        _histories.TryAdd(command, new CommandHistory());
+        _histories[command].Proposals++;
     }
 
     /// <summary>Records that a server has refused one proposal of a command. Other proposals of an equal command still count.</summary>
     public void Refuse(string command)
     {
-        _proposed[command].Refusals++;
-        CheckPlaces(command);
+        _histories[command].Refusals++;
+        CheckAppliedPositions(command);
     }
 
-    /// <summary>Checks a server's answer to a proposal. Call it at most once for each call of <see cref="Offer"/>.</summary>
+    /// <summary>Checks and records what a server's <c>Propose</c> has returned. Call it at most once for each call of
+    /// <see cref="Offer"/>.</summary>
     /// <param name="server">The server.</param>
     /// <param name="command">The command.</param>
-    /// <param name="answer">The server's answer.</param>
-    /// <param name="status">The server's status after the answer.</param>
-    /// <param name="mayRefuse">Whether an optional part allows even a leader to refuse.</param>
+    /// <param name="answer">The promised position, or null for a refusal.</param>
+    /// <param name="status">The server's status after the call.</param>
+    /// <param name="mayRefuse">Whether an optional part allows even a leader to refuse, as during a leadership transfer.</param>
     public void Answer(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse = false)
     {
         if (answer is not { } promise)
@@ -67,16 +83,18 @@ internal sealed class CommittedLog
         Rules.Proposals.Check(
             _promised.TryAdd((index, term), command),
             $"index {index} of term {term} was promised to {Commands.Contrast(_promised[(index, term)], command)}, but {server} also promised it to {Commands.Contrast(command, _promised[(index, term)])}");
-        _proposed[command].Promises.Add(promise);
-        CheckNext(server, promise);
-        CheckComplete(server, promise);
-        CheckPlaces(command);
+        _histories[command].Promises.Add(promise);
+        CheckConsecutive(server, promise);
+        CheckLeaderCompleteness(server, promise);
+        CheckAppliedPositions(command);
     }
 
-    /// <summary>Notes the answer to a proposal from inside Apply. That may run inside an earlier proposal, whose answer is checked
-    /// first.</summary>
+    /// <summary>Like <see cref="Answer"/> for a proposal from inside Apply, but postpones the check until
+    /// <see cref="CheckInnerAnswer"/>.</summary>
+    /// <remarks>Apply may itself run inside an earlier <c>Propose</c>, which has the lower index but returns later. That result must be
+    /// checked first, or the indexes would seem to be out of order. Only one check can be pending.</remarks>
     public void AnswerLater(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse) =>
-        _inner = (server, server.Node.Incarnation, () => Answer(server, command, answer, status, mayRefuse));
+        _deferredAnswer = (server, server.Node.Incarnation, () => Answer(server, command, answer, status, mayRefuse));
 
     /// <summary>Whether the leader of a term has accepted a proposal.</summary>
     public bool HasAccepted(int term) => _lastPromised.Keys.Any(leadership => leadership.Term == term);
@@ -84,17 +102,18 @@ internal sealed class CommittedLog
     /// <summary>Returns the last index that a server has promised in a term since its last start; 0 if there is none.</summary>
     public int LastPromised(RaftServer server, int term) => _lastPromised.GetValueOrDefault((server, server.Node.Incarnation, term));
 
-    /// <summary>Checks the answer that <see cref="AnswerLater"/> has noted, unless its server has crashed since.</summary>
+    /// <summary>Runs the check that <see cref="AnswerLater"/> has postponed, unless its server has crashed since. Call it after each
+    /// event.</summary>
     public void CheckInnerAnswer()
     {
-        if (_inner is not var (server, life, check))
+        if (_deferredAnswer is not var (server, incarnation, check))
             return;
-        _inner = null;
-        if (server.Node.IsRunning && server.Node.Incarnation == life)
+        _deferredAnswer = null;
+        if (server.Node.IsRunning && server.Node.Incarnation == incarnation)
             check();
     }
 
-    private void CheckNext(RaftServer server, Proposal promise)
+    private void CheckConsecutive(RaftServer server, Proposal promise)
     {
         var key = (server, server.Node.Incarnation, promise.Term);
         Rules.Proposals.Check(
@@ -103,13 +122,14 @@ internal sealed class CommittedLog
         _lastPromised[key] = promise.Index;
     }
 
-    // A leader has every entry that was committed in an earlier term (5.4), so its proposals come after them.
-    private void CheckComplete(RaftServer leader, Proposal promise)
+    // A leader has every entry that was committed in an earlier term (section 5.4 of the Raft paper), so its proposals must come after
+    // those entries. Entries committed in its own or a later term don't count: a deposed leader may lack them.
+    private void CheckLeaderCompleteness(RaftServer leader, Proposal promise)
     {
-        var last = Count;
-        while (last > 0 && this[last].CommittedBy >= promise.Term)
-            last--;
-        var isComplete = promise.Index > last;
+        var lastRequired = Count;
+        while (lastRequired > 0 && this[lastRequired].CommittedBy >= promise.Term)
+            lastRequired--;
+        var isComplete = promise.Index > lastRequired;
         if (!isComplete)
         {
             this[promise.Index].Cite();
@@ -123,8 +143,8 @@ internal sealed class CommittedLog
 
     // ---- What is applied -----------------------------------------------------------------------------------------------------
 
-    /// <summary>Checks an entry that a service has applied. The service has applied all earlier entries, so the index is at most <see
-    /// cref="Count"/> + 1.</summary>
+    /// <summary>Appends an entry that a server is the first to apply, or compares it with the entry that is already at its index.</summary>
+    /// <remarks>The caller has checked that the server applies in order, so the index is at most <see cref="Count"/> + 1.</remarks>
     public void Apply(RaftServer server, int index, int term, string command)
     {
         if (index <= Count)
@@ -144,7 +164,7 @@ internal sealed class CommittedLog
         }
 
         server.Node.World.Tell($"{server} is the first to apply index {index}: {Commands.Show(command)} (term {term})");
-        CheckOrigin(server, command, index, term);
+        CheckWasProposed(server, command, index, term);
         Copies?.Check(server, command, index);
         var before = Count == 0 ? 0 : this[Count].State;
         _entries.Add(new Entry(term, command, server, ServiceState.After(before, term, command)));
@@ -162,21 +182,22 @@ internal sealed class CommittedLog
             $"{server} applied a snapshot up to index {index} with term {term}, but {entry.By} applied that index with term {entry.Term}");
     }
 
-    /// <summary>Sets the term in which the newest entries were known to be committed: the current term of the server that has just applied
-    /// them.</summary>
-    /// <param name="term">The term; <see langword="null"/> if the server has crashed since.</param>
+    /// <summary>Sets <see cref="Entry.CommittedBy"/> of the entries that were first applied in the event that has just ended.</summary>
+    /// <remarks>The tests can't see the term in which an entry was committed. But it is no later than the current term of the server that
+    /// applies the entry.</remarks>
+    /// <param name="term">That server's term; <see langword="null"/> if it has crashed since.</param>
     public void Date(int? term)
     {
         for (; Dated < Count; Dated++)
             this[Dated + 1].CommittedBy = term ?? int.MaxValue;
     }
 
-    private void CheckOrigin(RaftServer server, string command, int index, int term)
+    private void CheckWasProposed(RaftServer server, string command, int index, int term)
     {
         Rules.OnlyProposed.Check(
-            _proposed.ContainsKey(command),
+            _histories.ContainsKey(command),
             $"{server} applied {Commands.Show(command)} at index {index} (term {term}), which no client proposed, perhaps an entry that Raft itself added");
-        var history = _proposed[command];
+        var history = _histories[command];
         Rules.OnlyProposed.Check(
             history.AppliedAt.Count < history.Proposals,
             $"{Commands.Show(command)} was applied more often than it was proposed: at index {string.Join(", ", history.AppliedAt)}, and by {server} at index {index}");
@@ -184,19 +205,19 @@ internal sealed class CommittedLog
         Rules.OnlyProposed.Check(
             !_promised.TryGetValue((index, term), out var promised) || string.Equals(promised, command, StringComparison.Ordinal),
             $"index {index} of term {term} was promised to {Commands.Contrast(promised!, command)}, but {server} applied {Commands.Contrast(command, promised!)} there");
-        CheckPlace(server, command, index, term);
+        CheckPosition(server, command, index, term);
     }
 
-    // A command may be applied before the answer to its proposal is known.
-    private void CheckPlaces(string command)
+    // A command may be applied before the result of its proposal is known. So each new result checks the command's positions again.
+    private void CheckAppliedPositions(string command)
     {
-        foreach (int index in _proposed[command].AppliedAt)
-            CheckPlace(this[index].By, command, index, this[index].Term);
+        foreach (int index in _histories[command].AppliedAt)
+            CheckPosition(this[index].By, command, index, this[index].Term);
     }
 
-    private void CheckPlace(RaftServer server, string command, int index, int term)
+    private void CheckPosition(RaftServer server, string command, int index, int term)
     {
-        var history = _proposed[command];
+        var history = _histories[command];
         if (history.HasUnknownAnswer || history.Promises.Contains(new Proposal(index, term)))
             return;
         if (history.Promises is not [.., var last])
@@ -211,9 +232,11 @@ internal sealed class CommittedLog
     /// <param name="State">The service's state after the command.</param>
     public sealed record Entry(int Term, string Command, RaftServer By, ulong State)
     {
-        /// <summary>A term in which the entry was known to be committed. The leaders of all later terms have it.</summary>
+        /// <summary>The term by which the entry was known to be committed, so that the leaders of all later terms must have it;
+        /// <see cref="int.MaxValue"/> if unknown.</summary>
         public int CommittedBy { get; set; } = int.MaxValue;
 
+        // The number of the trace event in which the entry was first applied.
         private int Event { get; } = By.Node.CurrentEvent;
 
         /// <summary>Lets the report of a failure show how the entry was applied, and what became of its command.</summary>

@@ -1,29 +1,40 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Checks that each leader was elected and is the only one in its term (figure 3, 'election safety').</summary>
+/// <summary>Checks that terms never go back, that each term has at most one leader ('election safety' in figure 3 of the Raft paper), and
+/// that each leader can have been elected.</summary>
+/// <remarks>It sees only each server's status after every event, and no votes. So it tests conditions that any real election must meet,
+/// such as a majority having reached the leader's term. These conditions must hold for every correct solution, however it is designed. An
+/// <i>incarnation</i> is a node's life from one start to the next crash, numbered from 1.</remarks>
 internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 {
-    private readonly Dictionary<int, (RaftServer Server, int Incarnation)> _leaders = [];
-    private readonly (int Incarnation, int Term)[] _seen = new (int, int)[servers.Count];
-    private readonly Dictionary<int, int> _electionEvents = [];
-    private readonly int[] _startedIn = new int[servers.Count];
-    private readonly long[] _callsBefore = new long[servers.Count];
+    private readonly Dictionary<int, (RaftServer Server, int Incarnation)> _leadersByTerm = [];
+    private readonly (int Incarnation, int Term)[] _lastSeen = new (int, int)[servers.Count];
+
+    // The trace event in which each term's leader was first seen, for the report of a second leader.
+    private readonly Dictionary<int, int> _electionEventsByTerm = [];
+
+    // By server id: the first term seen in its current incarnation, and the number of requests that it had sent when it last won.
+    private readonly int[] _termAtStart = new int[servers.Count];
+    private readonly long[] _callsAtLastWin = new long[servers.Count];
 
     /// <summary>The servers that can't reach a majority, so none of them may be elected.</summary>
     public IReadOnlyList<RaftServer> Barred { get; set; } = [];
 
-    /// <summary>The last term in which these servers could still reach a majority.</summary>
+    /// <summary>The last term in which the <see cref="Barred"/> servers could still reach a majority. They may still win terms up to this
+    /// one.</summary>
     public int BarredAfter { get; set; }
 
+    /// <summary>The highest term in which any server has led; 0 before the first election.</summary>
     public int LastLedTerm { get; private set; }
 
     /// <summary>Whether more than one server has led.</summary>
-    public bool HasChangedLeader => _leaders.Values.DistinctBy(leader => leader.Server).Count() > 1;
+    public bool HasChangedLeader => _leadersByTerm.Values.DistinctBy(leader => leader.Server).Count() > 1;
 
     /// <summary>Returns the last term in which a server has led; 0 if it never has.</summary>
     public int LastTermOf(RaftServer server) =>
-        _leaders.Where(led => led.Value.Server == server).Select(led => led.Key).DefaultIfEmpty().Max();
+        _leadersByTerm.Where(led => led.Value.Server == server).Select(led => led.Key).DefaultIfEmpty().Max();
 
+    /// <summary>Checks a server's status. Call it after every event in which the server's code ran.</summary>
     public void Check(RaftServer server, RaftStatus status)
     {
         CheckTerm(server, status.Term);
@@ -33,27 +44,28 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 
     private void CheckTerm(RaftServer server, int term)
     {
-        var seen = _seen[server.Id];
+        var seen = _lastSeen[server.Id];
         var now = (server.Node.Incarnation, term);
         if (seen == now)
             return;
 
-        _seen[server.Id] = now;
+        _lastSeen[server.Id] = now;
+        // Terms are compared only within an incarnation. After a restart, the term is just recorded, for CheckLeader.
         if (seen.Incarnation == now.Incarnation)
             Rules.Terms.Check(seen.Term < term, $"{server} went back from term {seen.Term} to term {term}");
         else
-            _startedIn[server.Id] = term;
+            _termAtStart[server.Id] = term;
     }
 
     private void CheckLeader(RaftServer server, int term)
     {
-        if (!_leaders.TryGetValue(term, out var leader))
+        if (!_leadersByTerm.TryGetValue(term, out var leader))
         {
             server.Node.World.Tell($"{server} leads in term {term}");
             CheckElection(server, term);
             server.ElectionEvent = server.Node.CurrentEvent;
-            _electionEvents[term] = server.ElectionEvent;
-            _leaders[term] = (server, server.Node.Incarnation);
+            _electionEventsByTerm[term] = server.ElectionEvent;
+            _leadersByTerm[term] = (server, server.Node.Incarnation);
             LastLedTerm = Math.Max(LastLedTerm, term);
             return;
         }
@@ -63,26 +75,29 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 
         if (leader.Server != server)
         {
-            leader.Server.Node.Cite(_electionEvents[term]);
+            leader.Server.Node.Cite(_electionEventsByTerm[term]);
             server.Node.Cite(server.Node.CurrentEvent);
         }
 
         Rules.OneLeader.Check(leader.Server == server, $"term {term} has two leaders: servers {leader.Server.Id} and {server.Id}");
-        // A leader that has saved its role may go on leading after a restart. One that has forgotten its term was elected again.
+        // The same server leads this term again after a restart. That is allowed if it has saved its role and just carries on. But if it
+        // restarted in a lower term, it has forgotten its term, and has been elected a second time.
         Rules.Terms.Check(
-            _startedIn[server.Id] >= term,
-            $"{server} led in term {term}, restarted in term {_startedIn[server.Id]}, and became leader of term {term} again");
-        _leaders[term] = (server, server.Node.Incarnation);
+            _termAtStart[server.Id] >= term,
+            $"{server} led in term {term}, restarted in term {_termAtStart[server.Id]}, and became leader of term {term} again");
+        _leadersByTerm[term] = (server, server.Node.Incarnation);
     }
 
     private void CheckElection(RaftServer server, int term)
     {
-        var calls = server.Node.Calls - _callsBefore[server.Id];
-        _callsBefore[server.Id] = server.Node.Calls;
+        // Besides its own vote, a winner needs those of half the voters, rounded down, and each of them takes a request.
+        var calls = server.Node.Calls - _callsAtLastWin[server.Id];
+        _callsAtLastWin[server.Id] = server.Node.Calls;
         var voters = server.Voters(servers);
         Rules.Elected.Check(
             calls >= voters.Count / 2,
             $"{server} leads in term {term}, but sent only {calls} requests before, too few for a majority of votes");
+        // If shrinking has suppressed a fault, a barred server may have reached a majority after all.
         Rules.Elected.Check(
             term <= BarredAfter || !Barred.Contains(server) || server.Node.World.IsFaultSuppressed,
             $"{server} became leader in term {term} while it could not reach a majority");
@@ -92,7 +107,8 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
             $"{server} leads in term {term} without the votes of a majority: {behind.Count} of {voters.Count} servers ({RaftServer.Numbers(behind)}) have not reached that term");
     }
 
-    // A server enters a term before it votes in it. If it has crashed, its status may never have shown that.
+    // A server enters a term before it votes in it. But a server that has ever crashed may have voted and crashed in a single event, before
+    // its status was read, so it gets the benefit of the doubt.
     private bool MayHaveReached(RaftServer voter, int term) =>
-        _seen[voter.Id].Term >= term || !voter.Node.IsRunning || voter.Node.Incarnation > 1;
+        _lastSeen[voter.Id].Term >= term || !voter.Node.IsRunning || voter.Node.Incarnation > 1;
 }
