@@ -1,31 +1,46 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Checks the changes that leaders accept, and the members that each server names (the dissertation's section 4.1).</summary>
+/// <summary>Checks Raft's membership changes: that leaders accept only safe changes, and that each server reports a member set that its log
+/// can justify (section 4.1 of Ongaro's dissertation).</summary>
+/// <remarks>A change takes effect on a server as soon as it is in that server's log, committed or not, but this class can't see the logs.
+/// So it records every change that may be in some log, and accepts any member set that could result. A change is encoded as a command text,
+/// so that <see cref="CommittedLog"/>, the record of all proposed and applied commands, checks it like any other command.</remarks>
+/// <param name="firstMembers">The ids of the initial members, in ascending order like all member lists that this class stores.</param>
+/// <param name="machines">The number of servers, members or not.</param>
+/// <param name="committedLog">The record that all servers share.</param>
 internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines, CommittedLog committedLog)
 {
-    // The changes that may be in a log. The index is unknown if the leader crashed before it answered.
+    // The changes that may be in some server's log. Index is null until the leader answers, and stays null if it crashes first.
     private readonly List<(IReadOnlyList<int> Members, int Term, int? Index)> _changes = [];
 
-    // The members at each index, as far as they were asked for.
-    private readonly List<IReadOnlyList<int>> _membersAt = [firstMembers];
+    // The members in effect at each committed index, where index 0 stands for the empty log. It is filled on demand.
+    private readonly List<IReadOnlyList<int>> _membersAtIndex = [firstMembers];
 
     /// <summary>The members before the first change.</summary>
-    public IReadOnlyList<int> First => _membersAt[0];
+    public IReadOnlyList<int> First => _membersAtIndex[0];
 
-    /// <summary>The members by the last change that any server has applied.</summary>
+    /// <summary>The members according to the last change that any server has applied.</summary>
     public IReadOnlyList<int> Committed => At(committedLog.Count);
 
-    /// <summary>The first change that a leader accepted too early, as the message of a failure; null if there is none.</summary>
+    /// <summary>The failure message for the first change that a leader accepted as the first entry of its term; null if there is
+    /// none.</summary>
     public string? EarlyChange { get; private set; }
 
     public static string Show(IEnumerable<int> members) => $"{{{string.Join(", ", members.Order())}}}";
 
-    /// <summary>Asks a server for a change, and checks its answer. This runs on the server's node.</summary>
+    /// <summary>Asks a server to change the members, and checks its answer. Call it on the server's node.</summary>
+    /// <remarks>The call may crash the server halfway. <paramref name="isAlive"/> returns false in that case, and the answer is then
+    /// ignored.</remarks>
+    /// <returns>The change's position in the log; null if the server has refused it or has crashed.</returns>
     public Proposal? Change(RaftServer server, IRaftMembership raft, IReadOnlyList<int> members, Func<bool> isAlive)
     {
-        var (before, term, command) = (raft.Members.ToList(), raft.Status.Term, Commands.OfChange(members));
-        // A leader that goes on after a restart may have committed an entry for which it never returned an index.
-        var hasAccepted = committedLog.HasAccepted(term) || (committedLog.Count > 0 && committedLog[committedLog.Count].Term == term);
+        var (oldMembers, term, command) = (raft.Members.ToList(), raft.Status.Term, Commands.OfChange(members));
+        // A leader may accept a change only after committing an entry of its own term. Only the certain violation is detected here, in
+        // which the term has no earlier entry at all. Applied entries count as well as accepted proposals, because a leader that resumes
+        // its term after a restart may have committed an entry for which it never returned an index.
+        var hasEntryInTerm = committedLog.HasAccepted(term)
+            || (committedLog.Count > 0 && committedLog[committedLog.Count].Term == term);
+        // Record the change before the call, during which the server may already apply it, or save it and crash.
         committedLog.Offer(command);
         _changes.Add(([.. members.Order()], term, null));
         var answer = raft.ChangeMembers(members.ToHashSet());
@@ -41,19 +56,19 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
 
         _changes[^1] = _changes[^1] with { Index = answer.Index };
         committedLog.Answer(server, command, answer, raft.Status);
-        var differences = before.Except(members).Count() + members.Except(before).Count();
+        var differences = oldMembers.Except(members).Count() + members.Except(oldMembers).Count();
         Rules.SafeChange.Check(
             differences == 1 && members.Count > 0 && members.All(id => id >= 0 && id < machines),
-            $"{server} accepted a change of the members from {Show(before)} to {Show(members)}, but a change adds or removes exactly one of the {machines} nodes, and leaves at least one");
+            $"{server} accepted a change of the members from {Show(oldMembers)} to {Show(members)}, but a change adds or removes exactly one of the {machines} nodes, and leaves at least one");
         Rules.Members.Check(
             raft.Members.Order().SequenceEqual(members.Order()),
             $"{server} accepted a change to {Show(members)}, but its Members are {Show(raft.Members)}; a change counts as soon as it is in the log");
-        if (!hasAccepted)
+        if (!hasEntryInTerm)
             EarlyChange ??= $"{server} accepted a change to {Show(members)} as its first entry in term {term}, so it had not committed an entry of its term";
         return answer;
     }
 
-    /// <summary>Checks that a server's members are those of the last change that it has applied, or of one that can follow it in the
+    /// <summary>Checks that a server reports the members of the last change that it has applied, or of a change that may come later in its
     /// log.</summary>
     public void Check(RaftServer server)
     {
@@ -61,6 +76,8 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
             return;
 
         var (members, applied) = (server.Members, server.LastApplied);
+        // A change can follow the last applied entry only if its index is higher or unknown, and its term is no lower. The comparison of
+        // the indexes is negated so that it holds for null.
         var term = applied == 0 ? 0 : committedLog[applied].Term;
         Rules.Members.Check(
             members.SequenceEqual(At(applied))
@@ -68,18 +85,20 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
             $"the Members of {server} are {Show(members)}, but they were {Show(At(applied))} at index {applied}, and no later entry makes that change");
     }
 
-    /// <summary>Checks that no leader has accepted a change too early. This waits for the end of the run, because the damage that such a
-    /// change can do teaches more.</summary>
+    /// <summary>Fails the trial if there is an <see cref="EarlyChange"/>.</summary>
+    /// <remarks>This check is deferred to the end of the run, because the damage that such a change can do teaches the student more than
+    /// the broken rule does.</remarks>
     public void CheckAtEnd()
     {
         if (EarlyChange is not null)
             throw Rules.SafeChange.Broken(EarlyChange);
     }
 
+    // Returns the members in effect at a committed index.
     private IReadOnlyList<int> At(int index)
     {
-        while (_membersAt.Count <= index)
-            _membersAt.Add(Commands.MembersIn(committedLog[_membersAt.Count].Command) ?? _membersAt[^1]);
-        return _membersAt[index];
+        while (_membersAtIndex.Count <= index)
+            _membersAtIndex.Add(Commands.MembersIn(committedLog[_membersAtIndex.Count].Command) ?? _membersAtIndex[^1]);
+        return _membersAtIndex[index];
     }
 }

@@ -1,11 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Checks that a service gets only snapshots that a service has made, and notes what the servers have done with them.</summary>
+/// <summary>Checks that Raft delivers snapshots intact: each snapshot that it gives to a service must be one that some service has
+/// made.</summary>
+/// <remarks>
+/// <para>The service is the tests' state machine on top of each server. A snapshot's bytes depend only on its index, its length, and the
+/// service's state at that index, which <see cref="CommittedLog"/> knows. So only index and length are stored, and the bytes are computed
+/// again for comparison.</para>
+/// <para>The class also records whether compaction, restoring and installing have been seen in this trial, so that a scenario can go on to
+/// force whichever has not.</para>
+/// </remarks>
 internal sealed class SnapshotWatch(CommittedLog committedLog)
 {
     private readonly HashSet<(int Index, int Bytes)> _made = [];
 
-    /// <summary>Whether a call of Snapshot has made a saved state smaller. A server may also do that later, unnoticed.</summary>
+    /// <summary>Whether a server's persisted state has shrunk during a call of <see cref="IRaft.Snapshot"/>. False proves nothing, because
+    /// a server may also compact its log after the call.</summary>
     public bool HasShortenedLog { get; private set; }
 
     /// <summary>Whether a restarted service has begun with a snapshot of commands that it had applied before.</summary>
@@ -14,7 +23,8 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
     /// <summary>Whether a service has got a snapshot of commands that it had never applied, which only a leader can have sent.</summary>
     public bool WasInstalled { get; private set; }
 
-    /// <summary>Makes the snapshot of a service's state at an index.</summary>
+    /// <summary>Makes a snapshot of a service's state at an index, padded to <paramref name="bytes"/>, and remembers it as valid.</summary>
+    /// <remarks>The snapshot of a service without data is empty, whatever size is requested.</remarks>
     public ReadOnlyMemory<byte> Make(int index, ulong state, int bytes)
     {
         var snapshot = ServiceState.Snapshot(index, state, bytes);
@@ -28,15 +38,16 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
         && _made.Contains((index, snapshot.Length))
         && ServiceState.Snapshot(index, committedLog[index].State, snapshot.Length).Span.SequenceEqual(snapshot.Span);
 
-    /// <summary>Passes a snapshot to a server. This runs on the server's node.</summary>
+    /// <summary>Passes a service's snapshot to its server, and notes whether that compacts the log. Call it on the server's node.</summary>
     public void HandOver(RaftServer server, IRaft raft, int index, ReadOnlyMemory<byte> snapshot)
     {
-        var before = server.Node.PersistedSize;
+        var sizeBefore = server.Node.PersistedSize;
         raft.Snapshot(index, snapshot);
-        HasShortenedLog |= server.Node.PersistedSize < before;
+        HasShortenedLog |= server.Node.PersistedSize < sizeBefore;
     }
 
-    /// <summary>Checks a snapshot that a service was given.</summary>
+    /// <summary>Checks a snapshot that a server is giving to its service. Call it before the server's applied indexes are
+    /// updated.</summary>
     public void Check(RaftServer server, SnapshotMessage message)
     {
         var (index, term, snapshot) = message;
@@ -44,6 +55,7 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
         Rules.Snapshots.Check(
             WasMade(index, snapshot),
             $"{server} applied a snapshot up to index {index}, but no service has made these {snapshot.Length} bytes at that index");
+        // HighestApplied survives restarts, whereas LastApplied begins at 0 after each restart.
         if (index > server.HighestApplied)
             WasInstalled = true;
         else if (server.LastApplied == 0)

@@ -1,14 +1,23 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Explains failed elections by the state that probes show: a server votes only once in a term, and a leader has the votes of a
-/// majority.</summary>
+/// <summary>Finds the first event in which an election went wrong, such as a second vote in one term or a leader without a majority, so
+/// that the report of a failed trial can begin with the cause.</summary>
+/// <remarks>
+/// <para>After each event in which a server ran, this class reads the server's role, term and vote through the optional
+/// <see cref="IRaftProbe"/>. These checks only explain a failure; they can't fail a trial.</para>
+/// <para>The probe is read only between events, so some terms and votes are never seen. The <c>MayHave</c> methods give a server the
+/// benefit of the doubt in those cases, or the report would blame correct code.</para>
+/// </remarks>
 internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
 {
     private static readonly Rule Votes = Rules.OneLeader.WithHints("votes");
 
+    // The id of the candidate for each vote that was seen.
     private readonly Dictionary<(int Term, RaftServer Voter), int> _votes = [];
-    private readonly (int Term, int? VotedFor)[] _seen = new (int, int?)[servers.Count];
-    private readonly int[] _ledIn = new int[servers.Count];
+
+    // Both arrays are indexed by server id, and are kept across restarts, because a term and a vote must survive a crash.
+    private readonly (int Term, int? VotedFor)[] _lastSeen = new (int, int?)[servers.Count];
+    private readonly int[] _lastLedTerm = new int[servers.Count];
 
     public void Check(RaftServer server)
     {
@@ -18,19 +27,20 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
         if (seen is not var (role, term, votedFor))
             return;
 
-        if ((term, votedFor) != _seen[server.Id])
+        if ((term, votedFor) != _lastSeen[server.Id])
             Check(server, term, votedFor);
-        if (role != RaftRole.Leader || _ledIn[server.Id] == term)
+        if (role != RaftRole.Leader || _lastLedTerm[server.Id] == term)
             return;
 
-        _ledIn[server.Id] = term;
+        _lastLedTerm[server.Id] = term;
         CheckElected(server, term);
     }
 
     private void Check(RaftServer server, int term, int? votedFor)
     {
-        Rules.Terms.Check(term >= _seen[server.Id].Term, $"{server} went back from term {_seen[server.Id].Term} to term {term}");
-        _seen[server.Id] = (term, votedFor);
+        Rules.Terms.Check(
+            term >= _lastSeen[server.Id].Term, $"{server} went back from term {_lastSeen[server.Id].Term} to term {term}");
+        _lastSeen[server.Id] = (term, votedFor);
         if (votedFor is { } candidate)
             CheckVote(server, term, candidate);
     }
@@ -42,12 +52,13 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
         Rules.Elected.Check(votes > voters.Count / 2, $"{leader} leads in term {term} with only {votes} of {voters.Count} votes");
     }
 
-    // A probe never shows a vote if the server crashed in the same event. Nor does it if the server handled several requests in one event,
-    // for example after a pause, and was in a newer term at the end.
+    // If the voter's vote in this term was not seen, it may still have been cast. The voter may have crashed in the event in which it voted
+    // (an incarnation above 1 means that it has restarted). Or it may have handled several requests in one event, for example after a
+    // pause, and ended up in a newer term.
     private bool MayHaveVotedFor(RaftServer leader, RaftServer voter, int term) =>
         _votes.TryGetValue((term, voter), out var candidate)
             ? candidate == leader.Id
-            : !voter.Node.IsRunning || voter.Node.Incarnation > 1 || _seen[voter.Id].Term > term;
+            : !voter.Node.IsRunning || voter.Node.Incarnation > 1 || _lastSeen[voter.Id].Term > term;
 
     private void CheckVote(RaftServer voter, int term, int candidate)
     {
@@ -65,7 +76,8 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
         }
     }
 
-    // A probe never shows a term if the server crashed in the event in which it began the election.
+    // A candidate's term is never seen if the candidate crashed in the event in which it began the election. So a server that has ever
+    // crashed may have been in any term.
     private bool MayHaveBeenIn(int term, RaftServer server) =>
-        _seen[server.Id].Term >= term || !server.Node.IsRunning || server.Node.Incarnation > 1;
+        _lastSeen[server.Id].Term >= term || !server.Node.IsRunning || server.Node.Incarnation > 1;
 }

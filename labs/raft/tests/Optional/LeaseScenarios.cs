@@ -1,8 +1,15 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part E: leases (the dissertation's section 6.4.1).</summary>
-/// <remarks>A lease is at its weakest if the leader's clock is slow, those of the followers are fast, and the next leader commits at once.
-/// These scenarios check that there is a lease, arrange that, and then ask the old leader.</remarks>
+/// <summary>Tests leader leases, with which a leader answers reads without contacting its followers (optional part E).</summary>
+/// <remarks>
+/// <para>A lease is a period in which no other leader can be elected, because a majority has promised not to vote. It is most likely to
+/// last too long if the leader's clock is slow, the followers' clocks are fast, and the next leader commits at once. The scenarios on
+/// safety first check that the solution has a lease at all, then arrange this worst case, and ask the old leader for a read.</para>
+/// <para>Most assertions are implicit: <see cref="ReadWatch"/> fails the trial if any read index misses an earlier commit.
+/// <c>OvertakeAsync</c> waits for a successor, lets it commit a command, and begins a read at the old leader. <c>ResumeReadsAsync</c> ends
+/// all faults, and waits until reads work. Numbers such as 6.2 are sections of Ongaro's dissertation, which describes leases in
+/// 6.4.1.</para>
+/// </remarks>
 public sealed class LeaseScenarios
 {
     /// <summary>With leases, a healthy leader answers most reads without waiting for a message.</summary>
@@ -15,22 +22,24 @@ public sealed class LeaseScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         using var story = cluster.World.Announce("the leader gets a read every 20 ms, and may use a lease; each message takes 5 ms");
         cluster.SlowDown(delay, delay);
-        var slow = 0;
+        var slowReads = 0;
         for (var i = 0; i < 100; i++)
         {
             var start = cluster.World.Now;
             await cluster.ReadsAsync(leader);
-            slow += cluster.World.Now - start < 2 * delay ? 0 : 1;
+            // A read that takes a round trip has presumably waited for the followers.
+            slowReads += cluster.World.Now - start < 2 * delay ? 0 : 1;
             await cluster.PassAsync(20.Milliseconds());
         }
 
         Rules.LeaseReads.Check(
-            cluster.World, slow, "of 100 reads took a round trip or longer", "check whether the lease is renewed in time");
+            cluster.World, slowReads, "of 100 reads took a round trip or longer", "check whether the lease is renewed in time");
     }
 
-    /// <summary>A lease ends before another leader can be elected, whatever the clocks do within their bound.</summary>
-    /// <remarks>Usual bugs: the lease allows for the drift of one clock only; it begins when the reply arrives; it is measured by the time
-    /// of day; a timer ends it, which is late after a pause; any reply renews it.</remarks>
+    /// <summary>A lease ends before another leader can be elected, even with the worst clock drift that the lab allows.</summary>
+    /// <remarks>The rounds take the leader away from its followers in four different ways. Usual bugs: the lease allows for the drift of
+    /// only one clock; it begins when the reply arrives; it is measured by the time of day; it is ended by a timer, which fires late after
+    /// a pause; any single reply renews it.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), ServersFrom = [3, 3, 5], LimitSeconds = 600, ChangedIn = "1.8.0")]
     public async Task A_lease_ends_before_the_next_leader_commits(RaftCluster cluster)
     {
@@ -40,22 +49,24 @@ public sealed class LeaseScenarios
             var leader = await SettleAsync(cluster, round);
             var (term, followers) = (leader.Term, cluster.Except(leader).ToList());
             using var story = cluster.World.Announce(
-                $"clocks drift; {FaultOfLease(round)}, and it gets a read after the next election");
+                $"clocks drift; {DescribeFault(round)}, and it gets a read after the next election");
             switch (round % 4)
             {
                 case 0:
-                    // In a larger group, a minority keeps replying.
+                    // With five servers, the leader keeps one follower, whose replies must not renew the lease.
                     cluster.Partition([leader, .. followers.Skip(cluster.Majority)], [.. followers.Take(cluster.Majority)]);
                     break;
                 case 1:
-                    // The replies that are under way still reach the leader, and news of its successor comes too late.
-                    followers.ForEach(one => cluster.Network.SetLatency(one.Node, leader.Node, 150.Milliseconds(), 150.Milliseconds()));
+                    // The followers stop hearing the leader, but their slow replies to earlier requests still reach it. News of the
+                    // successor is just as slow, and so comes too late.
+                    followers.ForEach(
+                        follower => cluster.Network.SetLatency(follower.Node, leader.Node, 150.Milliseconds(), 150.Milliseconds()));
                     cluster.BeginRead(leader);
                     await cluster.PassAsync(250.Milliseconds());
-                    followers.ForEach(one => cluster.CutOneWay(leader, one));
+                    followers.ForEach(follower => cluster.CutOneWay(leader, follower));
                     break;
                 case 2:
-                    // This read is the first thing that happens after the pause.
+                    // Pause the leader. The read waits, and is the first thing that the leader handles when it resumes.
                     leader.PauseOrResume();
                     cluster.BeginRead(leader);
                     break;
@@ -71,9 +82,9 @@ public sealed class LeaseScenarios
         await cluster.ResumeReadsAsync();
     }
 
-    /// <summary>A follower on which a lease rests votes for no other server, even if it restarts.</summary>
-    /// <remarks>The other follower doesn't hear the leader, and keeps asking for votes. Usual bugs: the follower votes as in part A; it
-    /// forgets its promise in a crash.</remarks>
+    /// <summary>A follower whose promise backs the leader's lease votes for no other server, even after a restart.</summary>
+    /// <remarks>The other follower, the rival, doesn't hear the leader and keeps asking for votes. Usual bugs: the follower votes as it
+    /// would in part A; it forgets its promise in a crash.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 600, ChangedIn = "1.8.0")]
     public async Task A_follower_keeps_the_promise_of_a_lease(RaftCluster cluster)
     {
@@ -86,10 +97,12 @@ public sealed class LeaseScenarios
             using var story = cluster.World.Announce(round % 2 == 0
                 ? "clocks drift; the leader loses one follower, then the other, and gets a read after the next election"
                 : "clocks drift; the leader loses one follower, then the other, which restarts; it gets a read after the next election");
+            // Cut the rival off from the leader, and wait until it sends a request, which means that it has begun to ask for votes.
             cluster.Separate(leader, rival);
             cluster.Network.SetLatency(rival.Node, voter.Node, 5.Milliseconds(), 5.Milliseconds());
-            var calls = rival.Node.Calls;
-            await cluster.PassUntilAsync(Rules.Election.Limit, () => rival.Node.Calls > calls);
+            var callsBefore = rival.Node.Calls;
+            await cluster.PassUntilAsync(Rules.Election.Limit, () => rival.Node.Calls > callsBefore);
+            // The leader's lease is still fresh, and depends on the voter alone. The rival's request is on its way to that voter.
             cluster.Separate(leader, voter);
             if (round % 2 == 1)
             {
@@ -103,9 +116,9 @@ public sealed class LeaseScenarios
         await cluster.ResumeReadsAsync();
     }
 
-    /// <summary>A leader that reaches only one follower doesn't keep it from voting forever (6.2).</summary>
-    /// <remarks>One server is down, so the others need this follower for a majority. Usual bug: a leader that gets no replies from a
-    /// majority keeps sending heartbeats.</remarks>
+    /// <summary>A leader that reaches only one follower doesn't keep that follower from voting forever (6.2).</summary>
+    /// <remarks>Each heartbeat renews the follower's promise not to vote. One of the five servers is down, so the remaining two need this
+    /// follower for a majority. Usual bug: a leader that gets no replies from a majority keeps sending heartbeats.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), Servers = 5)]
     public async Task A_leader_without_a_majority_lets_its_follower_go(RaftCluster cluster)
     {
@@ -126,31 +139,36 @@ public sealed class LeaseScenarios
         await cluster.ResumeReadsAsync();
     }
 
-    /// <summary>A leader that steps down because it has lost its majority doesn't vote for another candidate of its term (6.2).</summary>
-    /// <remarks>That candidate was paused while the leader was elected. Usual bug: a server forgets its vote whenever it becomes a
-    /// follower, and not only when it enters a newer term.</remarks>
+    /// <summary>A leader that steps down because it has lost its majority doesn't vote for another candidate in the same term
+    /// (6.2).</summary>
+    /// <remarks>That candidate was paused during the leader's election, so it runs in a term that is already decided. If it wins, the term
+    /// has had two leaders. Usual bug: a server forgets its vote whenever it becomes a follower, and not only when it enters a newer
+    /// term.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300, AddedIn = "1.4.0")]
     public async Task A_leader_that_steps_down_keeps_its_vote(RaftCluster cluster)
     {
         cluster.RequireServers(3);
         cluster.UseLeases();
-        // There are no commands until the end, so each log is new enough for a vote.
+        // No command is proposed until the end, so a vote is never refused because of the candidate's log.
         for (var round = 0; round < 4; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.LeaseElection);
             using var story = cluster.World.Announce(
                 "a paused follower misses an election; it resumes, and meets only the winner, which has been cut off");
-            var sleeper = cluster.Except(leader)[round % 2];
-            cluster.Isolate(sleeper);
+            // Freeze one follower in the current term, and make the other two servers hold a new election.
+            var pausedFollower = cluster.Except(leader)[round % 2];
+            cluster.Isolate(pausedFollower);
             await cluster.PassAsync(2.Milliseconds());
-            sleeper.Node.Pause();
+            pausedFollower.Node.Pause();
             leader.Crash();
             leader.Restart();
-            leader = await cluster.LeaderAsync(Rules.LeaseElection, cluster.Except(sleeper));
+            leader = await cluster.LeaderAsync(Rules.LeaseElection, cluster.Except(pausedFollower));
+
+            // Cut the winner off, and give it time to step down. Then let the follower wake up and ask it for a vote.
             cluster.Isolate(leader);
             await cluster.PassUntilAsync(Rules.Election.Limit, () => !leader.Leads);
-            cluster.ConnectOnly(leader, sleeper);
-            sleeper.Node.Resume();
+            cluster.ConnectOnly(leader, pausedFollower);
+            pausedFollower.Node.Resume();
             await cluster.PassAsync(600.Milliseconds());
             cluster.EndFaults();
         }
@@ -158,7 +176,10 @@ public sealed class LeaseScenarios
         await cluster.ResumeReadsAsync();
     }
 
-    /// <summary>Ends all faults, and returns a leader that serves reads, with the slowest clock.</summary>
+    /// <summary>Prepares a round: ends all faults, gives the leader the slowest clock and all others the fastest, and returns that
+    /// leader.</summary>
+    /// <remarks>It ends with a read, which gives the leader a chance to renew its lease. <paramref name="round"/> selects the random wait
+    /// before that read. A solution without part E gets no reads, so that scenarios of part F can use this too.</remarks>
     internal static async Task<RaftServer> SettleAsync(RaftCluster cluster, int round)
     {
         await (cluster.HasReads ? cluster.ResumeReadsAsync() : cluster.ConvergeAsync());
@@ -173,7 +194,7 @@ public sealed class LeaseScenarios
         return leader;
     }
 
-    private static string FaultOfLease(int round) => (round % 4) switch
+    private static string DescribeFault(int round) => (round % 4) switch
     {
         0 => "the leader is cut off from a majority",
         1 => "replies take 150 ms, the leader's own messages are cut",

@@ -1,12 +1,21 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part G: changes of the members (the dissertation's chapter 4).</summary>
-/// <remarks>After every event, a server's members must fit what it has applied: see <see cref="MemberWatch"/>.</remarks>
+/// <summary>Tests membership changes, which add or remove one server at a time while the group keeps working (optional part G).</summary>
+/// <remarks>
+/// <para>All servers run from the start, but only the <i>members</i> count towards a majority. <c>BeginWith</c> makes the servers with the
+/// lowest ids the first members; the others are spares. A <i>change</i> is a log entry with the new member set, and takes effect on a
+/// server as soon as it is in that server's log. <c>cluster.Members</c> follows only the changes that have been applied.</para>
+/// <para>Most assertions are implicit. <see cref="MemberWatch"/> checks each accepted change, and the members that a server reports after
+/// each event. <c>MembersAgreeAsync</c> fails unless the members (those that are up, or those listed) apply a new command in time, and
+/// returns their leader. <c>MembersConvergeAsync</c> ends all faults first. <c>AddAsync</c> and <c>RemoveAsync</c> retry until the change
+/// is applied, and also return the leader. <c>AcceptsChangeAsync</c> only requires that a leader accepts a change, and
+/// <c>LacksMajorityAsync</c> that an entry stays uncommitted. Numbers such as 4.1 are sections of Ongaro's dissertation.</para>
+/// </remarks>
 public sealed class MembershipScenarios
 {
-    /// <summary>All three members are replaced, one after the other, and each server that has left is switched off.</summary>
+    /// <summary>The group keeps working while all three members are replaced one by one, and each removed server is switched off.</summary>
     /// <remarks>Usual bugs: the leader sends nothing to a newcomer; a server that is not a member yet ignores the leader; a change reaches
-    /// the service through Apply, or not at all.</remarks>
+    /// the service through <c>Apply</c> instead of <c>ApplyMembers</c>, or not at all.</remarks>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 6, LimitSeconds = 300)]
     public async Task All_members_are_replaced_one_at_a_time(RaftCluster cluster)
     {
@@ -26,9 +35,9 @@ public sealed class MembershipScenarios
         await cluster.MembersConvergeAsync();
     }
 
-    /// <summary>Votes and copies count only if they are those of members, by the latest change in the log (4.1).</summary>
-    /// <remarks>Usual bugs: node.Majority is still in use; a change counts only when it is committed; a server that is not a member
-    /// counts.</remarks>
+    /// <summary>Only the votes and copies of members count, and the latest change in the log says who the members are (4.1).</summary>
+    /// <remarks>Usual bugs: the code still uses <c>node.Majority</c>, which counts all machines; a change takes effect only when it is
+    /// committed; a server that is not a member is counted.</remarks>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 7, LimitSeconds = 300)]
     public async Task A_majority_is_counted_among_the_members(RaftCluster cluster)
     {
@@ -39,6 +48,7 @@ public sealed class MembershipScenarios
         cluster.World.Announce("only two of three members are connected, and their leader is asked to add a fourth");
         cluster.ConnectOnly(pair);
         leader = await cluster.MembersAgreeAsync(pair);
+        // The two servers are a majority of the three old members, but not of the four new ones, so the change must not commit.
         var change = await cluster.AcceptsChangeAsync(leader, [.. members, newcomer]);
         await cluster.LacksMajorityAsync(change, "only two of the four new members were connected");
         cluster.World.Announce("all servers are connected again, and a fourth member is added and removed");
@@ -46,7 +56,8 @@ public sealed class MembershipScenarios
         await cluster.MembersAgreeAsync();
         await cluster.AddAsync(newcomer);
 
-        // The leader and the server that it has removed would be two of three.
+        // Leave the leader with non-members only. If the removed newcomer still counted, the two would look like a majority of three. They
+        // must neither commit a command nor win an election.
         leader = await cluster.RemoveAsync(newcomer);
         cluster.World.Announce("the leader reaches only servers that are not members; it gets a command, and later restarts");
         cluster.ConnectOnly([leader, .. cluster.Except(members)]);
@@ -55,6 +66,7 @@ public sealed class MembershipScenarios
         leader.Crash();
         leader.Restart();
         await cluster.PassAsync(Waits.NoCommit);
+        // While a failure is being shrunk, the partition may be left out, and an election is then legitimate.
         Rules.Elected.WithHints("majority-of-the-members").Check(
             cluster.LastLedTerm == term || cluster.World.IsFaultSuppressed,
             $"a leader was elected in term {cluster.LastLedTerm}, but no two members were connected");
@@ -70,7 +82,8 @@ public sealed class MembershipScenarios
         var leader = await cluster.MembersAgreeAsync();
         var followers = cluster.Members.Except([leader]).ToList();
         cluster.World.Announce("a follower is asked for a change, and the leader for five that are not allowed");
-        // Each answer is checked: all of these must be refused.
+        // ChangeAsync fails the trial if any of these is accepted. The leader is asked to change nothing, to add two servers, to swap a
+        // server, to remove two, and to add an id that doesn't exist.
         await followers[0].ChangeAsync([0, 1, 2, 3]);
         foreach (var members in new int[][] { [0, 1, 2], [0, 1, 2, 3, 4], [0, 1, 3], [leader.Id], [0, 1, 2, cluster.Servers.Count] })
             await leader.ChangeAsync(members);
@@ -78,12 +91,16 @@ public sealed class MembershipScenarios
         cluster.World.Announce("the leader is cut off, and is asked to remove one follower after the other");
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, [leader, followers[0]]);
-        var second = await leader.ChangeAsync([leader.Id]);
+        // The first removal can't commit. A leader that accepted the second would be a majority by itself, and would commit a command that
+        // conflicts with the followers' command.
+        var secondChange = await leader.ChangeAsync([leader.Id]);
         await cluster.ProposeToLeadersAsync([leader], 1);
         await cluster.MembersAgreeAsync(followers);
-        Rules.SafeChange.Check(second is null, $"{leader} was cut off, and accepted a change while the one before was not committed");
+        Rules.SafeChange.Check(
+            secondChange is null, $"{leader} was cut off, and accepted a change while the one before was not committed");
         await cluster.MembersConvergeAsync();
 
+        // With part F, a leader must also refuse a change during a transfer. Cutting it off keeps the transfer from finishing.
         if (cluster.HasTransfers)
         {
             cluster.World.Announce("");
@@ -97,22 +114,24 @@ public sealed class MembershipScenarios
         }
 
         cluster.World.Announce("two of three members are removed; the last is asked to remove itself, and then to add a server");
-        // The last member can't leave.
         await cluster.RemoveAsync(cluster.Members[0]);
         leader = await cluster.RemoveAsync(cluster.Members[0]);
+        // This must be refused, because the last member can't leave.
         await leader.ChangeAsync([]);
         await cluster.AddAsync(cluster.Servers[3]);
     }
 
-    /// <summary>If a change is removed from a log, the earlier members count again (4.1).</summary>
-    /// <remarks>Usual bugs: the members are updated only when entries are appended; a snapshot replaces the change, but not the
-    /// members.</remarks>
+    /// <summary>If an uncommitted change is overwritten in a server's log, that server goes back to the earlier members (4.1).</summary>
+    /// <remarks>Usual bugs: the members are updated only when entries are appended; an installed snapshot replaces the change in the log,
+    /// but leaves the members as they are.</remarks>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 4, LimitSeconds = 300)]
     public async Task A_change_that_is_removed_from_the_log_is_undone(RaftCluster cluster)
     {
         cluster.BeginWith(members: 3, spares: 1);
         for (var round = 0; round < 4; round++)
         {
+            // In the first two rounds, new entries overwrite the change. In the last two, the others take a snapshot after each command, so
+            // the old leader is sent a snapshot instead.
             cluster.SnapshotEvery(round < 2 ? 0 : 1);
             var leader = await cluster.MembersAgreeAsync();
             var (members, followers) = (cluster.Members, cluster.Members.Except([leader]).ToList());
@@ -127,27 +146,27 @@ public sealed class MembershipScenarios
         }
     }
 
-    /// <summary>A snapshot has the members at its last index. They survive a restart, and reach a newcomer (5.1).</summary>
-    /// <remarks>Usual bugs: the members are lost with the entry of their change; they aren't sent with the snapshot; the snapshot gets the
-    /// newest members, although their change comes after it and may still be undone.</remarks>
+    /// <summary>A snapshot carries the members as of its last index, so that they survive a restart and reach a newcomer (5.1).</summary>
+    /// <remarks>Usual bugs: the members are lost when their entry is compacted away; they aren't sent with the snapshot; the snapshot gets
+    /// the newest members, although their change comes after the snapshot's last index and may still be undone.</remarks>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, LimitSeconds = 300)]
     public async Task Members_survive_snapshots_and_restarts(RaftCluster cluster)
     {
         cluster.BeginWith(members: 3, spares: 2);
         cluster.World.Announce("a server is added, without faults");
         await cluster.AddAsync(cluster.Servers[3]);
-        await RestartAsync();
+        await RestartAllAsync();
         cluster.World.Announce("a member is removed, while services create a snapshot after each command");
         cluster.SnapshotEvery(1);
         await cluster.RemoveAsync(cluster.Servers[0]);
-        await RestartAsync();
+        await RestartAllAsync();
 
         // The server misses its own addition, and learns of it from a snapshot.
         cluster.World.Announce("a server is added while it is down, and the others create snapshots");
         cluster.Servers[4].Crash();
         await cluster.AddAsync(cluster.Servers[4]);
         await cluster.MembersConvergeAsync();
-        await RestartAsync();
+        await RestartAllAsync();
 
         cluster.World.Announce("");
         cluster.SnapshotEvery(0);
@@ -156,12 +175,13 @@ public sealed class MembershipScenarios
         cluster.World.Announce("the leader is cut off, is asked to remove a follower, and gets a snapshot; the others go on");
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, [leader, .. followers.Skip(1)]);
+        // This snapshot ends before the uncommitted removal, which the other servers then overwrite.
         cluster.TakeSnapshot(leader, leader.LastApplied);
         await cluster.MembersAgreeAsync(followers);
         await cluster.MembersConvergeAsync();
-        await RestartAsync();
+        await RestartAllAsync();
 
-        async Task RestartAsync()
+        async Task RestartAllAsync()
         {
             cluster.CrashAll();
             await cluster.MembersConvergeAsync();
@@ -188,16 +208,18 @@ public sealed class MembershipScenarios
         leader = await cluster.AddAsync(leader);
         var followers = cluster.Except(leader);
         cluster.World.Announce("the leader is asked to remove itself, while one of the other two members is down");
+        // The new group consists of the two followers, so the change needs both. The leader's own copy must not replace the missing one.
         followers[0].Crash();
         change = await cluster.AcceptsChangeAsync(leader, followers);
         await cluster.LacksMajorityAsync(change, "one of the two remaining members was down");
         await cluster.MembersConvergeAsync();
     }
 
-    /// <summary>A server still runs for election while its removal isn't committed, because no other log may be new enough
+    /// <summary>A server still runs for election while its own removal is uncommitted, because no other log may be new enough to win
     /// (4.2.2).</summary>
-    /// <remarks>One of two members removes itself, and restarts before the other one has the change. Usual bugs: a server that is not a
-    /// member never begins an election; it refuses commands, so that it can never commit the change.</remarks>
+    /// <remarks>The leader of two members removes itself, and restarts before the other member has the change. That member needs the old
+    /// leader's vote, but can't get it with a shorter log. Usual bugs: a server that is not a member never begins an election; as leader it
+    /// refuses commands, so that it can never commit the change.</remarks>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), LimitSeconds = 300)]
     public async Task A_server_is_needed_until_its_removal_is_committed(RaftCluster cluster)
     {
@@ -217,24 +239,25 @@ public sealed class MembershipScenarios
     public async Task A_newcomer_gets_the_votes_of_servers_that_lag(RaftCluster cluster)
     {
         cluster.BeginWith(members: 3, spares: 2);
-        var (all, late) = (cluster.Servers, cluster.Servers[2]);
+        var (all, lagging) = (cluster.Servers, cluster.Servers[2]);
         await cluster.MembersAgreeAsync();
         cluster.World.Announce("two servers are added while one of three members is down");
-        late.Crash();
+        lagging.Crash();
         await cluster.AddAsync(all[3]);
         await cluster.AddAsync(all[4]);
         cluster.World.Announce("only two newcomers are up, and a member that has missed their addition");
         all[0].Crash();
         all[1].Crash();
-        late.Restart();
+        lagging.Restart();
+        // These three are a bare majority of five, so a newcomer can win only with the lagging server's vote.
         await cluster.MembersAgreeAsync();
         await cluster.MembersConvergeAsync();
     }
 
-    /// <summary>A leader that was cut off while two newcomers were added helps to elect a leader, although it knows neither of them
-    /// (4.1, 4.2.3).</summary>
-    /// <remarks>The other members are down by then, so no reply tells it of a newer term. Usual bug: a leader ignores all candidates, or
-    /// those that are not its members, and never steps down by itself.</remarks>
+    /// <summary>A leader that was cut off while two newcomers were added helps to elect one of them, although it knows neither (4.1,
+    /// 4.2.3).</summary>
+    /// <remarks>The other members are down by then, so no reply tells the old leader of a newer term. Usual bug: a leader ignores all
+    /// candidates, or those that are not its members, and never steps down by itself.</remarks>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, LimitSeconds = 300, AddedIn = "1.4.0")]
     public async Task A_leader_that_was_cut_off_gives_way_to_newcomers(RaftCluster cluster)
     {
@@ -247,7 +270,7 @@ public sealed class MembershipScenarios
         await cluster.AddAsync(cluster.Servers[4], connected);
 
         cluster.World.Announce("the old leader returns, and meets only the two servers that were added while it was cut off");
-        // The old leader and the newcomers are three of five members.
+        // The old leader and the newcomers are three of five members, so no election succeeds without the old leader's vote.
         foreach (var follower in followers)
             follower.Crash();
         cluster.Reconnect(old);
@@ -269,18 +292,21 @@ public sealed class MembershipScenarios
         cluster.Isolate(removed);
         foreach (var server in removed)
             leader = await cluster.RemoveAsync(server, members);
+        // Give the removed servers time to begin elections, which raise their terms.
         await cluster.PassAsync(2.Seconds());
         cluster.World.Announce("two servers that don't know of their removal are connected again");
         cluster.EndFaults();
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), members);
         cluster.World.Announce("a server that has missed its removal is added again");
-        // The newcomer's term is far ahead now.
+        // After all its failed elections, this server can be many terms ahead of the leader.
         await cluster.AddAsync(removed[0]);
     }
 
-    /// <summary>A new leader changes the members only after it has committed an entry of its term (the dissertation's errata).</summary>
-    /// <remarks>This is the bug that was found in 2015. Each change adds or removes only one server, but two leaders make different ones,
-    /// and the two new groups have majorities that don't overlap. The handout has its picture.</remarks>
+    /// <summary>A new leader changes the members only after it has committed an entry of its own term (the dissertation's
+    /// errata).</summary>
+    /// <remarks>This reproduces the bug that was found in Raft in 2015. Each change adds or removes only one server, but two leaders make
+    /// different changes, and the two new groups have majorities that don't overlap. "The bug of 2015" in OPTIONAL.md has a
+    /// picture.</remarks>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, LimitSeconds = 300)]
     public async Task Changes_of_two_leaders_do_not_split_the_group(RaftCluster cluster)
     {
@@ -289,32 +315,36 @@ public sealed class MembershipScenarios
         var (others, newcomer) = (cluster.Members.Except([first]).ToList(), cluster.Servers[4]);
 
         cluster.World.Announce("the leader reaches only a newcomer, and is asked to add it; the others must elect a leader");
-        // The first leader adds a server, and only that one gets the entry.
+        // The first leader adds the newcomer, and only the newcomer gets that entry.
         cluster.Partition([first, newcomer], others);
         await cluster.AcceptsChangeAsync(first, [.. cluster.Members, newcomer]);
 
-        // The others elect a second leader. If it removes the first one, two servers can commit that.
+        // The others elect a second leader, which should refuse to remove the first. If it accepts, then it and its ally are a majority of
+        // the three remaining members, and commit the removal.
         var second = await cluster.LeaderAsync(Rules.LongElection, others);
-        var (ally, undecided) = (others.Except([second]).First(), others.Except([second]).Last());
+        var (ally, swingVoter) = (others.Except([second]).First(), others.Except([second]).Last());
         cluster.World.Announce("the second leader reaches only one follower, and is asked to remove the first leader");
-        cluster.Partition([first, newcomer], [second, ally], [undecided]);
+        cluster.Partition([first, newcomer], [second, ally], [swingVoter]);
         if (await second.ChangeAsync(RaftCluster.Ids(others)) is { } change)
             await cluster.PassUntilAsync(Rules.Commit.Limit, () => cluster.LastCommitted >= change.Index);
 
         cluster.World.Announce("after two leaders were asked for different changes, the first reaches its newcomer and one more server");
-        // The other three are a majority of the first leader's five members.
-        cluster.Partition([first, newcomer, undecided], [second, ally]);
-        await cluster.MembersAgreeAsync([first, newcomer, undecided]);
+        // The first leader, the newcomer and the swing voter are a majority of the first leader's five members. So they commit the
+        // addition, at the very index where a wrong solution has committed the removal.
+        cluster.Partition([first, newcomer, swingVoter], [second, ally]);
+        await cluster.MembersAgreeAsync([first, newcomer, swingVoter]);
         await cluster.MembersConvergeAsync();
     }
 
-    /// <summary>All members agree within seconds after changes during a random mix of all faults. Then a change works.</summary>
+    /// <summary>After changes during a storm (a random mix of all faults), the members agree again within seconds, and a further change
+    /// works.</summary>
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, ChangedIn = "1.8.0")]
     public async Task Changes_survive_a_storm(RaftCluster cluster)
     {
         cluster.BeginWith(members: Math.Min(3, cluster.Servers.Count));
         await Storm.RunAsync(cluster, (leader, random) =>
         {
+            // Toggle the membership of a random server, without waiting for the answer. Shrinking a failure may leave this request out.
             var (members, id) = (leader.Members, random.Next(cluster.Servers.Count));
             int[] next = [.. members.Contains(id) ? members.Except([id]) : members.Append(id)];
             cluster.World.Tester.Start(() => leader.ChangeAsync(next, isNeeded: false));

@@ -1,7 +1,14 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part E: reads without the log (the dissertation's section 6.4).</summary>
-/// <remarks>Every read index is checked: it must be committed, and no lower than any index that was committed before the call.</remarks>
+/// <summary>Tests linearizable reads that bypass the log (optional part E; section 6.4 of Ongaro's dissertation).</summary>
+/// <remarks>
+/// <para>A service asks the leader for a <i>read index</i>, and may read its own state once it has applied that index. The main assertion
+/// is implicit: <see cref="ReadWatch"/> checks that every returned index is committed, and no lower than any index that was committed
+/// before the call. Most scenarios tempt a leader with outdated knowledge into answering.</para>
+/// <para><c>ReadsAsync</c> requires an index in time, <c>ReadSoonAsync</c> also accepts null, and <c>BeginRead</c> doesn't wait.
+/// <c>OvertakeAsync</c> waits for a successor, lets it commit a command, and begins a read at the old leader. <c>ResumeReadsAsync</c> ends
+/// all faults, and requires that all reads return and that a leader returns indexes again.</para>
+/// </remarks>
 public sealed class ReadScenarios
 {
     private static readonly TimeSpan LateReplies = 4.Seconds();
@@ -28,19 +35,20 @@ public sealed class ReadScenarios
         }
     }
 
-    /// <summary>A burst of reads shares its requests, and causes no save and no entry.</summary>
-    /// <remarks>Usual bug: each read asks all followers.</remarks>
+    /// <summary>A burst of reads shares its confirmation requests, and neither writes to a disk nor adds a log entry.</summary>
+    /// <remarks>Usual bug: each read sends its own requests to all followers.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads))]
     public async Task Reads_share_their_requests_and_save_nothing(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
+        // With a round trip of 20 ms, the whole burst arrives before the first reply. Let the group become idle before counting.
         cluster.SlowDown(10.Milliseconds(), 10.Milliseconds());
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
         await cluster.PassAsync(500.Milliseconds());
 
         cluster.World.Announce("the leader gets 100 reads within 10 ms, and requests and saves are counted");
-        var (calls, saves) = (cluster.Network.Calls, Saves());
+        var (callsBefore, savesBefore) = (cluster.Network.Calls, Saves());
         var reads = new List<Task>();
         for (var i = 0; i < 100; i++)
         {
@@ -49,17 +57,17 @@ public sealed class ReadScenarios
         }
 
         await Task.WhenAll(reads);
-        Rules.ReadRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests for 100 reads");
-        Rules.ReadSaves.Check(cluster.World, Saves() - saves, "saves during 100 reads", "check which node saves");
+        Rules.ReadRequests.Check(cluster.World, cluster.Network.Calls - callsBefore, "requests for 100 reads");
+        Rules.ReadSaves.Check(cluster.World, Saves() - savesBefore, "saves during 100 reads", "check which node saves");
         cluster.World.Announce("the leader gets a command after 100 reads");
-        // This command must get the next index.
+        // The cluster checks that a leader's commands get consecutive indexes, so this fails if the reads have added entries.
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
 
         long Saves() => cluster.Servers.Sum(server => server.Node.Saves);
     }
 
-    /// <summary>A leader that was cut off or paused, and still believes that it leads, returns no index that its successor has
-    /// passed.</summary>
+    /// <summary>A leader that was cut off or paused, and still believes that it leads, returns no index that misses its successor's
+    /// commit.</summary>
     /// <remarks>Usual bugs: the leader asks no other server; it counts a lost reply or a refusal as a confirmation; a read waits forever
     /// when its leader steps down.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), Servers = 5, LimitSeconds = 300)]
@@ -70,7 +78,7 @@ public sealed class ReadScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (term, others) = (leader.Term, cluster.Except(leader));
-            using var story = cluster.World.Announce(StoryOfDeposedLeader(round));
+            using var story = cluster.World.Announce(DescribeDeposedLeader(round));
             if (round == 0)
                 cluster.Isolate(leader);
             else if (round == 1)
@@ -83,10 +91,10 @@ public sealed class ReadScenarios
         }
     }
 
-    /// <summary>A new leader doesn't know yet which entries are committed, so it doesn't return its commit index, with or without
-    /// a lease.</summary>
-    /// <remarks>Usual bugs: the leader doesn't check that it has committed an entry of its own term; it waits for such an entry, which may
-    /// never come.</remarks>
+    /// <summary>A new leader doesn't know yet which entries are committed, so it must not return its commit index, even with a
+    /// lease.</summary>
+    /// <remarks>The new leader gets no command before the reads, so it should promptly return null. Usual bugs: the leader doesn't check
+    /// that it has committed an entry of its own term; it waits for such an entry, which may never come.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300)]
     public async Task A_new_leader_returns_no_old_index(RaftCluster cluster)
     {
@@ -95,14 +103,15 @@ public sealed class ReadScenarios
         for (var round = 0; round < 4; round++)
         {
             await cluster.ResumeReadsAsync();
-            var old = await cluster.LeaderAsync(Rules.Election);
-            // The leader crashes before the others learn of its last commit. If all crash, all forget their commit index.
-            await cluster.CommittedAsync(await cluster.ProposeAsync(old), Rules.Commit, [old]);
+            var oldLeader = await cluster.LeaderAsync(Rules.Election);
+            // Wait only until the leader has applied the command, so that it crashes before the followers learn of the commit. In the odd
+            // rounds, all servers crash, and so all forget their commit index.
+            await cluster.CommittedAsync(await cluster.ProposeAsync(oldLeader), Rules.Commit, [oldLeader]);
             using var story = cluster.World.Announce(round % 2 == 0
                 ? "the leader restarts just after a commit, and the next leader is asked for a read index"
                 : "all servers restart just after a commit, and the next leader is asked for a read index");
             if (round % 2 == 0)
-                old.Crash();
+                oldLeader.Crash();
             else
                 cluster.CrashAll();
             cluster.RestartAll();
@@ -115,8 +124,9 @@ public sealed class ReadScenarios
         await cluster.ResumeReadsAsync();
     }
 
-    /// <summary>Replies that left the followers before a read began don't confirm that read.</summary>
-    /// <remarks>Usual bugs: a read joins a round that is already under way; any reply that arrives after the call counts.</remarks>
+    /// <summary>Replies that left the followers before a read began don't confirm the leadership for that read.</summary>
+    /// <remarks>Usual bugs: a read joins a round of requests that is already under way; any reply that arrives after the call
+    /// counts.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300)]
     public async Task Late_replies_confirm_no_later_read(RaftCluster cluster)
     {
@@ -127,10 +137,13 @@ public sealed class ReadScenarios
             var term = leader.Term;
             using var story = cluster.World.Announce(
                 "replies reach the leader 4 s late; its own messages are cut, and it gets a read after the next election");
+            // The followers confirm a first read, but their replies stay in flight for seconds.
             foreach (var follower in cluster.Except(leader))
                 cluster.Network.SetLatency(follower.Node, leader.Node, LateReplies, LateReplies);
             cluster.BeginRead(leader);
             await cluster.PassAsync(250.Milliseconds());
+
+            // A successor commits a command, and the old leader gets a second read. Then the old replies arrive.
             foreach (var follower in cluster.Except(leader))
                 cluster.CutOneWay(leader, follower);
             await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
@@ -148,7 +161,7 @@ public sealed class ReadScenarios
         await cluster.ResumeReadsAsync();
     }
 
-    private static string StoryOfDeposedLeader(int round) => round switch
+    private static string DescribeDeposedLeader(int round) => round switch
     {
         0 => "the leader is cut off, and gets a read after the next election",
         1 => "the leader reaches only one follower, and gets a read after the next election",

@@ -1,11 +1,19 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part F: leadership transfer (the dissertation's section 3.10).</summary>
+/// <summary>Tests leadership transfer, in which a leader hands over to a chosen server, the <i>target</i> (optional part F).</summary>
+/// <remarks>
+/// <para>The leader stops accepting commands, brings the target's log up to date, and sends it <c>TimeoutNow</c>, the order to begin an
+/// election at once. Numbers such as 4.2.3 are sections of Ongaro's dissertation, which describes transfers in 3.10.</para>
+/// <para>Two helpers share a name. <c>server.TransferAsync(id)</c> only makes the request: it checks the returned value, and that a server
+/// which begins a transfer refuses a command. <c>cluster.TransferAsync(leader, target)</c> also requires that the target is the next
+/// leader, within the time limit. <c>AgreeAsync</c> waits until all servers have applied a new command, and <c>ConvergeAsync</c> ends all
+/// faults first.</para>
+/// </remarks>
 public sealed class TransferScenarios
 {
-    /// <summary>The server that the leader chooses leads next. Meanwhile, the old leader accepts no command.</summary>
-    /// <remarks>Usual bugs: the leader only stops its heartbeats, so that any server can win; it sends its order only after the next new
-    /// entry.</remarks>
+    /// <summary>The target becomes the next leader, and the old leader accepts no command during the transfer.</summary>
+    /// <remarks>Usual bugs: the leader only stops its heartbeats, so that any server can win; it sends <c>TimeoutNow</c> only after the
+    /// next new entry.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer), Servers = 5)]
     public async Task The_chosen_server_leads_next(RaftCluster cluster)
     {
@@ -16,7 +24,7 @@ public sealed class TransferScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Shuffled(cluster.RandomFor(round)).Except([leader]).ToList();
             using var story = cluster.World.Announce("servers are asked for transfers that are impossible");
-            // None of these transfers can begin.
+            // All three must be refused: a follower is asked, the target is the leader itself, and the target doesn't exist.
             await others[0].TransferAsync(others[1].Id);
             await leader.TransferAsync(leader.Id);
             await leader.TransferAsync(cluster.Servers.Count);
@@ -28,16 +36,19 @@ public sealed class TransferScenarios
     }
 
     /// <summary>A target that lacks entries gets them before it begins its election.</summary>
-    /// <remarks>Usual bugs: the leader sends its order at once; it compares the target's log with the commit index, instead of the end of
-    /// its own log.</remarks>
+    /// <remarks>Usual bugs: the leader sends <c>TimeoutNow</c> at once; it compares the target's log with the commit index, instead of the
+    /// end of its own log.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]
     public async Task A_target_that_lags_catches_up_first(RaftCluster cluster)
     {
         cluster.RequireServers(3);
         for (var round = 0; round < 2; round++)
         {
+            // First, the target lacks committed entries.
             await TransferToLaggardAsync(cluster);
-            // The other follower has the newest command, but it isn't committed yet, and is lost on its way to the target.
+
+            // Then it lacks only an uncommitted entry, which is lost on its way to the target. The other follower gets the entry, but its
+            // reply is slow, so the leader hasn't committed it when the transfer begins.
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (target, other) = (cluster.Except(leader)[round], cluster.Except(leader)[1 - round]);
             using var story = cluster.World.Announce(
@@ -52,7 +63,7 @@ public sealed class TransferScenarios
         }
     }
 
-    /// <summary>A target that lacks entries which only a snapshot has gets that first.</summary>
+    /// <summary>A target that lacks entries which the leader has compacted away gets the snapshot before it begins its election.</summary>
     /// <remarks>Usual bug: the leader checks the target's progress only when an AppendEntries succeeds with new entries.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]
     public async Task A_target_that_needs_a_snapshot_gets_it_first(RaftCluster cluster)
@@ -83,11 +94,12 @@ public sealed class TransferScenarios
             if (round == 1)
                 await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, [leader]);
             await leader.TransferAsync(dead.Id);
+            // Keep proposing. The leader shows that it has given up by accepting a command.
             var proposal = await cluster.UntilAsync(
                 Rules.GiveUp,
                 "a leader to give up a transfer",
                 () => leader.ProposeAsync(cluster.NextCommand()),
-                place => place is not null,
+                accepted => accepted is not null,
                 _ => $"{leader} accepts no command");
             await cluster.CommittedAsync(proposal!, Rules.Commit, [leader, other]);
             cluster.World.Announce("after a transfer to a server that is down, the leader is asked for one to the other follower");
@@ -97,8 +109,9 @@ public sealed class TransferScenarios
         await cluster.ConvergeAsync();
     }
 
-    /// <summary>A transfer goes on while its order is under way, whatever else the leader is asked meanwhile.</summary>
-    /// <remarks>Usual bugs: a request for an impossible transfer ends the current one; the transfer ends when its order is sent.</remarks>
+    /// <summary>A transfer stays in force while its <c>TimeoutNow</c> is in flight, whatever else the leader is asked meanwhile.</summary>
+    /// <remarks>Usual bugs: a request for an impossible transfer ends the current transfer; the transfer ends as soon as <c>TimeoutNow</c>
+    /// is sent.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer), AddedIn = "1.4.0", ChangedIn = "1.8.0")]
     public async Task A_refused_request_does_not_end_a_transfer(RaftCluster cluster)
     {
@@ -114,13 +127,14 @@ public sealed class TransferScenarios
             if (!await leader.TransferAsync(target.Id))
                 continue;
 
-            foreach (int impossible in new[] { leader.Id, cluster.Servers.Count, -1 })
+            // These requests take 15 ms in all, so the target can't have heard of the transfer yet.
+            foreach (int invalidTarget in new[] { leader.Id, cluster.Servers.Count, -1 })
             {
                 await cluster.PassAsync(5.Milliseconds());
-                await leader.TransferAsync(impossible);
+                await leader.TransferAsync(invalidTarget);
                 Rules.TransferAnswers.Check(
                     await leader.ProposeAsync(cluster.NextCommand()) is null,
-                    $"{leader} accepted a command during its transfer to {target}, after it had refused a transfer to server {impossible}");
+                    $"{leader} accepted a command during its transfer to {target}, after it had refused a transfer to server {invalidTarget}");
             }
 
             // This scenario is not about speed, so the transfer over the slow link gets twice the usual time.
@@ -131,8 +145,8 @@ public sealed class TransferScenarios
         await cluster.ConvergeAsync();
     }
 
-    /// <summary>An order to begin an election that arrives in a later term has no effect.</summary>
-    /// <remarks>Usual bug: the target doesn't compare the order's term with its own.</remarks>
+    /// <summary>A <c>TimeoutNow</c> that arrives in a later term has no effect.</summary>
+    /// <remarks>Usual bug: the target doesn't compare the request's term with its own.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]
     public async Task A_late_order_begins_no_election(RaftCluster cluster)
     {
@@ -147,11 +161,11 @@ public sealed class TransferScenarios
         await cluster.CommittedAsync(await cluster.ProposeAsync(second), Rules.Commit, cluster.Servers);
         await cluster.TransferAsync(second, third);
         await cluster.CommittedAsync(await cluster.ProposeAsync(third), Rules.Commit, cluster.Servers);
+        // The duplicate of the first TimeoutNow reaches the second server during this wait, and must not make it depose the third.
         await cluster.KeepsLeadingAsync(third, 4.Seconds(), cluster.Servers);
     }
 
-    /// <summary>A transfer ends with the leadership in which it began. If the server is elected again, it accepts commands at
-    /// once.</summary>
+    /// <summary>A transfer ends when its leader loses office, so the same server accepts commands at once if it is elected again.</summary>
     /// <remarks>Usual bug: only a timeout or a reply of the target ends the transfer.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]
     public async Task A_transfer_does_not_block_the_next_leadership(RaftCluster cluster)
@@ -162,7 +176,7 @@ public sealed class TransferScenarios
         var other = cluster.Except(leader)[0];
         cluster.World.Announce("the leadership is transferred to a follower and back, and the leader gets a command");
         await cluster.TransferAsync(leader, other);
-        await ReturnFromAsync(other);
+        await TransferBackAndCommitAsync(other);
 
         cluster.World.Announce("the leader is cut off, and is asked for a transfer; the others must elect a leader");
         // This transfer is interrupted by an ordinary election.
@@ -171,9 +185,9 @@ public sealed class TransferScenarios
         await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
         await cluster.ConvergeAsync();
         cluster.World.Announce("a server whose transfer was interrupted is made leader again, and gets a command");
-        await ReturnFromAsync(await cluster.LeaderAsync(Rules.Election));
+        await TransferBackAndCommitAsync(await cluster.LeaderAsync(Rules.Election));
 
-        async Task ReturnFromAsync(RaftServer successor)
+        async Task TransferBackAndCommitAsync(RaftServer successor)
         {
             if (successor != leader)
                 await cluster.TransferAsync(successor, leader);
@@ -181,14 +195,17 @@ public sealed class TransferScenarios
         }
     }
 
-    /// <summary>A transfer works although followers have promised not to vote, and the old leader's lease ends with it, for the rest of
-    /// the term (4.2.3, 6.4.1). Without part E, this checks only the transfers.</summary>
-    /// <remarks>Usual bugs: the voters ignore the target; the leader keeps its lease; it trusts a new lease after it has given up, although
-    /// its order may still arrive.</remarks>
+    /// <summary>A transfer works although the followers have promised not to vote, and the old leader uses no lease for the rest of its
+    /// term (4.2.3, 6.4.1).</summary>
+    /// <remarks>A lease lets a leader answer reads on its own, relying on that promise, which a transfer overrides. So each round lets the
+    /// successor commit a command, and then asks the old leader for a read. Without part E, only the transfers are checked. Usual bugs: the
+    /// voters ignore the target; the leader keeps its lease; it trusts a new lease after giving up the transfer, although its
+    /// <c>TimeoutNow</c> may still arrive.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer), LimitSeconds = 600)]
     public async Task A_transfer_ends_the_lease(RaftCluster cluster)
     {
-        var late = Rules.GiveUp.Limit + 1.Seconds();
+        // Long enough that the leader must have given up the transfer by the time its TimeoutNow arrives.
+        var orderDelay = Rules.GiveUp.Limit + 1.Seconds();
         cluster.RequireServers(3);
         if (cluster.HasReads)
             cluster.UseLeases();
@@ -199,15 +216,16 @@ public sealed class TransferScenarios
             using var story = cluster.World.Announce(round < 3
                 ? "clocks drift; the leader is asked for a transfer, and is the last to learn of the election"
                 : "clocks drift; the first messages of a transfer reach its target seconds late");
-            // The leader is the last one to learn of the election.
+            // Slow down all messages to the leader, so that it is the last to learn of the election.
             foreach (var follower in cluster.Except(leader))
                 cluster.Network.SetLatency(follower.Node, leader.Node, 30.Milliseconds(), 30.Milliseconds());
+            // In the last round, delay what the leader sends to the target in the first millisecond of the transfer.
             if (round == 3)
-                cluster.Network.SetLatency(leader.Node, target.Node, late, late);
+                cluster.Network.SetLatency(leader.Node, target.Node, orderDelay, orderDelay);
             await leader.TransferAsync(target.Id);
             await cluster.PassAsync(1.Milliseconds());
             cluster.Network.SetLatency(leader.Node, target.Node, 1.Milliseconds(), 1.Milliseconds());
-            await cluster.OvertakeAsync(leader, term, round == 3 ? late + Rules.Transfer.Limit : Rules.Transfer.Limit);
+            await cluster.OvertakeAsync(leader, term, round == 3 ? orderDelay + Rules.Transfer.Limit : Rules.Transfer.Limit);
             if (round < 3)
                 await cluster.TakesOverAsync(target, term);
         }
@@ -215,7 +233,8 @@ public sealed class TransferScenarios
         await LeaseScenarios.SettleAsync(cluster, round: 4);
     }
 
-    /// <summary>All servers agree within seconds after transfers during a random mix of all faults. Then a transfer works.</summary>
+    /// <summary>After transfers during a storm (a random mix of all faults), all servers agree again within seconds, and a further transfer
+    /// works.</summary>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer), Servers = 5, ChangedIn = "1.8.0")]
     public async Task Transfers_survive_a_storm(RaftCluster cluster)
     {
@@ -227,10 +246,11 @@ public sealed class TransferScenarios
         });
         await cluster.ConvergeAsync();
         cluster.World.Announce("the leader is asked for a transfer, after the end of a random mix of faults");
-        var last = await cluster.LeaderAsync(Rules.Election);
-        await cluster.TransferAsync(last, cluster.Except(last)[0]);
+        var finalLeader = await cluster.LeaderAsync(Rules.Election);
+        await cluster.TransferAsync(finalLeader, cluster.Except(finalLeader)[0]);
     }
 
+    // Transfers the leadership to a follower that has just restarted, and has missed committed commands.
     private static async Task TransferToLaggardAsync(RaftCluster cluster)
     {
         await cluster.AgreeAsync();

@@ -1,34 +1,43 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Draws a rival for an election, whatever the logs are. So some servers vote for the loser, and then follow the winner.</summary>
+/// <summary>Makes some elections of a randomized search contested, by letting a rival run in the same term as the intended
+/// winner.</summary>
+/// <remarks>The rival is chosen without regard to its log, and gets to ask only a minority. So some servers vote for the loser, and must
+/// then follow the winner in the same term. The search has stopped all clocks: <c>steps.TimeOut(server, others)</c> fires a server's timer,
+/// and lets its requests reach only the listed servers.</remarks>
 internal sealed class Contests(RaftSteps steps, Dice dice)
 {
     private const int CatchUpElectionsMax = 4;
 
-    /// <summary>May let a rival run in the same term as a candidate, and take all the votes that the candidate can spare.</summary>
-    /// <param name="candidate">The candidate.</param>
-    /// <param name="voters">The servers that the candidate is about to ask.</param>
-    /// <param name="members">All servers that may vote. The first that suits becomes the rival.</param>
-    /// <returns>The servers that the candidate should ask now.</returns>
+    /// <summary>Sometimes lets a rival run first in the candidate's next term, and ask for all the votes that the candidate can
+    /// spare.</summary>
+    /// <param name="candidate">The server that is about to run for election.</param>
+    /// <param name="voters">The other servers that the candidate was going to ask.</param>
+    /// <param name="members">All servers that may vote. The rival is the first that is not the candidate, a voter or a leader.</param>
+    /// <returns>The servers that the candidate should ask instead, which are as many as <paramref name="voters"/>.</returns>
     public IReadOnlyList<RaftServer> MaybeContest(RaftServer candidate, IReadOnlyList<RaftServer> voters, IReadOnlyList<RaftServer> members)
     {
-        int minority = (members.Count - 1) / 2;
+        int largestMinority = (members.Count - 1) / 2;
         var outsiders = members.Except([candidate, .. voters]).ToList();
         var rival = outsiders.Find(server => !server.Leads);
-        if (rival is null || !dice.Chance(minority > 1 ? Odds.Election.ContestedInALargeGroup : Odds.Election.Contested))
+        if (rival is null || !dice.Chance(largestMinority > 1 ? Odds.Election.ContestedInALargeGroup : Odds.Election.Contested))
             return voters;
 
-        // Each vote that the rival takes must be replaced by that of another outsider.
+        // Counting its own vote, the rival must stay in the minority. And each voter that it takes from the candidate must be replaced by
+        // another outsider, a server that the candidate wasn't going to ask.
         outsiders.Remove(rival);
-        RaftServer[] taken = [.. dice.Shuffled(voters).Take(Math.Min(minority - 1, outsiders.Count))];
+        RaftServer[] rivalVoters = [.. dice.Shuffled(voters).Take(Math.Min(largestMinority - 1, outsiders.Count))];
+        // Bring both servers to the same term, so that their next timeouts make them compete in the term after it.
         int term = members.Max(server => server.Term);
         CatchUp(candidate, term);
         CatchUp(rival, term);
-        steps.TimeOut(rival, taken);
-        return [.. voters.Except(taken), .. outsiders.Take(taken.Length)];
+        steps.TimeOut(rival, rivalVoters);
+        return [.. voters.Except(rivalVoters), .. outsiders.Take(rivalVoters.Length)];
     }
 
-    /// <summary>Lets a server time out alone until it has reached a term. In some designs, it never does.</summary>
+    /// <summary>Raises a server's term towards <paramref name="term"/> by letting it begin elections that reach no other server.</summary>
+    /// <remarks>The term may not be reached: the attempts are limited, and a solution with a pre-vote never raises its term
+    /// alone.</remarks>
     public void CatchUp(RaftServer server, int term)
     {
         for (int round = 0; round < CatchUpElectionsMax && !server.Leads && server.Term < term; round++)

@@ -1,35 +1,57 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Something that happens to a server, and must not make it forget anything.</summary>
+/// <summary>An event that a randomized search aims at one server, to find out whether the server then forgets a vote or a log
+/// entry.</summary>
+/// <remarks><see cref="Disturbances.Disturb"/> turns each kind into steps. It falls back to a heartbeat if, for example, there is no old
+/// message to deliver.</remarks>
 internal enum Disturbance
 {
+    /// <summary>An earlier request or reply reaches the server late, or a request reaches it again.</summary>
     OldMessage,
+
+    /// <summary>Several requests of one type that were held back reach the server in a row.</summary>
     Backlog,
+
+    /// <summary>The leader's next heartbeat is due, and usually reaches the server.</summary>
     Heartbeat,
+
+    /// <summary>Another server times out, and so asks for votes unless it leads.</summary>
     Candidate,
+
+    /// <summary>The server itself times out.</summary>
     Timeout,
+
+    /// <summary>The leader gets a command, which usually reaches the server.</summary>
     Command,
+
+    /// <summary>The server's own service takes a snapshot.</summary>
     Snapshot,
+
+    /// <summary>The leader's service takes a snapshot, and the leader's next requests usually reach the server.</summary>
     LeadersSnapshot,
 }
 
-/// <summary>The disturbances that suit a situation.</summary>
-/// <param name="SnapshotPercent">The share of snapshots, if the part has them.</param>
-/// <param name="Others">The other disturbances. One that is listed twice is twice as likely.</param>
+/// <summary>A weighted choice among the disturbances that suit a situation.</summary>
+/// <param name="SnapshotPercent">The chance of choosing one of the two kinds of snapshot, if the tested part has snapshots.</param>
+/// <param name="Others">The disturbances to choose from otherwise. A disturbance that is listed twice is twice as likely.</param>
 internal sealed record DisturbanceMix(int SnapshotPercent, params Disturbance[] Others)
 {
+    /// <summary>For a server that must remember its vote.</summary>
     public static DisturbanceMix ForVotes { get; } = new(
         Odds.Disturbing.SnapshotAtVotes, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Heartbeat, Disturbance.Candidate,
         Disturbance.Candidate, Disturbance.Timeout);
 
+    /// <summary>For a server that must remember its log entries.</summary>
     public static DisturbanceMix ForEntries { get; } = new(
         Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog,
         Disturbance.Heartbeat, Disturbance.Candidate, Disturbance.Timeout, Disturbance.Command);
 
+    /// <summary>Like <see cref="ForEntries"/>, but without the disturbances that aim at a new election.</summary>
     public static DisturbanceMix ForOneTerm { get; } = new(
         Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat,
         Disturbance.Command);
 
+    /// <summary>For a server that is held at an <c>await</c> in the middle of its work.</summary>
     public static DisturbanceMix ForWaits { get; } = new(
         Odds.Disturbing.SnapshotAtWaits, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat, Disturbance.Candidate,
         Disturbance.Candidate, Disturbance.Command, Disturbance.Command);

@@ -1,6 +1,9 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The steps of <see cref="RaftSearch"/>, and what its moves share while they draw one plan.</summary>
+/// <summary>The context that the generators of <see cref="RaftSearch"/> share while they <i>draw</i> one trial, that is, choose its steps
+/// at random and run them.</summary>
+/// <remarks>It bundles the available steps with the generators' current choices. The steps are recorded as a plan, which can be replayed
+/// and shrunk without the generators. So a step itself must never depend on the mutable state of this record.</remarks>
 internal sealed record Drawing(
     RaftCluster Cluster,
     RaftSteps Steps,
@@ -11,31 +14,41 @@ internal sealed record Drawing(
     RandomFaults RandomFaults,
     SearchScale Scale)
 {
-    // A command has one byte for each letter.
-    private static readonly string[] UnusualCommands = [.. UnusualTexts.All.Where(text => text.All(letter => letter <= byte.MaxValue))];
+    // Texts that a solution may split, trim or decode wrongly. Commands are encoded as Latin-1, so each character must fit into a byte.
+    private static readonly string[] UnusualCommands =
+        [.. UnusualTexts.All.Where(text => text.All(character => character <= byte.MaxValue))];
+
+    // Commands that repeat or are empty. Clear empties the service's state, and so its next snapshot.
     private static readonly string[] EqualCommands = ["x", "x", "", ServiceState.Clear];
 
-    private int _commands;
+    private int _commandCount;
 
+    /// <summary>The step that proposes a command of a given number of bytes to a server, whose requests reach the listed servers.</summary>
     public required Action<int, RaftServer, IReadOnlyList<RaftServer>> ProposeLong { get; init; }
 
+    /// <summary>The step that proposes a given number of commands to a server, whose requests reach no other server.</summary>
     public required Action<int, RaftServer> ProposeMany { get; init; }
 
+    /// <summary>The current split of the servers into two overlapping majorities.</summary>
     public Sides Sides { get; } = new(Cluster);
 
+    /// <summary>The chances of the faults in the current round of the trial.</summary>
     public RoundStyle Style { get; set; } = RoundStyle.Calm;
 
-    /// <summary>The chances in percent that hold for the whole trial.</summary>
+    /// <summary>The chances, in percent, of letting a long time pass, of long commands, and of an unusual command text.</summary>
+    /// <remarks>They are set once for the whole trial, and are 0 in most trials.</remarks>
     public (int LongTime, int LongCommands, int UnusualCommand) Rare { get; set; }
 
-    /// <summary>Whether a step may propose more than one short command. A repeated step gets time for only one.</summary>
+    /// <summary>Whether a step may propose long commands, or many at once.</summary>
+    /// <remarks>Some trials repeat steps many times. Their time limits grow by only enough for one short command per repetition.</remarks>
     public bool AllowsBulk => Scale.Drawn != Dimensions.Repetitions;
 
-    /// <summary>The newest server that believes that it leads.</summary>
+    /// <summary>Of the servers that believe that they lead, the one with the highest term; null if there is none.</summary>
     public RaftServer? Leader => Cluster.Servers.Where(server => server.Leads).MaxBy(server => server.Term);
 
+    /// <summary>Picks the text of the next command, which is usually a unique name such as <c>c7</c>.</summary>
     public string NextCommand() =>
         Dice.Chance(Style.EqualCommands) ? Dice.Pick(EqualCommands)
         : Dice.Chance(Rare.UnusualCommand) ? Dice.Pick(UnusualCommands)
-        : $"c{++_commands}";
+        : $"c{++_commandCount}";
 }

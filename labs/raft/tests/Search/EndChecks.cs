@@ -1,44 +1,54 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The checks of the endings of the searches.</summary>
+/// <summary>The liveness and performance checks with which a trial of a randomized Raft search can end.</summary>
+/// <remarks>While a search injects faults, it checks only safety. It then repairs the faults, and requires progress. Merely committing one
+/// more command would hide some damage, such as a follower that catches up only when a new command arrives. So some trials end with one of
+/// these stricter checks. The cluster's waits that take a rule fail the trial when the rule's time limit passes.</remarks>
 internal static class EndChecks
 {
     private const int IdleSeconds = 5;
 
-    /// <summary>The time of a message on the slowest link. A round trip is longer than a usual heartbeat interval, and shorter than a usual
-    /// election timeout.</summary>
+    /// <summary>The one-way delay of the slowest link over which progress is required.</summary>
+    /// <remarks>A round trip is then longer than a usual heartbeat interval, and shorter than a usual election timeout.</remarks>
     public static readonly TimeSpan SlowLink = 120.Milliseconds();
 
-    // Without a new command, a leader may go back by only one entry in each heartbeat, and then send only one in each.
+    // The extra time to catch up, for every 50 proposed commands or part thereof. Without new commands, a correct leader may back up by
+    // only one entry per heartbeat, and then send only one entry per heartbeat.
     private static readonly TimeSpan TimeFor50Entries = 20.Seconds();
 
     // The time in which the followers hear from their leader again, and the last replies arrive.
-    private static readonly TimeSpan Calming = 1.Seconds();
+    private static readonly TimeSpan SettleTime = 1.Seconds();
 
-    /// <summary>Demands a leader, and that the others catch up with it without a new command. Reads must return, too.</summary>
+    /// <summary>Requires that a leader emerges, that the others catch up with it without a new command, and that all reads
+    /// return.</summary>
     public static async Task QuietAsync(RaftCluster cluster)
     {
         await CatchUpAsync(cluster, await cluster.LeaderAsync(Rules.LongElection));
         await cluster.ReadsReturnAsync();
     }
 
-    /// <summary>Demands the same if the members change. Removed servers may stay in any term, so they need not agree on a leader.</summary>
+    /// <summary>Like <see cref="QuietAsync"/>, for a group whose members change.</summary>
+    /// <remarks>Removed servers may stay in any term, so the servers need not agree on a leader. The leader with the highest term is used,
+    /// if there is any.</remarks>
     public static async Task MembersQuietAsync(RaftCluster cluster)
     {
-        await cluster.PassAsync(Calming);
+        await cluster.PassAsync(SettleTime);
         if (cluster.Leaders is [.., var leader])
             await CatchUpAsync(cluster, leader);
         await cluster.ReadsReturnAsync();
     }
 
-    /// <summary>Demands agreement while the links of a server stay bad. In a part with snapshots, that server must then also get a snapshot
-    /// over these links, which it would seldom need by chance.</summary>
+    /// <summary>Requires that all servers apply a new command while the links of one server stay slow or lossy, as the caller has set
+    /// them.</summary>
+    /// <remarks>With <paramref name="hasSnapshots"/>, that server must then also receive a snapshot over these links.</remarks>
     public static async Task BadLinksAsync(RaftCluster cluster, RaftServer server, bool hasSnapshots)
     {
         await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
         var others = cluster.Except(server);
         if (!hasSnapshots || others.Count < cluster.Majority)
             return;
+
+        // The server would seldom need a snapshot by chance. So cut it off while the others commit commands and compact their logs.
         cluster.SnapshotEvery(1);
         cluster.Network.Isolate(server.Node);
         await cluster.AgreeAsync(Rules.BadLinks, others);
@@ -48,43 +58,48 @@ internal static class EndChecks
         await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
     }
 
-    /// <summary>Checks the limits of a group without faults: for a command, for one of the given scenarios or some idle seconds, and for an
-    /// election.</summary>
+    /// <summary>Checks that a group that has recovered from faults meets the same limits for time and messages as a fresh group.</summary>
+    /// <remarks>After committing a command, it runs one randomly chosen check: either a hand-written scenario from
+    /// <paramref name="checks"/> that is meant for this number of servers, or the idle check followed by an election.
+    /// <paramref name="hasCommands"/> is false in part A, which has only elections.</remarks>
     public static async Task HealthyAsync(RaftCluster cluster, bool hasCommands, IReadOnlyList<HealthyCheck> checks)
     {
         cluster.SnapshotEvery(0);
-        var leader = await CalmAsync(cluster);
+        var leader = await SettleAsync(cluster);
         if (hasCommands)
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
-        List<HealthyCheck> fitting = [new(0, IdleAsync), .. checks.Where(check => check.Servers == cluster.Servers.Count)];
-        var chosen = fitting[cluster.World.RandomFor("healthy").Next(fitting.Count)];
+        // A server count of 0 marks the idle check, which suits a group of any size.
+        List<HealthyCheck> candidates = [new(0, IdleAsync), .. checks.Where(check => check.Servers == cluster.Servers.Count)];
+        var chosen = candidates[cluster.World.RandomFor("healthy").Next(candidates.Count)];
+        // Compact away the entries that the search has left in the logs.
         if (chosen.NeedsShortLog)
         {
             cluster.SnapshotEvery(1);
             await cluster.AgreeAsync();
-            await cluster.PassAsync(Calming);
+            await cluster.PassAsync(SettleTime);
         }
 
         if (chosen.Servers > 0)
             cluster.World.Tell($"the scenario {chosen.Name} begins");
         await chosen.Run(cluster);
-        // A staged scenario may leave calls behind that take seconds to fail, and has its own faults.
+        // Test an election only after the idle check. A scenario has its own faults, and may leave calls behind that take seconds to fail.
+        // With fewer than three servers, the followers alone are no majority.
         if (chosen.Servers == 0 && cluster.Servers.Count > 2)
             await ReplaceLeaderAsync(cluster, leader);
     }
 
-    /// <summary>Demands that a majority of the members works without the others, and that a healthy leader can remove itself in
+    /// <summary>Requires that a majority of the members works without the rest, and that a healthy leader can remove itself in
     /// time.</summary>
     public static async Task MembersHealthyAsync(RaftCluster cluster)
     {
-        if (cluster.Members.Take((cluster.Members.Count - 1) / 2).ToList() is [_, ..] away)
+        if (cluster.Members.Take((cluster.Members.Count - 1) / 2).ToList() is [_, ..] minority)
         {
-            cluster.Isolate(away);
-            await cluster.MembersAgreeAsync(cluster.Except(away));
+            cluster.Isolate(minority);
+            await cluster.MembersAgreeAsync(cluster.Except(minority));
             cluster.EndFaults();
         }
 
-        await cluster.PassAsync(Calming);
+        await cluster.PassAsync(SettleTime);
         var leader = await cluster.MembersAgreeAsync();
         if (cluster.Members.Count < 2)
             return;
@@ -100,26 +115,27 @@ internal static class EndChecks
     private static Task CatchUpAsync(RaftCluster cluster, RaftServer leader) =>
         cluster.CatchUpAsync(leader, Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.Offers / 50) + 1) * TimeFor50Entries.Ticks)));
 
-    private static async Task<RaftServer> CalmAsync(RaftCluster cluster)
+    private static async Task<RaftServer> SettleAsync(RaftCluster cluster)
     {
         cluster.EndFaults();
-        await cluster.PassAsync(Calming);
+        await cluster.PassAsync(SettleTime);
         return await cluster.LeaderAsync(Rules.Election);
     }
 
+    // Requires that an idle group keeps its leader, and stays within the budget for requests.
     private static async Task IdleAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
-        long before = cluster.Network.Calls;
+        long callsBefore = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, IdleSeconds.Seconds(), cluster.Servers);
         // The renewal of a lease may take further requests.
         if (cluster.UsesLeases)
             return;
         Rules.IdleRequests.Times(cluster.Servers.Count * IdleSeconds).Check(
-            cluster.World, cluster.Network.Calls - before, $"requests from {cluster.Servers.Count} idle servers in {IdleSeconds} s");
+            cluster.World, cluster.Network.Calls - callsBefore, $"requests from {cluster.Servers.Count} idle servers in {IdleSeconds} s");
     }
 
-    // The old leader is cut off, and then hears only its successor.
+    // Requires a new election once the leader is cut off, and that the old leader steps down when it can reach only its successor.
     private static async Task ReplaceLeaderAsync(RaftCluster cluster, RaftServer leader)
     {
         int term = leader.Term;
