@@ -1,15 +1,32 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part A: crashes just before or after a server saves, sends or replies. An acceptor must keep its promises after a restart (2.2,
-/// the end; 2.5, 'stable storage').</summary>
+/// <summary>Tests that Paxos still chooses only one value when servers crash just before or after they save, send or reply (part
+/// A).</summary>
+/// <remarks>
+/// <para>An acceptor must keep its promises and votes (accepted values) across a restart: see the end of 2.2, and 'stable storage' in 2.5
+/// of Lamport's <i>Paxos Made Simple</i>. So the scenarios restart a server, and then let a later ballot depend on what the server
+/// remembers. Most assertions are implicit: after every event, the cluster checks that no two different values are decided.
+/// <c>DemandSaves</c> adds the check that a majority has saved something before each decision.</para>
+/// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
+/// decision in time. <c>ConvergeAsync</c> ends all faults and waits until every server knows the decision. <c>Renew</c> replaces the
+/// servers with a fresh group, which gets 10 ms to boot. <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is
+/// shrunk.</para>
+/// <para><c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth <i>effect</i> of that kind (such as a
+/// save, a request or a reply), counting from now. The server may never get that far, so a crash that is still pending must be canceled
+/// before it hits a later phase. <see cref="SplitBallot"/> runs a ballot whose phase 1 reaches only the <c>promising</c> servers and whose
+/// phase 2 reaches only the <c>voting</c> servers, after the given delay. It then cuts the proposer's outgoing links.</para>
+/// </remarks>
 public sealed class DecreeCrashScenarios
 {
+    // The kinds of effect at which a crash can be scheduled; null means any kind. The order matters, because the scenarios pick from the
+    // first two, or from all but the first.
     private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, null];
 
     /// <summary>An acceptor that crashes just before or after it replies keeps the promises and accepted values that its replies
     /// reported.</summary>
-    /// <remarks>After the restart, the acceptor is connected only to a server that knows nothing. In the last round, it is asked to accept
-    /// an older ballot. Usual bugs: the acceptor replies before it saves; it saves only the promise, or only the accepted value.</remarks>
+    /// <remarks>After the restart, the acceptor is connected only to a server that missed the first ballot, so only the acceptor can report
+    /// that ballot's value. In a final round, it is asked to accept a ballot that is older than its promise. Usual bugs: the acceptor
+    /// replies before it saves; it saves only the promise, or only the accepted value.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task An_acceptor_that_crashes_around_its_reply_keeps_its_promises(PaxosCluster cluster)
     {
@@ -20,12 +37,13 @@ public sealed class DecreeCrashScenarios
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
             await cluster.PassAsync(10.Milliseconds());
+            // servers[0] proposes, servers[1] is the acceptor that crashes, and servers[2] hears nothing for now.
             cluster.ConnectOnly(servers[0], servers[1]);
             servers[1].CrashAt(
                 Kinds[random.Next(2)], random.Next(1, 3), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
             await cluster.StartAsync([servers[0]]);
             await cluster.PassUntilAsync(50.Milliseconds(), () => !servers[1].IsUp || servers[0].HasDecided(0));
-            // Replies that it has just sent still arrive, and may be counted.
+            // Let the acceptor's last replies arrive, because the proposer may count them. Then crash the acceptor if it is still up.
             await cluster.PassAsync(Durations.InFlight);
             servers[1].Crash();
             servers[1].Restart();
@@ -55,7 +73,8 @@ public sealed class DecreeCrashScenarios
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
             await cluster.PassAsync(10.Milliseconds());
-            for (var life = 0; life < 4; life++)
+            // The proposer keeps crashing and proposing new values, each time to two random acceptors.
+            for (var attempt = 0; attempt < 4; attempt++)
             {
                 cluster.ConnectOnly([servers[0], .. servers.Skip(1).OrderBy(_ => random.Next()).Take(2)]);
                 servers[0].CrashAt(
@@ -68,6 +87,7 @@ public sealed class DecreeCrashScenarios
                 await cluster.PassAsync(100.Microseconds());
             }
 
+            // A majority without the proposer now has to make sense of the votes that these attempts left behind.
             cluster.ConnectOnly([.. servers.Skip(1).OrderBy(_ => random.Next()).Take(3)]);
             await cluster.StartAsync(servers.Skip(1), 0, isNeeded: false);
             await cluster.PassAsync(30.Milliseconds());
@@ -77,8 +97,9 @@ public sealed class DecreeCrashScenarios
     }
 
     /// <summary>A proposer that restarts doesn't use one of its ballots again for another value (2.5).</summary>
-    /// <remarks>In the first ballot, two servers accept a value. Then the proposer's own acceptor promises higher ballots, so if the first
-    /// one is repeated, it refuses, and doesn't report that value. Usual bug: a server keeps its ballot counter only in memory.</remarks>
+    /// <remarks>The proposer and one other server accept a value in the first ballot. The proposer then promises its own higher ballots. If
+    /// it reuses the first ballot after a restart, its own acceptor therefore refuses instead of reporting that value, and the same ballot
+    /// gets a second value. Usual bug: a server keeps its ballot counter only in memory.</remarks>
     [Scenario(Part = "A", Servers = 5)]
     public async Task A_ballot_is_not_used_again_after_a_restart(PaxosCluster cluster)
     {
@@ -95,13 +116,15 @@ public sealed class DecreeCrashScenarios
             proposer.Crash();
             proposer.Restart();
             await cluster.PassAsync(1.Milliseconds());
+            // The restarted proposer offers a new value to the three servers that have not voted.
             await ballot.ProposeAsync(proposer, promising: servers[2..], voting: servers[2..], 1.Milliseconds());
             await cluster.PassAsync(Durations.InFlight);
-            // If two values have the same ballot, it depends on the order of the promises which one is proposed next.
+            // Connect voters of both values. If the values share a ballot, the order of the promises determines which one is proposed next,
+            // so the rounds alternate between a proposer from each side.
             cluster.ConnectOnly(voter, servers[2], servers[3]);
-            var next = round % 2 == 0 ? voter : servers[2];
-            await cluster.StartAsync([next]);
-            await cluster.DecidesAsync([next]);
+            var nextProposer = round % 2 == 0 ? voter : servers[2];
+            await cluster.StartAsync([nextProposer]);
+            await cluster.DecidesAsync([nextProposer]);
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
@@ -125,6 +148,7 @@ public sealed class DecreeCrashScenarios
                     server.Restart();
                 await cluster.PassAsync(100.Microseconds());
                 await cluster.StartAsync(up.Take(random.Next(1, 4)), 0, isNeeded: false);
+                // A short wait tends to interrupt a ballot, and a long wait tends to let it finish.
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 4.Milliseconds() : 60.Milliseconds()));
                 cluster.CrashAll();
             }
@@ -134,22 +158,24 @@ public sealed class DecreeCrashScenarios
         }
     }
 
-    // The acceptor promises two ballots, and crashes right after the second reply. Then it is asked to accept both, the older one first.
+    // For three servers. One acceptor promises two ballots, and crashes right after the second promise. The delayed accept requests of both
+    // ballots then arrive, the older one first. If the acceptor has forgotten the newer promise, both values are chosen.
     internal static async Task CrashAfterAPromiseAsync(PaxosCluster cluster, Random random, int sequence = 0)
     {
-        var late = 20.Milliseconds();
+        var phase2Delay = 20.Milliseconds();
         var (older, newer, others) = DecreeOrderScenarios.Proposers(cluster, random);
         var acceptor = others[0];
         await cluster.PassAsync(10.Milliseconds());
         var ballot = new SplitBallot(cluster, sequence);
-        await ballot.ProposeAsync(older, promising: others, voting: others, late);
+        await ballot.ProposeAsync(older, promising: others, voting: others, phase2Delay);
         acceptor.CrashAt(EffectKind.Reply, 1, Boundary.After);
-        var proposal = cluster.RunAsync(() => ballot.ProposeAsync(newer, promising: others, voting: others, late));
-        // It replies after a millisecond, and must be up again when the second phase is sent.
+        var proposal = cluster.RunAsync(() => ballot.ProposeAsync(newer, promising: others, voting: others, phase2Delay));
+        // The proposal runs in the background, and each message takes 1 ms. So the acceptor replies and crashes after 1 ms, and must be up
+        // again before the proposer sends phase 2, after 2 ms.
         await cluster.PassAsync(1200.Microseconds());
         acceptor.Node.CancelPlannedCrash();
         acceptor.Restart();
         await proposal;
-        await cluster.PassAsync(late + 10.Milliseconds());
+        await cluster.PassAsync(phase2Delay + 10.Milliseconds());
     }
 }

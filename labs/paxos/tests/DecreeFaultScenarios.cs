@@ -1,6 +1,19 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part A: one value, while links fail, messages are late, and proposers compete (2.2, 2.4).</summary>
+/// <summary>Tests that Paxos chooses exactly one value while links fail, messages are late, and proposers compete (part A).</summary>
+/// <remarks>
+/// <para>Most scenarios script ballots that leave votes (accepted values) on a few servers, and then let a majority decide in which a
+/// typical bug leads to a second value. Most assertions are implicit: after every event, the cluster checks that no two different values
+/// are decided. Numbers such as 2.2 are sections of Lamport's <i>Paxos Made Simple</i>.</para>
+/// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
+/// decision in time. <c>ConvergeAsync</c> ends all faults and waits until every server knows the decision. <c>Renew</c> replaces the
+/// servers with a fresh group, which gets 10 ms to boot. <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is
+/// shrunk.</para>
+/// <para><c>CrashAt(Reply, 2, After)</c> crashes an acceptor after its second reply from now, normally its vote, so that it misses the
+/// decision. A crash that has not happened must be canceled. <see cref="SplitBallot"/> runs a ballot whose phase 1 reaches only the
+/// <c>promising</c> servers and whose phase 2 reaches only the <c>voting</c> servers, after the given delay. It then cuts the proposer's
+/// outgoing links.</para>
+/// </remarks>
 public sealed class DecreeFaultScenarios
 {
     private enum Outage
@@ -11,8 +24,8 @@ public sealed class DecreeFaultScenarios
 
     /// <summary>No value is chosen while a proposer reaches only half of the servers, but one is chosen soon after the links are repaired,
     /// even if that takes a minute.</summary>
-    /// <remarks>Usual bugs: half of the servers count as a majority; a proposer gives up, or its pauses grow without end, or they end at a
-    /// time of day.</remarks>
+    /// <remarks>Usual bugs: half of the servers count as a majority; a proposer gives up, or its backoff has no upper bound, or it times
+    /// the backoff with the wall clock.</remarks>
     [Scenario(Part = "A", Servers = 4)]
     public async Task A_minority_chooses_nothing(PaxosCluster cluster)
     {
@@ -24,13 +37,13 @@ public sealed class DecreeFaultScenarios
             await cluster.PassAsync(10.Milliseconds());
             using var story = cluster.World.Announce("only two of four servers are connected, and one or both of them propose");
             cluster.ConnectOnly(minority);
-            // After a long fault, a second proposer could hide that the first one sleeps too long.
+            // Use one proposer in the long outage, because a second one could hide that the first backs off for too long.
             await cluster.StartAsync(minority.Take(outage == Outage.Long ? 1 : random.Next(1, 3)));
             await cluster.StaysUndecidedAsync(outage == Outage.Long ? 2 * Durations.LongFault : Durations.NoDecision);
             cluster.World.Announce(outage == Outage.Long
                 ? "after a minute without a majority, the proposer's clock goes back an hour, and all links are repaired"
                 : "after a short time without a majority, two clocks go back an hour, and all links are repaired");
-            // This changes the time of day, but not the length of a pause.
+            // Setting the wall clock back doesn't affect timers, so it must not lengthen a backoff.
             foreach (var server in minority)
                 server.Node.JumpClock(-3600.Seconds());
             cluster.EndFaults();
@@ -84,7 +97,7 @@ public sealed class DecreeFaultScenarios
             var servers = cluster.Shuffled(random);
             await cluster.PassAsync(10.Milliseconds());
             cluster.ConnectOnly(servers[0], servers[1], servers[2]);
-            // The last server to accept crashes, so it doesn't learn the decision.
+            // servers[2] is the one that both majorities share. It crashes after its vote, so it doesn't learn the decision.
             servers[2].CrashAt(EffectKind.Reply, 2, Boundary.After);
             await servers[0].StartAsync(0, cluster.NextValue());
             await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
@@ -93,12 +106,12 @@ public sealed class DecreeFaultScenarios
             cluster.World.Announce("another value is proposed in a second majority, which shares only one server with the first");
             cluster.ConnectOnly(servers[2], servers[3], servers[4]);
             await cluster.PassAsync(Durations.InFlight);
-            var (failing, second) = random.Next(2) == 0 ? (servers[3], servers[4]) : (servers[4], servers[3]);
+            var (failingProposer, nextProposer) = random.Next(2) == 0 ? (servers[3], servers[4]) : (servers[4], servers[3]);
             // A promise for a ballot that fails must not change what the shared server has accepted.
             if (random.Next(2) == 0)
-                await CrashInPhase2Async(cluster, victim: failing, Boundary.Before, proposer: failing);
-            await cluster.StartAsync([second]);
-            await cluster.DecidesAsync([second]);
+                await CrashInPhase2Async(cluster, victim: failingProposer, Boundary.Before, proposer: failingProposer);
+            await cluster.StartAsync([nextProposer]);
+            await cluster.DecidesAsync([nextProposer]);
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
@@ -108,8 +121,8 @@ public sealed class DecreeFaultScenarios
         await cluster.ConvergeAsync();
     }
 
-    // The shared server accepts the same value twice: in the oldest ballot, and in the one that chooses it. Between them, two other servers
-    // accept another value. Then only these three can talk to each other.
+    // The shared server accepts the same value twice: in the oldest ballot, and in the ballot that chooses it. In between, the rival and
+    // its partner accept another value. When only these three are connected, the shared server's vote must outrank the other two.
     private static async Task ChooseAgainstTwoVotesAsync(PaxosCluster cluster, Random random)
     {
         var (shared, rival, others) = DecreeOrderScenarios.Proposers(cluster, random);
@@ -149,10 +162,10 @@ public sealed class DecreeFaultScenarios
         }
     }
 
-    /// <summary>Two servers that accepted one ballot, and two that accepted another, are not a majority, so the group may still choose a
-    /// third value (2.2).</summary>
-    /// <remarks>DSLabs creates the first quorums. Usual bugs: a proposer adds the replies of one ballot to those of the next; it takes a
-    /// value that a majority has accepted in different ballots for chosen.</remarks>
+    /// <summary>Votes from different ballots don't add up to a majority, so they leave a later ballot free to choose another value
+    /// (2.2).</summary>
+    /// <remarks>The first sequence of majorities comes from a test of the course DSLabs. Usual bugs: a proposer adds the replies of one
+    /// ballot to those of the next; it considers a value chosen that a majority has accepted in different ballots.</remarks>
     [Scenario(Part = "A", Servers = 5)]
     public async Task Votes_in_different_ballots_are_not_a_majority(PaxosCluster cluster)
     {
@@ -161,14 +174,16 @@ public sealed class DecreeFaultScenarios
             cluster.World.Announce("four majorities take turns, each with a proposal; in the first three, a server is set to crash");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             await cluster.PassAsync(10.Milliseconds());
+            // servers[0] and servers[1] accept a value A. The third server crashes before it can save its vote.
             cluster.ConnectOnly(servers[0], servers[1], servers[2]);
             await CrashInPhase2Async(cluster, victim: servers[2], Boundary.Before, proposer: servers[0]);
-            // Another proposer accepts its own value, and crashes before any other server accepts it.
+            // servers[3] accepts its own value B, and crashes before any other server accepts it.
             cluster.ConnectOnly(servers[2], servers[3], servers[4]);
             await CrashInPhase2Async(cluster, victim: servers[3], Boundary.After, proposer: servers[3]);
-            // The first proposer returns to its instance, and adopts that value.
+            // The first proposer tries again and adopts B, which also gets only two votes.
             cluster.ConnectOnly(servers[0], servers[3], servers[4]);
             await CrashInPhase2Async(cluster, victim: servers[4], Boundary.Before, proposer: servers[0]);
+            // This majority has no vote for B, so it can still choose A.
             cluster.ConnectOnly(servers[1], servers[2], servers[4]);
             await cluster.StartAsync([servers[1]]);
             await cluster.DecidesAsync([servers[1]]);
@@ -181,7 +196,8 @@ public sealed class DecreeFaultScenarios
         }
     }
 
-    // Three servers accept the same value, each in its own ballot. Another value has a higher ballot than the first of them.
+    // Each proposer crashes when only it has voted. Servers 0, 1 and 2 accept value A, each in its own ballot, and server 3 accepts B in a
+    // ballot higher than server 0's. The fifth proposal sees three votes for A, but A is not chosen: the last majority chooses B.
     private static async Task AcceptOneByOneAsync(PaxosCluster cluster, PaxosServer[] servers)
     {
         await cluster.PassAsync(10.Milliseconds());
@@ -205,26 +221,28 @@ public sealed class DecreeFaultScenarios
         for (var round = 0; round < 2; round++)
         {
             var servers = cluster.Shuffled(cluster.RandomFor(round));
-            IReadOnlyList<PaxosServer> early = servers[..2], late = servers[2..3], heard = servers[2..];
+            IReadOnlyList<PaxosServer> deafProposers = servers[..2], lateProposer = servers[2..3], majority = servers[2..];
             await cluster.PassAsync(10.Milliseconds());
-            cluster.Partition(late, cluster.Except(late));
-            foreach (var deaf in early)
+            // The two deaf proposers drive up the promises of two acceptors, while the late proposer hears none of it.
+            cluster.Partition(lateProposer, cluster.Except(lateProposer));
+            foreach (var deaf in deafProposers)
             {
                 foreach (var other in cluster.Except(deaf))
                     cluster.Network.Cut(other.Node, deaf.Node);
             }
 
-            await cluster.StartAsync(early);
+            await cluster.StartAsync(deafProposers);
             await cluster.PassAsync(20.Seconds());
-            foreach (var server in early)
+            // The deaf proposers crash, and the late proposer joins the two acceptors.
+            foreach (var server in deafProposers)
                 server.Crash();
-            cluster.Partition(early, heard);
+            cluster.Partition(deafProposers, majority);
             await cluster.PassAsync(Durations.InFlight);
-            var before = cluster.Network.Calls;
-            await cluster.StartAsync(late);
-            await cluster.DecidesAsync(heard);
+            var callsBefore = cluster.Network.Calls;
+            await cluster.StartAsync(lateProposer);
+            await cluster.DecidesAsync(majority);
             await cluster.PassAsync(100.Milliseconds());
-            Rules.LateProposerCalls.Check(cluster.World, cluster.Network.Calls - before, "calls from a single late proposer");
+            Rules.LateProposerCalls.Check(cluster.World, cluster.Network.Calls - callsBefore, "calls from a single late proposer");
             cluster.Renew();
         }
     }
@@ -242,11 +260,11 @@ public sealed class DecreeFaultScenarios
             cluster.Network.SetLatency(servers[0].Node, servers[1].Node, 1.Milliseconds(), 1.Milliseconds());
             cluster.Network.SetLatency(servers[0].Node, servers[2].Node, 1.Milliseconds(), 1.Milliseconds());
             await cluster.StartAsync([servers[0]]);
-            // Its first messages are under way, and the next ones will be slow.
+            // The first proposer's phase 1 is in flight. Slow down its phase 2, so that the second proposer can decide first.
             await cluster.PassAsync(random.Between(100.Microseconds(), 1.Milliseconds()));
             foreach (var other in cluster.Except(servers[0]))
                 cluster.Network.SetLatency(servers[0].Node, other.Node, 50.Milliseconds(), 150.Milliseconds());
-            // If the other proposer told it the decision, it would ignore wrong votes.
+            // Keep the decision from the first proposer, which would otherwise ignore votes that it should never have received.
             cluster.CutOneWay(servers[1], servers[0]);
             if (random.Next(2) == 0)
             {
@@ -292,9 +310,9 @@ public sealed class DecreeFaultScenarios
             await cluster.PassAsync(10.Milliseconds());
             var random = cluster.RandomFor(1000 * round);
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
-            for (var turn = 1; turn <= 8; turn++)
+            for (var step = 1; step <= 8; step++)
             {
-                random = cluster.RandomFor((1000 * round) + turn);
+                random = cluster.RandomFor((1000 * round) + step);
                 foreach (var server in cluster.Draw(random, random.Next(0, 2)))
                 {
                     server.Crash();
@@ -332,8 +350,8 @@ public sealed class DecreeFaultScenarios
         cluster.Renew();
     }
 
-    // Two of five servers accept a value. The proposer hears of the second vote late and twice, or asks for it again meanwhile. The other
-    // three servers are free to choose another value.
+    // Tests that one server's vote is not counted twice. Only the proposer and one voter accept a value. The voter's reply arrives late and
+    // twice, and the proposer may have asked again meanwhile. The other three servers are free to choose another value.
     private static async Task VoteTwiceAsync(PaxosCluster cluster, PaxosServer[] servers)
     {
         var (proposer, voter, others) = (servers[0], servers[1], servers[2..]);
@@ -349,62 +367,64 @@ public sealed class DecreeFaultScenarios
         cluster.Network.SetLatency(voter.Node, proposer.Node, 100.Milliseconds(), 300.Milliseconds());
         await cluster.PassAsync(500.Milliseconds());
         await cluster.StartAsync([others[1]]);
-        // The refusal of a second copy can overtake the promise, so each ballot can fail, and a proposer may pause for a second after it.
+        // Allow the longer limit. The refusal of a duplicated request can overtake the promise, so any ballot can fail, and a proposer may
+        // back off for a second after each failure.
         await cluster.DecidesAsync(Rules.DecisionAfterFaults, [others[1]], 0, "a decision");
     }
 
-    // Each of the proposer's two ballots gets two votes, its own and another server's. It hears of the other vote for the first ballot only
-    // during the second one. The rival's ballot is between the two, so the remaining servers choose the rival's value.
+    // Tests that a late vote is not counted for a later ballot. Each of the proposer's two ballots gets two votes: its own and one more.
+    // The other vote for the first ballot arrives only during the second ballot. The rival's ballot lies between the two, so the final
+    // majority chooses the rival's value.
     private static async Task VoteLateAsync(PaxosCluster cluster, Random random)
     {
         var (proposer, rival, others) = DecreeOrderScenarios.Proposers(cluster, random);
-        var (first, second, last) = (others[0], others[1], others[2]);
+        var (firstVoter, secondVoter, nonVoter) = (others[0], others[1], others[2]);
         await cluster.PassAsync(10.Milliseconds());
         var ballot = new SplitBallot(cluster);
-        // By then, all calls to servers that can't be reached have returned, so the first ballot has failed.
-        var late = random.Between(110.Milliseconds(), 150.Milliseconds());
-        cluster.Network.SetLatency(first.Node, proposer.Node, late, late);
-        await ballot.ProposeAsync(proposer, promising: [second, last], voting: [first], 1.Milliseconds());
-        await ballot.ProposeAsync(rival, promising: [second, last], voting: [], 1.Milliseconds());
-        // Both servers promise the second ballot, but one of them crashes before it can accept a value.
-        cluster.Network.Join(proposer.Node, second.Node);
-        cluster.Network.Join(proposer.Node, last.Node);
-        last.CrashAt(EffectKind.Reply, 1, Boundary.After);
+        // Calls to unreachable servers fail within 100 ms, so the first ballot has failed by the time the vote arrives.
+        var voteDelay = random.Between(110.Milliseconds(), 150.Milliseconds());
+        cluster.Network.SetLatency(firstVoter.Node, proposer.Node, voteDelay, voteDelay);
+        await ballot.ProposeAsync(proposer, promising: [secondVoter, nonVoter], voting: [firstVoter], 1.Milliseconds());
+        await ballot.ProposeAsync(rival, promising: [secondVoter, nonVoter], voting: [], 1.Milliseconds());
+        // Two servers promise the proposer's second ballot, but one of them crashes before it can vote.
+        cluster.Network.Join(proposer.Node, secondVoter.Node);
+        cluster.Network.Join(proposer.Node, nonVoter.Node);
+        nonVoter.CrashAt(EffectKind.Reply, 1, Boundary.After);
         await cluster.PassAsync(500.Milliseconds());
-        last.Node.CancelPlannedCrash();
-        last.Restart();
-        cluster.ConnectOnly(rival, first, last);
+        nonVoter.Node.CancelPlannedCrash();
+        nonVoter.Restart();
+        cluster.ConnectOnly(rival, firstVoter, nonVoter);
         await cluster.DecidesAsync([rival]);
     }
 
-    // The proposer learns of an older vote only when one server has already accepted its own value. If it asks the others again in the same
-    // ballot, it must not propose the older value.
+    // Tests that a late promise doesn't change the value of a ballot. The promise, which reports an older vote, arrives when one server has
+    // already accepted the proposer's own value. If the proposer repeats phase 2 in the same ballot, it must keep that value.
     private static async Task PromiseLateAsync(PaxosCluster cluster, Random random)
     {
         var (older, proposer, others) = DecreeOrderScenarios.Proposers(cluster, random);
-        var (first, second, last) = (others[0], others[1], others[2]);
+        var (firstVoter, secondVoter, last) = (others[0], others[1], others[2]);
         await cluster.PassAsync(10.Milliseconds());
         var ballot = new SplitBallot(cluster);
-        await ballot.ProposeAsync(older, promising: [first, second], voting: [], 1.Milliseconds());
-        // Only its promise to the proposer gets through.
+        await ballot.ProposeAsync(older, promising: [firstVoter, secondVoter], voting: [], 1.Milliseconds());
+        // Open the older proposer's link just long enough for its slow promise to be sent.
         cluster.Network.Join(older.Node, proposer.Node);
         cluster.Network.SetLatency(older.Node, proposer.Node, 20.Milliseconds(), 20.Milliseconds());
-        await ballot.ProposeAsync(proposer, promising: [older, first, second], voting: [first], 1.Milliseconds());
+        await ballot.ProposeAsync(proposer, promising: [older, firstVoter, secondVoter], voting: [firstVoter], 1.Milliseconds());
         cluster.CutOneWay(older, proposer);
-        cluster.Network.Join(proposer.Node, second.Node);
+        cluster.Network.Join(proposer.Node, secondVoter.Node);
         cluster.Network.Join(proposer.Node, last.Node);
-        // It doesn't learn a decision.
-        second.CrashAt(EffectKind.Reply, 1, Boundary.After);
+        // The second voter crashes after its next reply, so it doesn't learn a decision.
+        secondVoter.CrashAt(EffectKind.Reply, 1, Boundary.After);
         await cluster.PassUntilAsync(500.Milliseconds(), () => proposer.HasDecided(0));
         await cluster.PassAsync(Durations.InFlight);
-        second.Node.CancelPlannedCrash();
-        second.Restart();
-        // The older proposer must not compete with the first server.
+        secondVoter.Node.CancelPlannedCrash();
+        secondVoter.Restart();
+        // The restart ends the older proposal, which would otherwise compete with the first voter's proposal.
         older.Crash();
         older.Restart();
-        cluster.ConnectOnly(older, first, second);
-        await cluster.StartAsync([first]);
-        await cluster.DecidesAsync([first]);
+        cluster.ConnectOnly(older, firstVoter, secondVoter);
+        await cluster.StartAsync([firstVoter]);
+        await cluster.DecidesAsync([firstVoter]);
     }
 
     /// <summary>All servers know one value after a random mix of cut links, one-way cuts, crashes, pauses, drifting clocks and a bad
@@ -416,10 +436,11 @@ public sealed class DecreeFaultScenarios
         {
             await cluster.PassAsync(10.Milliseconds());
             var faults = cluster.Faults(1000 * round);
-            for (var strike = 1; strike <= 15; strike++)
+            for (var fault = 1; fault <= 15; fault++)
             {
-                await faults.InjectAsync(cluster.RandomFor((1000 * round) + strike));
-                await cluster.StartAsync(cluster.Draw(cluster.RandomFor(-((1000 * round) + strike)), 1), 0, isNeeded: false);
+                await faults.InjectAsync(cluster.RandomFor((1000 * round) + fault));
+                // The negated key gives the choice of the proposer a random sequence of its own.
+                await cluster.StartAsync(cluster.Draw(cluster.RandomFor(-((1000 * round) + fault)), 1), 0, isNeeded: false);
             }
 
             await cluster.ConvergeAsync();
@@ -440,8 +461,8 @@ public sealed class DecreeFaultScenarios
         await cluster.ConvergeAsync();
     }
 
-    // A server that saves only once in phase 1 crashes when it saves the accepted value. Other designs crash at another point, which is as
-    // useful.
+    // Starts a proposal, crashes the victim just before or after it saves its vote, and restarts the victim. This assumes that the promise
+    // is the first save and the vote the second. Other designs crash at another point, which is just as valid a test.
     private static async Task CrashInPhase2Async(PaxosCluster cluster, PaxosServer victim, Boundary boundary, PaxosServer proposer)
     {
         victim.CrashAt(EffectKind.Save, 2, boundary);

@@ -1,8 +1,20 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part A: an acceptor is asked to accept a value long after it has promised or accepted a higher ballot (2.2, P1a).</summary>
+/// <summary>Tests that an acceptor refuses an accept request that arrives after it has promised or accepted a higher ballot (part A; P1a in
+/// section 2.2 of Lamport's <i>Paxos Made Simple</i>).</summary>
+/// <remarks>
+/// <para>The scenarios script the exact order of the messages. <see cref="SplitBallot"/> runs a ballot whose phase 1 reaches only the
+/// <c>promising</c> servers and whose phase 2 reaches only the <c>voting</c> servers, after the given delay. It then cuts the proposer's
+/// outgoing links. It returns while phase 2 is still in flight, so a newer ballot can overtake it. A proposer also counts its own promise
+/// and vote (accepted value).</para>
+/// <para>Most assertions are implicit: after every event, the cluster checks that no two different values are decided. <c>DemandSaves</c>
+/// adds the check that a majority has saved something before each decision. <c>StartAsync</c> makes each given server propose a new value,
+/// and <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>ConvergeAsync</c> ends all faults and waits until
+/// every server knows the decision. <c>Renew</c> replaces the servers with a fresh group, which gets 10 ms to boot.</para>
+/// </remarks>
 public sealed class DecreeOrderScenarios
 {
+    // The delay of a late phase 2: long enough for a newer ballot and a restart to happen while it is in flight.
     private static readonly TimeSpan Late = 20.Milliseconds();
 
     /// <summary>An acceptor that has promised two ballots, and then crashed and restarted, refuses to accept the older one.</summary>
@@ -20,6 +32,7 @@ public sealed class DecreeOrderScenarios
             var ballot = new SplitBallot(cluster);
             await ballot.ProposeAsync(older, promising: others, voting: others, Late);
             await ballot.ProposeAsync(newer, promising: others, voting: others, Late);
+            // The acceptor has promised both ballots. Restart it before the two accept requests arrive.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 10.Milliseconds()));
             others[0].Crash();
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 5.Milliseconds()));
@@ -30,7 +43,7 @@ public sealed class DecreeOrderScenarios
         }
     }
 
-    /// <summary>An acceptor that has accepted a ballot without a promise refuses an older ballot, so the chosen value stays
+    /// <summary>An acceptor that has accepted a ballot whose phase 1 it missed still refuses an older ballot, so the chosen value stays
     /// chosen.</summary>
     /// <remarks>Usual bugs: only phase 1 raises the promise, so an acceptor replaces its accepted value with an older one; an acceptor
     /// reports the ballot that it has promised instead of the one that it has accepted; it saves only one of these two ballots.</remarks>
@@ -41,24 +54,26 @@ public sealed class DecreeOrderScenarios
         {
             cluster.World.Announce("two servers propose, and one acceptor gets the first one's phase 2 after the second one's");
             var (older, newer, others) = Proposers(cluster, cluster.RandomFor(round));
-            var (shared, early, late) = (others[0], others[1], others[2]);
+            var (shared, thirdProposer, newerVoter) = (others[0], others[1], others[2]);
             await cluster.PassAsync(10.Milliseconds());
             var ballot = new SplitBallot(cluster);
-            await ballot.ProposeAsync(older, promising: [shared, early], voting: [shared], Late);
-            await ballot.ProposeAsync(newer, promising: [early, late], voting: [shared, late], 1.Milliseconds());
+            // The newer value is chosen with the shared acceptor's vote. Only then does the older accept request reach that acceptor.
+            await ballot.ProposeAsync(older, promising: [shared, thirdProposer], voting: [shared], Late);
+            await ballot.ProposeAsync(newer, promising: [thirdProposer, newerVoter], voting: [shared, newerVoter], 1.Milliseconds());
             await cluster.PassAsync(Late);
             cluster.EndFaults();
             cluster.World.Announce("after two competing proposals, a third server proposes, and reaches only the first proposer");
-            // The server with the older vote promises a new ballot, which fails.
-            cluster.ConnectOnly(older, early);
-            await cluster.StartAsync([early]);
+            // The older proposer, which has voted for its own value, promises a third ballot. That ballot fails for lack of a majority.
+            cluster.ConnectOnly(older, thirdProposer);
+            await cluster.StartAsync([thirdProposer]);
             await cluster.PassAsync(Late);
             cluster.World.Announce("the first proposer restarts; it can reach only the third proposer, and the acceptor that got its delayed phase 2");
-            // After a restart, it still knows that its vote is older than this promise.
+            // In the next majority, only the shared acceptor has the chosen value. That value wins only if the older proposer, even after a
+            // restart, reports its vote with the vote's own ballot and not with its higher promise.
             older.Crash();
             older.Restart();
-            cluster.ConnectOnly(older, shared, early);
-            await cluster.DecidesAsync([early]);
+            cluster.ConnectOnly(older, shared, thirdProposer);
+            await cluster.DecidesAsync([thirdProposer]);
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
@@ -68,8 +83,9 @@ public sealed class DecreeOrderScenarios
         await cluster.ConvergeAsync();
     }
 
-    // The shared server accepts a value, and later promises the newest ballot. If a restart makes it forget this promise, the older ballot
-    // gets its vote, and chooses another value.
+    // Checks that a promise is saved even if the acceptor has already voted. The shared server accepts its own value, and later promises
+    // the newest ballot, which adopts that value. If a restart makes the server forget this promise, it votes for the older proposer's
+    // delayed ballot, and two values are chosen.
     private static async Task PromiseAfterAVoteAsync(PaxosCluster cluster, Random random)
     {
         var proposers = cluster.Draw(random, 3);
@@ -78,7 +94,7 @@ public sealed class DecreeOrderScenarios
         await cluster.PassAsync(10.Milliseconds());
         var ballot = new SplitBallot(cluster);
         await ballot.ProposeAsync(shared, promising: others, voting: [], 1.Milliseconds());
-        // From now on, it only answers.
+        // The restart ends the shared server's own proposal, so from now on it acts only as an acceptor.
         shared.Crash();
         shared.Restart();
         cluster.Network.Join(shared.Node, older.Node);
@@ -86,6 +102,7 @@ public sealed class DecreeOrderScenarios
         await cluster.PassAsync(100.Microseconds());
         await ballot.ProposeAsync(older, promising: others, voting: [shared, others[0]], Late);
         await ballot.ProposeAsync(newer, promising: [shared, others[1]], voting: [others[1]], 1.Milliseconds());
+        // Restart the shared server before the older accept request arrives. Then let the newer proposer finish.
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 10.Milliseconds()));
         shared.Crash();
         shared.Restart();
@@ -94,7 +111,8 @@ public sealed class DecreeOrderScenarios
         await cluster.DecidesAsync([newer]);
     }
 
-    // Nearly all designs use the server's number to order equal rounds, so the server with the higher number has the newer ballot.
+    // Picks two random proposers, such that the first ballot of Newer should be higher than that of Older. The tests can't choose ballots,
+    // but nearly all designs break ties between equal rounds by the server's number.
     internal static (PaxosServer Older, PaxosServer Newer, PaxosServer[] Others) Proposers(PaxosCluster cluster, Random random)
     {
         var servers = cluster.Shuffled(random);

@@ -1,8 +1,16 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part A: the basic cases of agreeing on one value, and their cost (2.2, 2.3).</summary>
-/// <remarks>After every event, every scenario also checks that an instance has only one value, which a server proposed. With a probe, it
-/// checks promises and accepted values, too. Each round has a new group.</remarks>
+/// <summary>Tests the basic cases of agreeing on one value (single-decree Paxos, part A), and how much time and how many calls that
+/// takes.</summary>
+/// <remarks>
+/// <para>Most assertions are implicit. After every event, the cluster checks that at most one value is decided, and that some server
+/// proposed it. If the submission implements <c>IPaxosProbe</c>, promises and accepted values are checked too, to explain a failure. The
+/// limits are in <see cref="Rules"/>. Numbers such as 2.2 are sections of Lamport's <i>Paxos Made Simple</i>.</para>
+/// <para>The instance is always 0, and it can be decided only once, so each round needs new servers. The cluster's <c>StartAsync</c> makes
+/// each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the decision in time.
+/// <c>ConvergeAsync</c> ends all faults and waits until every server knows the decision. <c>Renew</c> replaces the servers with a fresh
+/// group, which gets 10 ms to boot.</para>
+/// </remarks>
 public sealed class DecreeScenarios
 {
     private enum Links
@@ -20,13 +28,14 @@ public sealed class DecreeScenarios
         for (var round = 0; round < 5; round++)
         {
             var proposer = cluster.Shuffled(cluster.RandomFor(round))[0];
-            var (value, before) = (cluster.NextValue(), cluster.Network.Calls);
+            var (value, callsBefore) = (cluster.NextValue(), cluster.Network.Calls);
             await cluster.PassAsync(10.Milliseconds());
             await proposer.StartAsync(0, value);
             await cluster.DecidesAsync(cluster.Servers);
+            // Also count calls that are made shortly after the decision.
             await cluster.PassAsync(100.Milliseconds());
             Rules.SingleProposerCalls.Times(cluster.Servers.Count).Check(
-                cluster.World, cluster.Network.Calls - before, "calls for a value without a competing proposal");
+                cluster.World, cluster.Network.Calls - callsBefore, "calls for a value without a competing proposal");
             cluster.Renew();
         }
     }
@@ -38,11 +47,13 @@ public sealed class DecreeScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         var servers = cluster.Shuffled(cluster.RandomFor(0));
+        // Two servers choose the empty string while the third is down.
         servers[2].Crash();
-        // The other acceptor crashes after its vote, so it doesn't learn the decision.
+        // The acceptor crashes after its second reply, which is its vote, so it doesn't learn the decision.
         servers[1].CrashAt(EffectKind.Reply, 2, Boundary.After);
         await servers[0].StartAsync(0, "");
         await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
+        // Without the proposer, the only trace of the chosen value is that vote. The third server's proposal must not replace it.
         servers[0].Crash();
         servers[1].Node.CancelPlannedCrash();
         servers[1].Restart();
@@ -60,6 +71,7 @@ public sealed class DecreeScenarios
         await cluster.PassAsync(10.Milliseconds());
         await cluster.StartAsync(cluster.Servers);
         await cluster.DecidesAsync(cluster.Servers);
+        // After a restart, the server must come to the same decision.
         cluster.CrashAll();
         await cluster.ConvergeAsync();
     }
@@ -73,7 +85,7 @@ public sealed class DecreeScenarios
         for (var round = 0; round < 8; round++)
         {
             await cluster.PassAsync(10.Milliseconds());
-            var before = cluster.Network.Calls;
+            var callsBefore = cluster.Network.Calls;
             var valuesDiffer = round % 2 == 0;
             using var story = cluster.World.Announce(valuesDiffer
                 ? "all three servers propose different values at the same time"
@@ -91,7 +103,7 @@ public sealed class DecreeScenarios
 
             await cluster.DecidesAsync(cluster.Servers);
             Rules.ThreeProposersCalls.Times(cluster.Servers.Count).Check(
-                cluster.World, cluster.Network.Calls - before, "calls for one value with three competing proposers");
+                cluster.World, cluster.Network.Calls - callsBefore, "calls for one value with three competing proposers");
             cluster.Renew();
         }
     }
@@ -106,10 +118,10 @@ public sealed class DecreeScenarios
         for (var round = 0; round < 5; round++)
         {
             await cluster.PassAsync(10.Milliseconds());
-            var before = cluster.Network.Calls;
+            var callsBefore = cluster.Network.Calls;
             await cluster.StartAsync(cluster.Servers);
             await cluster.DecidesAsync(cluster.Servers);
-            calls += cluster.Network.Calls - before;
+            calls += cluster.Network.Calls - callsBefore;
             cluster.Renew();
         }
 
@@ -122,8 +134,8 @@ public sealed class DecreeScenarios
     [Scenario(Part = "A", Servers = 5)]
     public async Task A_majority_needs_no_other_server(PaxosCluster cluster)
     {
-        Links[] rounds = [Links.Fast, Links.Fast, Links.Fast, Links.Fast, Links.Slow];
-        foreach (var (round, links) in rounds.Index())
+        Links[] speedOfRound = [Links.Fast, Links.Fast, Links.Fast, Links.Fast, Links.Slow];
+        foreach (var (round, speed) in speedOfRound.Index())
         {
             var random = cluster.RandomFor(round);
             var majority = cluster.Draw(random, 3);
@@ -140,12 +152,13 @@ public sealed class DecreeScenarios
             }
 
             var absent = isCutOff ? "cut off" : "down";
-            using var story = cluster.World.Announce(links == Links.Slow
+            using var story = cluster.World.Announce(speed == Links.Slow
                 ? $"two of five servers are {absent}, and one of the others proposes; each reply takes 80 ms"
                 : $"two of five servers are {absent}, and up to three of the others propose");
-            if (links == Links.Slow)
+            // The slow round tests the timeouts of calls, so it has a single proposer. The delay is for one direction.
+            if (speed == Links.Slow)
                 cluster.SlowDown(40.Milliseconds(), 41.Milliseconds());
-            await cluster.StartAsync(majority.Take(links == Links.Slow ? 1 : random.Next(1, 4)));
+            await cluster.StartAsync(majority.Take(speed == Links.Slow ? 1 : random.Next(1, 4)));
             await cluster.DecidesAsync(majority);
             await cluster.ConvergeAsync();
             cluster.Renew();
@@ -160,11 +173,11 @@ public sealed class DecreeScenarios
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
-            var quick = cluster.Draw(random, 3);
+            var fastServers = cluster.Draw(random, 3);
             await cluster.PassAsync(10.Milliseconds());
-            cluster.SlowDownAllBut(quick);
-            await cluster.StartAsync([quick[random.Next(3)]]);
-            await cluster.DecidesAsync(Rules.SlowMinority, quick, 0, "a decision while a minority is slow");
+            cluster.SlowDownAllBut(fastServers);
+            await cluster.StartAsync([fastServers[random.Next(3)]]);
+            await cluster.DecidesAsync(Rules.SlowMinority, fastServers, 0, "a decision while a minority is slow");
             await cluster.ConvergeAsync();
             cluster.Renew();
         }

@@ -1,6 +1,17 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part B: all servers forget an instance, forever, when every service is done with it.</summary>
+/// <summary>Tests that servers discard old instances, permanently, once every server's service is done with them, and never earlier (part
+/// B).</summary>
+/// <remarks>
+/// <para>A service calls <c>Done(n)</c> when it no longer needs the instances up to n. <c>Min</c> is one more than the lowest Done of all
+/// servers, and the instances below it are <i>forgotten</i>. With Done values of 5, 7 and 9, for example, Min is 6. After every event, the
+/// cluster checks that Min never decreases or exceeds that target, and that no instance gets two values.</para>
+/// <para>Done values travel only on ordinary Paxos messages, so a scenario must cause traffic before it expects Min to rise.
+/// <c>GossipAsync</c> does so by making each server propose in a new instance. <c>ForgetAsync</c> calls Done everywhere, gossips, and waits
+/// for Min. <c>AgreeAsync</c> gets a new instance decided among the given servers, and returns its number. <c>ConvergeAllAsync</c> ends all
+/// faults and waits until no started instance is pending on any server. <c>CheckMemory</c> checks the size of each server's saved state.
+/// <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is shrunk.</para>
+/// </remarks>
 public sealed class ForgettingScenarios
 {
     private enum Absence
@@ -40,10 +51,9 @@ public sealed class ForgettingScenarios
         }
     }
 
-    /// <summary>While one server is cut off or down, the others don't forget instances that it may still need (2015: 'Min cannot
-    /// advance').</summary>
-    /// <remarks>Usual bugs: the lowest Done ignores a server that has not been heard yet, or can't be heard now; a server keeps only a
-    /// limited number of instances.</remarks>
+    /// <summary>While one server is cut off or down, the others don't forget instances that it may still need.</summary>
+    /// <remarks>MIT's lab of 2015 puts this as 'Min cannot advance'. Usual bugs: the lowest Done ignores a server that has not been heard
+    /// from yet, or can't be reached now; a server keeps only a limited number of instances.</remarks>
     [Scenario(Part = "B")]
     public async Task Min_waits_for_a_server_that_cannot_be_reached(SequenceCluster cluster)
     {
@@ -60,22 +70,24 @@ public sealed class ForgettingScenarios
             else
                 absent.Crash();
 
-            cluster.World.Announce(StoryOf(absence));
+            cluster.World.Announce(Describe(absence));
             var last = 0;
-            // However many they are, none may be lost.
+            // The others must keep every instance that the absent server misses, however many there are.
             for (var i = 0; i < (absence == Absence.ManyInstances ? 120 : 5); i++)
                 last = await cluster.AgreeAsync(random, others);
             foreach (var server in others)
                 await server.DoneAsync(last);
-            // However long the server is away, it may return.
+            // They must also keep the instances for any length of time, because the server may still return.
             if (absence == Absence.LongTime)
                 await cluster.PassAsync(70.Seconds());
+            // More instances spread the Done values among the connected servers. Min must still not move.
             var newest = last;
             for (var i = 0; i < 4; i++)
                 newest = await cluster.AgreeAsync(random, others);
             foreach (var server in others)
             {
                 Rules.Min.Check(
+                    // Shrinking a failed trial may have removed the fault, and then the server was never absent.
                     server.Min == min || cluster.World.IsFaultSuppressed,
                     $"Min of {server} is {server.Min}, but {absent} is not done with instance {min}");
             }
@@ -84,7 +96,7 @@ public sealed class ForgettingScenarios
                 await server.DoneAsync(newest);
             await cluster.ConvergeAllAsync();
             cluster.World.Announce("the server that was away calls Done, too; then each server proposes in a new instance");
-            // No instance is left on this server, but it has heard of them.
+            // This last Done lets the returned server forget every instance. Its Max must still count them.
             await absent.DoneAsync(newest);
             foreach (var server in cluster.Servers)
             {
@@ -107,9 +119,10 @@ public sealed class ForgettingScenarios
         for (var round = 0; round < 5; round++)
         {
             var last = 0;
-            // Not even the numbers of forgotten instances may be left.
+            // Many short values expose a leak of a few bytes per instance, such as the instance's number.
             for (var i = 0; i < 40; i++)
                 await cluster.AgreeAsync(random, cluster.Servers);
+            // Each long value alone exceeds the limit on the saved state.
             for (var i = 0; i < 6; i++)
             {
                 last = cluster.Next();
@@ -132,7 +145,7 @@ public sealed class ForgettingScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         cluster.World.Announce("a server proposes in fifty instances while it can reach no other");
-        // The first server still proposes in these instances when they are forgotten.
+        // Cut all links, so that the first server's proposals keep failing. It may still be retrying when the instances are forgotten.
         cluster.ConnectOnly();
         foreach (var open in cluster.Next(50))
             await cluster.StartAsync([cluster.Servers[0]], open);
@@ -148,7 +161,7 @@ public sealed class ForgettingScenarios
             await cluster.ForgetAsync(last);
             await cluster.PassAsync(1.Seconds());
             cluster.World.Announce("all servers get a call of Start for eight instances that they have forgotten");
-            var before = cluster.Network.Calls;
+            var callsBefore = cluster.Network.Calls;
             for (var sequence = last - 7; sequence <= last; sequence++)
             {
                 foreach (var server in cluster.Servers)
@@ -157,7 +170,7 @@ public sealed class ForgettingScenarios
 
             await cluster.PassAsync(100.Milliseconds());
             Rules.FinishedInstanceCalls.Check(
-                cluster.World, cluster.Network.Calls - before, "calls for forgotten instances", cluster.DescribeForgetting());
+                cluster.World, cluster.Network.Calls - callsBefore, "calls for forgotten instances", cluster.DescribeForgetting());
             cluster.CheckMemory();
         }
     }
@@ -174,11 +187,12 @@ public sealed class ForgettingScenarios
         {
             var random = cluster.RandomFor(round);
             cluster.World.Announce("all servers call Done, the last just before it replies to a proposer, which then restarts");
-            await CrashAfterTheLastAnswerAsync(cluster, cluster.Shuffled(random), random);
+            await CrashAfterLearningLastDoneAsync(cluster, cluster.Shuffled(random), random);
             cluster.World.Announce("the servers agree on four instances, call Done and propose again; then some or all crash");
             var last = 0;
             for (var i = 0; i < 4; i++)
                 last = await cluster.AgreeAsync(random, cluster.Servers);
+            // Up to two servers will crash just before or after one of their next five saves, while Done is called and spread.
             foreach (var server in cluster.Draw(random, random.Next(0, 3)))
                 server.CrashAt(EffectKind.Save, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             foreach (var server in cluster.Servers)
@@ -225,7 +239,8 @@ public sealed class ForgettingScenarios
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 150.Milliseconds()));
             foreach (var server in cluster.Servers)
             {
-                // A service is done with all instances whose results it knows without a gap.
+                // Like a real service, call Done only for the gapless prefix of instances that this server has decided or forgotten. -1
+                // means that the prefix is empty.
                 var done = Enumerable.Range(0, last + 1)
                     .TakeWhile(sequence => server.Status(sequence) is { Fate: not Fate.Pending })
                     .LastOrDefault(-1);
@@ -236,23 +251,26 @@ public sealed class ForgettingScenarios
 
         await cluster.ConvergeAllAsync();
         await cluster.ForgetAsync(last);
+        // Let the last delayed messages arrive. They must not bring a forgotten instance back.
         await cluster.PassAsync(Durations.LateMessages);
         cluster.CheckMemory();
     }
 
-    private static string StoryOf(Absence absence) => absence switch
+    private static string Describe(Absence absence) => absence switch
     {
         Absence.ManyInstances => "one server is away while the others agree on over a hundred instances, and call Done",
         Absence.LongTime => "one server is away for over a minute, while the others agree on instances, and call Done",
         _ => "one server is away while the others agree on a few instances, and call Done",
     };
 
-    // A proposer learns the last Done from the last reply that it gets, and then has no other reason to save.
-    private static async Task CrashAfterTheLastAnswerAsync(SequenceCluster cluster, PaxosServer[] servers, Random random)
+    // Tests that a raised Min survives a crash even if nothing else causes a save. The proposer, servers[0], learns the last missing Done
+    // from a reply that arrives after the decision, and then crashes.
+    private static async Task CrashAfterLearningLastDoneAsync(SequenceCluster cluster, PaxosServer[] servers, Random random)
     {
         var last = await cluster.AgreeAsync(random, cluster.Servers);
         await servers[0].DoneAsync(last);
         await servers[1].DoneAsync(last);
+        // The proposer decides with servers[1], while its requests to servers[2] are still in flight.
         cluster.Network.SetLatency(servers[0].Node, servers[2].Node, 3.Milliseconds(), 3.Milliseconds());
         var sequence = cluster.Next();
         await cluster.StartAsync([servers[0]], sequence);

@@ -1,7 +1,17 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The rules of the handout. The comments give the reference's worst value in at least 200 trials of each staged
-/// scenario.</summary>
+/// <summary>Every requirement and limit that the Paxos tests check, each with the sentence that students read in the README and in failure
+/// reports.</summary>
+/// <remarks>
+/// <para>The README's tables are generated from these fields, so run <c>./lab rules paxos --write</c> after a change. A rule's arguments
+/// are its id, its part of the lab, its sentence, its limit (if any), and optionally the anchor of its hints in FAILURES.md, which defaults
+/// to the id. The limit replaces <c>{}</c> in the sentence. Other numbers in a sentence, such as totals, must be updated by hand.</para>
+/// <para><c>LoosenedIn</c> is the last release that relaxed the check, so that older grades can still be verified. <c>OnlyStaged</c> says
+/// why only scripted (<i>staged</i>) scenarios check the rule, and the random searches, whose lists of steps are called <i>plans</i>,
+/// don't. Breaking a rule with <c>IsAdvice</c> costs no points by default.</para>
+/// <para>'Reference' in a comment gives the reference solution's worst value in at least 200 trials of each staged scenario, which shows
+/// how much headroom the limit leaves. 'The 2015 lab' is lab 3 of MIT's course 6.824, on which this lab is based.</para>
+/// </remarks>
 internal static class Rules
 {
     // ---- Part A --------------------------------------------------------------------------------------------------------------
@@ -31,7 +41,7 @@ internal static class Rules
     public static readonly Rule Status = Rule.Safety(
         "status", "A", "`Status` never returns `null`. It returns `Pending` for an instance that the server has not heard of.");
 
-    // 1.01 s
+    // Reference: 1.01 s.
     public static readonly TimeRule Decision = Rule.Within(
         "decision",
         "A",
@@ -43,7 +53,7 @@ internal static class Rules
         LoosenedIn = "1.16.0",
     };
 
-    // 0.003 s
+    // Reference: 0.003 s.
     public static readonly TimeRule SlowMinority = Rule.Within(
         "slow-minority",
         "A",
@@ -51,7 +61,7 @@ internal static class Rules
         1.Seconds(),
         "no-decision");
 
-    // 1.00 s. A pending call may take ten seconds to return.
+    // Reference: 1.00 s. The limit is generous because a call that is pending when the faults end may take ten seconds to return.
     public static readonly TimeRule DecisionAfterFaults = Rule.Within(
         "decision-after-faults",
         "A",
@@ -61,7 +71,7 @@ internal static class Rules
         20.Seconds(),
         "no-decision");
 
-    // 2. The 2015 lab allows half as many.
+    // Reference: 2 calls per server. The 2015 lab's limit is half of this one.
     public static readonly AmountRule SingleProposerCalls = Rule.AtMost(
         "single-proposer-calls",
         "A",
@@ -69,7 +79,7 @@ internal static class Rules
         6,
         "budget");
 
-    // 7. The 2015 lab allows the same.
+    // Reference: 7 calls per server. The 2015 lab has the same limit.
     public static readonly AmountRule ThreeProposersCalls = Rule.AtMost(
         "three-proposers-calls",
         "A",
@@ -77,7 +87,7 @@ internal static class Rules
         15,
         "budget");
 
-    // 576. Without pauses, a solution needs 50,888.
+    // Reference: 576 calls. A solution that retries without backing off needs 50,888.
     public static readonly AmountRule NineProposersCalls = Rule.AtMost(
         "nine-proposers-calls",
         "A",
@@ -88,7 +98,7 @@ internal static class Rules
         OnlyStaged = "A search has at most five servers.",
     };
 
-    // 16
+    // Reference: 16 calls.
     public static readonly AmountRule LateProposerCalls = Rule.AtMost(
         "late-proposer-calls",
         "A",
@@ -126,7 +136,7 @@ internal static class Rules
     public static readonly Rule Forgotten = Rule.Safety(
         "forgotten", "B", "`Status` returns `Forgotten` for the instances below `Min`, and only for them.");
 
-    // 0. The limit allows for heartbeats.
+    // Reference: 0 calls. The limit leaves room for designs that send heartbeats.
     public static readonly AmountRule FinishedInstanceCalls = Rule.AtMost(
         "finished-instance-calls",
         "B",
@@ -135,7 +145,7 @@ internal static class Rules
         20,
         "budget");
 
-    // 160
+    // Reference: 160 bytes.
     public static readonly AmountRule SavedState = Rule.AtMost(
         "saved-state",
         "B",
@@ -158,7 +168,7 @@ internal static class Rules
         "While a client can reach only servers that are cut off from a majority, its operations must not return, not even gets. A put "
         + "or an append returns only after Paxos has decided it.");
 
-    // 0.005 s; 0.35 s while servers catch up
+    // Reference: 0.005 s, or 0.35 s while servers catch up on missed decisions.
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "C",
@@ -167,7 +177,7 @@ internal static class Rules
         5.Seconds(),
         "no-answer");
 
-    // 147; 344 with a variant that polls every 5 ms
+    // Reference: 147 ms. A correct variant that polls for decisions every 5 ms needs 344 ms.
     public static readonly AmountRule FiftyOperations = Rule.AtMost(
         "fifty-operations",
         "C",
@@ -175,7 +185,7 @@ internal static class Rules
         2000,
         "slow-operations");
 
-    // 0.010 s
+    // Reference: 0.010 s.
     public static readonly TimeRule OperationWithSlowMinority = Rule.Within(
         "operation-with-slow-minority",
         "C",
@@ -184,7 +194,7 @@ internal static class Rules
         2.Seconds(),
         "slow-operations");
 
-    // 1.02 s. The slowest clerk spends 7 s with two servers that can't answer.
+    // Reference: 1.02 s. The slowest clerk that the README allows spends 7 s on two servers that can't answer.
     public static readonly TimeRule OtherServer = Rule.Within(
         "other-server",
         "C",
@@ -195,7 +205,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // 0.24 s
+    // Reference: 0.24 s.
     public static readonly TimeRule Throughput = Rule.Within(
         "throughput",
         "C",
@@ -215,7 +225,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // The reference needs 3.4 s.
+    // Reference: 3.4 s of the minute to complete the required operations.
     public static readonly AmountRule WorkDuringFaults = Rule.AtLeast(
         "work-during-faults",
         "C",
@@ -227,7 +237,7 @@ internal static class Rules
         OnlyStaged = "The faults of a plan may leave no time in which a majority works.",
     };
 
-    // Bad links may lose half of their messages, and a call to a paused server may take ten seconds.
+    // The limit is long because bad links may lose half of their messages, and a call to a paused server may take ten seconds to return.
     public static readonly TimeRule LastingFaults = Rule.Within(
         "lasting-faults",
         "C",
@@ -239,7 +249,7 @@ internal static class Rules
         IsAdvice = true,
     };
 
-    // 2.7. DSLabs allows as many messages.
+    // Reference: 2.7 calls per server. The Paxos lab of the course DSLabs has the same limit, counted in messages.
     public static readonly AmountRule OperationCalls = Rule.AtMost(
         "operation-calls",
         "C",
@@ -248,7 +258,7 @@ internal static class Rules
         15,
         "budget");
 
-    // 7.4
+    // Reference: 7.4 calls per server.
     public static readonly AmountRule ConcurrentOperationCalls = Rule.AtMost(
         "concurrent-operation-calls",
         "C",
@@ -266,7 +276,7 @@ internal static class Rules
         20.Seconds(),
         "saved-state");
 
-    // 0. The limit allows for heartbeats.
+    // Reference: 0 calls. The limit leaves room for designs that send heartbeats.
     public static readonly AmountRule IdleCalls = Rule.AtMost(
         "idle-calls",
         "C",
@@ -274,7 +284,7 @@ internal static class Rules
         300,
         "budget");
 
-    // 578
+    // Reference: 578 bytes.
     public static readonly AmountRule ServiceState = Rule.AtMost(
         "service-state",
         "C",
@@ -287,7 +297,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // 199
+    // Reference: 199 bytes.
     public static readonly AmountRule SnapshotSize = Rule.AtMost(
         "snapshot-size",
         "C",

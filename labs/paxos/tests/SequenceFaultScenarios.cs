@@ -1,13 +1,27 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part B: many instances, while links and servers fail.</summary>
+/// <summary>Tests that many Paxos instances are each decided once, and independently of each other, while links and servers fail (part
+/// B).</summary>
+/// <remarks>
+/// <para>Most assertions are implicit: after every event, the cluster checks that no instance gets two values. So a typical scenario starts
+/// instances under faults, and ends with <c>ConvergeAllAsync</c>, which ends all faults and waits until every server knows every decision.
+/// <c>DemandSaves</c> adds the check that a majority has saved something before each decision.</para>
+/// <para><c>Next</c> returns unused instance numbers. <c>StartAsync</c> makes each given server propose a new value, and
+/// <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>AgreeAsync</c> gets a new instance decided among the
+/// given servers, and returns its number. <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is shrunk.
+/// <c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth <i>effect</i> of that kind (such as a save, a
+/// request or a reply), counting from now. The key of <c>RandomFor</c> selects an independent random sequence; negative keys just avoid
+/// those of the rounds.</para>
+/// </remarks>
 public sealed class SequenceFaultScenarios
 {
+    // The kinds of effect at which a crash can be scheduled; null means any kind.
     private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, null];
 
     /// <summary>Fifty instances that are started at the same time are all decided although one message in ten is lost in each
     /// direction.</summary>
-    /// <remarks>Usual bugs: those of the same scenario without losses; a server that missed a decision never learns it.</remarks>
+    /// <remarks>Usual bugs: those of <c>Fifty_concurrent_instances_are_all_decided</c>; a server that missed a decision never learns
+    /// it.</remarks>
     [Scenario(Part = "B")]
     public async Task Fifty_concurrent_instances_on_an_unreliable_network(SequenceCluster cluster)
     {
@@ -32,17 +46,19 @@ public sealed class SequenceFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
-            var hole = cluster.Next();
+            var unfinished = cluster.Next();
+            // The proposer, servers[0], is either in a minority or crashes after one of its next eight requests.
             if (random.Next(2) == 0)
                 cluster.Partition([servers[0], servers[1]], [servers[2], servers[3], servers[4]]);
             else
                 servers[0].CrashAt(EffectKind.Send, random.Next(1, 9), Boundary.After);
-            await cluster.StartAsync([servers[0]], hole);
+            await cluster.StartAsync([servers[0]], unfinished);
             await cluster.PassAsync(5.Milliseconds());
+            // The last three servers decide later instances first, and then fill the gap.
             for (var i = 0; i < 3; i++)
                 await cluster.AgreeAsync(random, [servers[2], servers[3], servers[4]]);
-            await cluster.StartAsync([servers[3]], hole);
-            await cluster.DecidesAsync([servers[3]], hole);
+            await cluster.StartAsync([servers[3]], unfinished);
+            await cluster.DecidesAsync([servers[3]], unfinished);
             await cluster.ConvergeAllAsync();
         }
     }
@@ -56,7 +72,7 @@ public sealed class SequenceFaultScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         cluster.World.Announce("the proposer of two instances is cut off during the third, and then proposes there, too");
-        await MissOneAsync(cluster);
+        await ProposeInMissedInstanceAsync(cluster);
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
@@ -71,6 +87,7 @@ public sealed class SequenceFaultScenarios
             cluster.Partition([servers[0]], [servers[1], servers[2], servers[3]], [servers[4]]);
             await cluster.DecidesAsync([servers[2]], sequence);
             var later = await cluster.AgreeAsync(random, [servers[1], servers[2], servers[3]]);
+            // An isolated server proposes in an instance that is already decided. It must end up with the same value.
             await cluster.StartAsync([servers[4]], later);
             await cluster.PassAsync(50.Milliseconds());
             await cluster.ConvergeAllAsync();
@@ -78,8 +95,8 @@ public sealed class SequenceFaultScenarios
     }
 
     /// <summary>Each instance gets only one value although one server switches twenty times between two groups that both propose.</summary>
-    /// <remarks>Only the group with this server has a majority. Usual bug: the server forgets its promises or accepted values when it
-    /// switches.</remarks>
+    /// <remarks>Only the group that currently includes this server has a majority. Usual bug: the server, which sometimes restarts as it
+    /// switches, forgets its promises or accepted values.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public Task A_server_that_switches_sides_changes_no_value(SequenceCluster cluster) =>
         SwitchSidesAsync(cluster, cluster.Reliable);
@@ -89,7 +106,7 @@ public sealed class SequenceFaultScenarios
     public Task A_server_that_switches_sides_changes_no_value_on_an_unreliable_network(SequenceCluster cluster) =>
         SwitchSidesAsync(cluster, cluster.Unreliable);
 
-    /// <summary>All instances are decided after a time in which the network was split in a new way every tenth of a second.</summary>
+    /// <summary>All instances are decided after a period in which the network was repartitioned about every tenth of a second.</summary>
     [Scenario(Part = "B", Servers = 5)]
     public Task Every_instance_is_decided_although_partitions_change(SequenceCluster cluster) =>
         RepartitionAsync(cluster, cluster.Reliable);
@@ -101,17 +118,19 @@ public sealed class SequenceFaultScenarios
 
     /// <summary>All servers agree on every instance while bare majorities take turns, some servers crash, and three instances are always
     /// open.</summary>
-    /// <remarks>Usual bugs: those of the same scenario in part A, and any state that two instances share.</remarks>
+    /// <remarks>Usual bugs: those of <c>Alternating_majorities_choose_one_value</c> in part A, and any state that two instances
+    /// share.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public async Task Alternating_majorities_agree_on_every_instance(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
         var open = cluster.Next(3).ToArray();
-        for (var turn = 0; turn < 100; turn++)
+        for (var round = 0; round < 100; round++)
         {
-            var random = cluster.RandomFor(turn);
+            var random = cluster.RandomFor(round);
+            // Connect a random bare majority, crash some of its servers, and propose in one of the three instances.
             await Rotation.TurnAsync(cluster, random, open[random.Next(3)]);
-            if (turn % 8 == 7)
+            if (round % 8 == 7)
                 open[random.Next(3)] = cluster.Next();
         }
 
@@ -125,7 +144,8 @@ public sealed class SequenceFaultScenarios
     {
         cluster.DemandSaves();
         cluster.World.Announce("two proposers share an acceptor, which restarts after its second reply; their phase 2 arrives late");
-        // Random crashes hardly ever hit a promise that matters. Part A has checked those of instance 0.
+        // Random crashes hardly ever hit a promise that matters, so script such a crash first. Use instance 1, because part A has already
+        // covered instance 0.
         await DecreeCrashScenarios.CrashAfterAPromiseAsync(cluster, cluster.RandomFor(-1), cluster.Next(2)[1]);
         await cluster.ConvergeAllAsync();
         cluster.World.Announce("servers propose in many instances, while some crash at a random step and restart");
@@ -164,6 +184,7 @@ public sealed class SequenceFaultScenarios
             await cluster.PassAsync(1.Milliseconds());
             foreach (var sequence in cluster.Next(3))
                 await cluster.StartAsync(up.Take(random.Next(1, 4)), sequence, isNeeded: false);
+            // Also propose new values in random instances of this and earlier rounds, whose decisions must not change.
             for (var again = 0; again < 3; again++)
                 await cluster.StartAsync(up.Take(1), random.Next(3 * (round + 1)), isNeeded: false);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 4.Milliseconds() : 60.Milliseconds()));
@@ -179,71 +200,76 @@ public sealed class SequenceFaultScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         var faults = cluster.Faults();
-        for (var strike = 1; strike <= 40; strike++)
+        for (var fault = 1; fault <= 40; fault++)
         {
-            await faults.InjectAsync(cluster.RandomFor(strike));
-            var random = cluster.RandomFor(-strike);
-            var newest = strike % 3 == 0 ? cluster.Next() : Math.Max(0, (strike / 3) - random.Next(3));
-            await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), newest, isNeeded: false);
+            await faults.InjectAsync(cluster.RandomFor(fault));
+            var random = cluster.RandomFor(-fault);
+            // Every third fault opens a new instance. Otherwise, propose in the next unused instance or in one of the two before it.
+            var sequence = fault % 3 == 0 ? cluster.Next() : Math.Max(0, (fault / 3) - random.Next(3));
+            await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence, isNeeded: false);
         }
 
         await cluster.ConvergeAllAsync();
     }
 
-    // The proposer of the first instances misses the next decision, and proposes in that instance, too. In nearly all designs, the last
-    // server has the highest ballots.
-    private static async Task MissOneAsync(SequenceCluster cluster)
+    // Tests that promises for earlier instances don't let a proposer overwrite a later one. One server proposes in two instances, misses
+    // the decision of the third, and then proposes there too, in a majority that includes just one voter. The last server gets this role
+    // because it has the highest ballots in nearly all designs.
+    private static async Task ProposeInMissedInstanceAsync(SequenceCluster cluster)
     {
         var random = cluster.RandomFor(-1);
-        var late = cluster.Servers[^1];
-        var others = cluster.Except(late);
+        var proposer = cluster.Servers[^1];
+        var others = cluster.Except(proposer);
         for (var i = 0; i < 2; i++)
-            await cluster.AgreeAsync(random, [late]);
+            await cluster.AgreeAsync(random, [proposer]);
         cluster.ConnectOnly(others[0], others[1], others[2]);
         var missed = await cluster.AgreeAsync(random, [others[0]]);
-        cluster.ConnectOnly(late, others[2], others[3]);
-        await cluster.StartAsync([late], missed);
-        await cluster.DecidesAsync([late], missed);
+        cluster.ConnectOnly(proposer, others[2], others[3]);
+        await cluster.StartAsync([proposer], missed);
+        await cluster.DecidesAsync([proposer], missed);
         await cluster.ConvergeAllAsync();
     }
 
-    private static async Task SwitchSidesAsync(SequenceCluster cluster, NetworkProfile weather)
+    private static async Task SwitchSidesAsync(SequenceCluster cluster, NetworkProfile profile)
     {
         await cluster.PassAsync(10.Milliseconds());
-        cluster.Profile = weather;
-        for (var turn = 0; turn < 20; turn++)
+        cluster.Profile = profile;
+        for (var round = 0; round < 20; round++)
         {
-            var random = cluster.RandomFor(turn);
+            var random = cluster.RandomFor(round);
             var sequence = cluster.Next();
-            var (one, other) = (cluster.Servers.Take(2).ToList(), cluster.Servers.Skip(3).ToList());
-            var both = cluster.Servers[2];
-            cluster.Partition([.. one, both], other);
-            await cluster.StartAsync([one[random.Next(2)]], sequence, isNeeded: false);
-            await cluster.StartAsync([other[random.Next(2)]], sequence, isNeeded: false);
+            var (left, right) = (cluster.Servers.Take(2).ToList(), cluster.Servers.Skip(3).ToList());
+            var switcher = cluster.Servers[2];
+            // Both sides propose, but only the left side has a majority. A short wait tends to interrupt its ballot.
+            cluster.Partition([.. left, switcher], right);
+            await cluster.StartAsync([left[random.Next(2)]], sequence, isNeeded: false);
+            await cluster.StartAsync([right[random.Next(2)]], sequence, isNeeded: false);
             await cluster.PassAsync(random.Next(2) == 0
                 ? random.Between(TimeSpan.Zero, 3.Milliseconds())
                 : random.Between(TimeSpan.Zero, 100.Milliseconds()));
             if (random.Next(3) == 0)
             {
-                both.Crash();
-                both.Restart();
+                switcher.Crash();
+                switcher.Restart();
             }
 
-            cluster.Partition(one, [both, .. other]);
-            await cluster.StartAsync([other[random.Next(2)]], sequence, isNeeded: false);
+            // Now the right side has the majority, and can learn only from the switcher what the left side may have chosen.
+            cluster.Partition(left, [switcher, .. right]);
+            await cluster.StartAsync([right[random.Next(2)]], sequence, isNeeded: false);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 50.Milliseconds()));
         }
 
         await cluster.ConvergeAllAsync();
     }
 
-    private static async Task RepartitionAsync(SequenceCluster cluster, NetworkProfile weather)
+    private static async Task RepartitionAsync(SequenceCluster cluster, NetworkProfile profile)
     {
         await cluster.PassAsync(10.Milliseconds());
-        cluster.Profile = weather;
-        for (var turn = 0; turn < 25; turn++)
+        cluster.Profile = profile;
+        for (var round = 0; round < 25; round++)
         {
-            var random = cluster.RandomFor(turn);
+            var random = cluster.RandomFor(round);
+            // Put each server on one of up to three sides, so there may be no majority at all.
             var sides = cluster.Servers.GroupBy(_ => random.Next(3)).Select(side => (IReadOnlyList<PaxosServer>)[.. side]).ToArray();
             cluster.Partition(sides);
             foreach (var sequence in cluster.Next(random.Next(0, 3)))

@@ -1,8 +1,14 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part B: many instances, without faults.</summary>
-/// <remarks>After every event, every scenario makes the checks of part A, and checks Min: it never goes back, it doesn't pass an instance
-/// that a service still needs, and exactly the instances below it are forgotten.</remarks>
+/// <summary>Tests that many Paxos instances are decided independently and with few calls when no server fails (part B).</summary>
+/// <remarks>
+/// <para>Most assertions are implicit. After every event, the cluster checks that each instance has at most one value, which some server
+/// proposed. It also checks Min, the lowest instance that a server still keeps: Min never decreases, it never passes an instance that a
+/// service still needs, and exactly the instances below it are forgotten.</para>
+/// <para><c>Next</c> returns unused instance numbers. <c>StartAsync</c> makes each given server propose a new value, and
+/// <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>ConvergeAllAsync</c> ends all faults and waits until
+/// no started instance is pending on any server. Each scenario first gives the servers 10 ms to boot.</para>
+/// </remarks>
 public sealed class SequenceScenarios
 {
     /// <summary>Instances that are started in any order, with gaps, are decided independently, and Max is the highest one that a server has
@@ -15,6 +21,7 @@ public sealed class SequenceScenarios
         await cluster.PassAsync(10.Milliseconds());
         cluster.World.Announce("twelve instances, with gaps between their numbers, are started in a random order");
         var random = cluster.RandomFor(0);
+        // The numbers are about 200 apart, such as 0, 201, 400, because a service may skip hundreds of instances.
         int[] sequences = [.. Enumerable.Range(0, 12).Select(i => (i * 200) + random.Next(2))];
         random.Shuffle(sequences);
         var max = -1;
@@ -32,6 +39,7 @@ public sealed class SequenceScenarios
         }
 
         cluster.World.Announce("a server proposes in two further instances, and gets no replies in the second");
+        // Max must also count an undecided instance that a server knows only from a single request.
         await SequenceLimits.CheckMaxAsync(cluster, cluster.Draw(random, 1)[0], max + 1);
         await cluster.ConvergeAllAsync();
     }
@@ -52,8 +60,9 @@ public sealed class SequenceScenarios
     }
 
     /// <summary>An instance costs few calls per server, and not many more if several servers propose.</summary>
-    /// <remarks>Usual bugs: refused proposers try again immediately; every server proposes when one has started an instance; servers repeat
-    /// decisions; Status asks other servers.</remarks>
+    /// <remarks>The calls are counted for instances with one proposer, for instances that are already decided, and for instances with three
+    /// proposers. Usual bugs: refused proposers try again immediately; every server proposes as soon as one server has started an instance;
+    /// servers keep resending decisions; Status asks other servers.</remarks>
     [Scenario(Part = "B")]
     public async Task An_instance_costs_few_messages(SequenceCluster cluster)
     {

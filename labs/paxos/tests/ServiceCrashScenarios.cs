@@ -1,6 +1,17 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part C, while servers and clients crash and restart.</summary>
+/// <summary>Tests that the key/value service never executes an operation twice or loses an acknowledged one when servers and clients crash
+/// and restart (part C).</summary>
+/// <remarks>
+/// <para>A client's library, the <i>clerk</i>, retries a request whose answer is lost. So the servers must recognize duplicates, even after
+/// they have discarded old Paxos instances and restarted from a snapshot. Appends make a second execution visible. The cluster records
+/// every operation, and <c>ConcludeAsync</c> ends all faults, reads each key from each server, and checks that the history is
+/// linearizable.</para>
+/// <para><see cref="StressRun"/> keeps clients busy, with up to <c>PauseMax</c> between operations, while it calls <c>Round</c> repeatedly
+/// to inject faults. It then concludes in the same way. With <c>ForcesRetry</c>, it first drops the answer to one append, because the
+/// random faults don't always cause a retry. <c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth
+/// <i>effect</i> of that kind (such as a save, a request or a reply), counting from now. A kind of null means any effect.</para>
+/// </remarks>
 public sealed class ServiceCrashScenarios
 {
     private enum Retry
@@ -56,8 +67,8 @@ public sealed class ServiceCrashScenarios
     /// <summary>If the answer to an append is lost, and all servers restart from snapshots before the clerk asks again, the append is not
     /// executed twice.</summary>
     /// <remarks>The servers crash just after a save, often that of a snapshot. Usual bugs: the snapshot contains the values, but not the
-    /// data that detects repeated requests, or not their answers; the two are from different moments; the instances are removed with one
-    /// save, and the snapshot is written with the next.</remarks>
+    /// data that detects repeated requests, or not the answers to those requests; the values and that data are from different moments; the
+    /// instances are removed with one save, and the snapshot is written with the next.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
@@ -75,11 +86,13 @@ public sealed class ServiceCrashScenarios
                 cluster.Network.Cut(server.Node, reader.Node);
             }
 
+            // Lift the time limit for these two operations, which can't return until the faults end.
             cluster.Patience = null;
             var append = writer.AppendAsync("k", $"{round};");
             var get = reader.GetAsync("greeting");
             await cluster.PassAsync(200.Milliseconds());
-            cluster.World.Announce(StoryOf(retry));
+            cluster.World.Announce(Describe(retry));
+            // Cut both clients off from all servers, so that no retry gets through. The other clients' operations have a time limit.
             writer.ReachOnly();
             reader.ReachOnly();
             cluster.PatienceRule = Rules.AnswerAfterFaults;
@@ -87,21 +100,23 @@ public sealed class ServiceCrashScenarios
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 25; i++)
             {
-                // The last ones tell all servers what the others no longer need.
+                // Pause, so that the servers can call Done. The remaining puts then spread the Done values, so that the instances of the
+                // two pending operations can be forgotten.
                 if (i == 15)
                     await cluster.PassAsync(retry == Retry.AfterLongCut ? Durations.LongFault : 300.Milliseconds());
-                // Each comes from another client, because a server must not forget those that wait.
+                // Use many different clients, to catch a server that remembers only the most recent clients and drops the two that wait.
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}");
             }
 
             await cluster.PassAsync(Durations.InFlight);
             cluster.World.Announce("all servers crash and restart; then two clients whose answers were lost can ask again");
-            // Without requests, a server saves only its next snapshot.
+            // No requests arrive any more, so a server's next save, if there is one, is its next snapshot.
             foreach (var server in cluster.Servers)
                 server.CrashAt(EffectKind.Save, 1, Boundary.After);
             await cluster.PassAsync(300.Milliseconds());
             cluster.CrashAll();
             cluster.EndFaults();
+            // The clerks' retries now get through. The value must contain this round's append exactly once.
             await cluster.ReturnAsync(append, get);
             await clients[1].GetsAsync("k", appended += $"{round};");
         }
@@ -111,14 +126,14 @@ public sealed class ServiceCrashScenarios
         await cluster.ConcludeAsync();
     }
 
-    private static string StoryOf(Retry retry) => retry switch
+    private static string Describe(Retry retry) => retry switch
     {
         Retry.AfterLongCut => "two clients whose answers were lost are cut off for half a minute, while others put values",
         Retry.AfterManyClients => "two clients whose answers were lost are cut off, while others write, and one restarts 250 times",
         _ => "two clients whose answers were lost are cut off, while others put values",
     };
 
-    // After each restart, the client counts as a new one, and its number must differ from all others.
+    // Each restart creates a new clerk, so the servers see hundreds of clients, whose ids must all differ.
     private static async Task RestartOftenAsync(KvClient client)
     {
         for (var times = 0; times < 250; times++)
