@@ -1,28 +1,42 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The search of the optional parts while the clocks stand still. One leader after the other is elected and commits by the
-/// smallest majority, so that old leaders and servers that lag remain. Each part adds its own moves in between.</summary>
-/// <remarks>Majorities are those of the members that each server names. Some have one server too few, or servers that are not
-/// members.</remarks>
+/// <summary>The base class of the searches (randomized tests) for the optional parts: reads, leadership transfers and membership
+/// changes.</summary>
+/// <remarks>
+/// <para>These features tend to break when an old leader doesn't know that it has been replaced, or when some servers lag. So a trial
+/// elects one leader after another, each by the smallest possible majority and mostly behind the previous leader's back. A subclass decides
+/// in <see cref="Lead"/> what each new leader does.</para>
+/// <para>All clocks are stopped, and each step lists the servers that its messages <i>reach</i>. The other messages are held, and can be
+/// delivered late. To <i>draw</i> a step is to choose it at random and run it at once. A <i>move</i> is a method that draws a few steps. A
+/// replay runs only the recorded steps, so a move must not change the servers in any other way.</para>
+/// <para>With membership changes, servers can disagree about who the members are. So a majority is always counted among the members that
+/// the acting server knows (<see cref="RaftServer.Voters"/>).</para>
+/// </remarks>
 internal abstract class HandoverSearch : StoppedClockSearch
 {
-    private readonly Action<RaftServer, IReadOnlyList<RaftServer>> _read;
-    private readonly Action<RaftServer, RaftServer, IReadOnlyList<RaftServer>> _transfer;
-    private (int LateReplies, int Twice, int Crash, int Snapshot, int OldMessage, int Short) _percent;
-    private (SimulatedNode? Node, int Effects) _crash;
+    private readonly Action<RaftServer, IReadOnlyList<RaftServer>> _readStep;
+    private readonly Action<RaftServer, RaftServer, IReadOnlyList<RaftServer>> _transferStep;
+
+    // The probabilities of faults in the current round; see HandoverOdds.
+    private (int LateReplies, int Twice, int Crash, int Snapshot, int OldMessage, int OneServerShort) _percent;
+
+    // A crash that is to happen in the middle of a later step, after the node has had this many more effects, such as sends and saves. Node
+    // is null if no crash is pending.
+    private (SimulatedNode? Node, int EffectsLeft) _pendingCrash;
+
     private bool _areRepliesLate;
-    private int _commands;
+    private int _commandCount;
 
     protected HandoverSearch(RaftCluster cluster, char part)
         : base(cluster, part)
     {
         var server = StepWord.OneOf(_all);
-        _read = Steps.Define("{} is asked for a read index, and reaches {}", server, _steps.Group, DoRead);
-        _transfer = Steps.Define("{} begins a transfer to {}, and reaches {}", server, server, _steps.Group, DoTransfer);
+        _readStep = Steps.Define("{} is asked for a read index, and reaches {}", server, _steps.Group, DoRead);
+        _transferStep = Steps.Define("{} begins a transfer to {}, and reaches {}", server, server, _steps.Group, DoTransfer);
         Sometimes("two servers believe that they lead", _ => _cluster.Leaders.Count > 1);
     }
 
-    /// <summary>The newest server that believes that it leads.</summary>
+    /// <summary>The server with the highest term among those that believe they lead, or null if there is none.</summary>
     protected RaftServer? Leader => _cluster.Leaders is [.., var leader] ? leader : null;
 
     protected sealed override void Draw()
@@ -36,18 +50,20 @@ internal abstract class HandoverSearch : StoppedClockSearch
             DrawStyle();
             for (int left = Dice.Between(2, HandoverOdds.LeadersMax); left > 0; left--)
             {
-                if (HandOver() is { } leader)
+                if (ElectNextLeader() is { } leader)
                     Lead(leader);
                 Disturb();
             }
         }
     }
 
+    // Injects faults in the middle of a step. A point is the moment just before a message arrives or, if it has no message, just after a
+    // node's effect.
     protected sealed override void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
         {
-            if (point.Node == _crash.Node && --_crash.Effects == 0)
+            if (point.Node == _pendingCrash.Node && --_pendingCrash.EffectsLeft == 0)
                 Faults.Crash(point.Node, TimeSpan.Zero);
         }
         else if (message.IsReply && (_areRepliesLate || Dice.Chance(_percent.LateReplies)))
@@ -67,34 +83,36 @@ internal abstract class HandoverSearch : StoppedClockSearch
         await _cluster.ReadsReturnAsync();
     }
 
-    /// <summary>Draws the chances of the part's own moves for a round.</summary>
+    /// <summary>Lets a subclass pick its own probabilities at the start of each round.</summary>
     protected virtual void DrawStyle()
     {
     }
 
-    /// <summary>Draws the moves of a leader that has just been elected, and has committed nothing yet.</summary>
+    /// <summary>Draws what a leader does during its time in office. Usually it has just been elected, and has committed nothing
+    /// yet.</summary>
     protected abstract void Lead(RaftServer leader);
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
 
-    /// <summary>Proposes a new command, which reaches these servers.</summary>
-    protected void Command(RaftServer leader, IReadOnlyList<RaftServer> reached) => _steps.Propose($"c{++_commands}", leader, reached);
+    /// <summary>Proposes a new command to a leader, whose requests reach the given servers.</summary>
+    protected void Command(RaftServer leader, IReadOnlyList<RaftServer> reached) =>
+        _steps.Propose($"c{++_commandCount}", leader, reached);
 
-    /// <summary>Asks a server for a read index, if the solution has part E.</summary>
+    /// <summary>Asks a server for a read index, if the solution implements reads (part E).</summary>
     protected void Read(RaftServer server, IReadOnlyList<RaftServer> reached)
     {
         if (_cluster.HasReads)
-            _read(server, reached);
+            _readStep(server, reached);
     }
 
-    /// <summary>Begins a transfer, if the solution has part F.</summary>
+    /// <summary>Asks a leader to hand over to a target, if the solution implements transfers (part F).</summary>
     protected void Transfer(RaftServer leader, RaftServer target, IReadOnlyList<RaftServer> reached)
     {
         if (_cluster.HasTransfers)
-            _transfer(leader, target, reached);
+            _transferStep(leader, target, reached);
     }
 
-    /// <summary>Draws steps whose requests arrive, and whose replies are held.</summary>
+    /// <summary>Runs a move so that its requests arrive, but their replies are held.</summary>
     protected void WithLateReplies(Action draw)
     {
         _areRepliesLate = true;
@@ -102,7 +120,9 @@ internal abstract class HandoverSearch : StoppedClockSearch
         _areRepliesLate = false;
     }
 
-    /// <summary>Asks the old leaders for read indexes, and gives them all the support that they can still get.</summary>
+    /// <summary>Asks replaced leaders that still believe they lead for a read index, to catch a stale answer.</summary>
+    /// <remarks>Each old leader gets the support that could mislead it: replies from the <i>loyal</i> servers, which have not seen a later
+    /// term, and the held replies to its earlier requests.</remarks>
     protected void AskOldLeaders()
     {
         foreach (var old in _cluster.Leaders.SkipLast(1).Where(_ => _cluster.HasReads && Dice.Chance(HandoverOdds.OldLeaderIsAsked)))
@@ -116,10 +136,11 @@ internal abstract class HandoverSearch : StoppedClockSearch
         }
     }
 
-    /// <summary>Lets a server run for election with these voters, and returns whether it leads afterwards.</summary>
+    /// <summary>Lets a server run for election with the given voters, unless it already leads, and returns whether it leads
+    /// afterwards.</summary>
     protected bool Win(RaftServer candidate, IReadOnlyList<RaftServer> voters)
     {
-        // An old leader must first learn that it is one.
+        // An outdated leader can't run for election. Let its heartbeat reach servers in a later term, so that it steps down.
         if (candidate.Leads && _all.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } newer)
             _steps.TimeOut(candidate, newer.Intersect(voters).Any() ? [.. newer.Intersect(voters)] : newer);
         if (!candidate.Leads)
@@ -127,12 +148,15 @@ internal abstract class HandoverSearch : StoppedClockSearch
         return candidate.Leads;
     }
 
-    /// <summary>Lets the servers that missed a commit try to elect a leader, which must fail.</summary>
+    /// <summary>Lets the servers that missed a commit try to elect a leader among themselves, which must fail.</summary>
+    /// <remarks>If a server does win, it gets a command, so that it overwrites the committed entry and the invariants report the
+    /// loss.</remarks>
     protected void ElectWithoutCommit(IReadOnlyList<RaftServer> missed)
     {
-        var hopeful = missed.Where(server =>
+        // Try only candidates for which these servers are a majority of the members. Sometimes accept a candidate that is one vote short.
+        var candidates = missed.Where(server =>
             server.Voters(_all).Intersect(missed).Count() + (Dice.Chance(HandoverOdds.MinorityRuns) ? 1 : 0) >= Majority(server));
-        foreach (var candidate in Dice.Shuffled(hopeful).Take(3))
+        foreach (var candidate in Dice.Shuffled(candidates).Take(3))
         {
             List<RaftServer> voters = [.. missed.Except([candidate])];
             if (!Win(candidate, voters))
@@ -142,35 +166,42 @@ internal abstract class HandoverSearch : StoppedClockSearch
         }
     }
 
-    /// <summary>Draws the others that make the smallest majority with a server, if possible without those that it should avoid.</summary>
+    /// <summary>Picks at random the other servers that a server needs for the smallest majority of its members.</summary>
+    /// <remarks>To catch a solution that miscounts, the result is sometimes one member short, and then includes all non-members instead.
+    /// Now and then, a complete majority includes non-members too.</remarks>
+    /// <param name="avoided">The members to pick only if the majority can't do without them.</param>
     protected List<RaftServer> Quorum(RaftServer server, params IReadOnlyList<RaftServer> avoided)
     {
         var members = server.Voters(_all);
-        bool isShort = Dice.Chance(_percent.Short);
-        int size = Majority(server) - (members.Contains(server) ? 1 : 0) - (isShort ? 1 : 0);
-        var strangers = _cluster.Except([server, .. members]).Where(_ => isShort || Dice.Chance(HandoverOdds.StrangerIsReached));
-        return [.. Dice.Shuffled(members.Except([server])).OrderBy(avoided.Contains).Take(size), .. strangers];
+        bool isOneShort = Dice.Chance(_percent.OneServerShort);
+        int size = Majority(server) - (members.Contains(server) ? 1 : 0) - (isOneShort ? 1 : 0);
+        var nonMembers = _cluster.Except([server, .. members]).Where(_ => isOneShort || Dice.Chance(HandoverOdds.StrangerIsReached));
+        return [.. Dice.Shuffled(members.Except([server])).OrderBy(avoided.Contains).Take(size), .. nonMembers];
     }
 
     private int Majority(RaftServer server) => (server.Voters(_all).Count / 2) + 1;
 
-    // The next leader is mostly elected without the last one, so the last one keeps the entries that only it has.
-    private RaftServer? HandOver()
+    // Elects a new leader, mostly without the votes of the old leaders. These then still believe that they lead, and keep the entries that
+    // only they have. Falls back on the current leader if no candidate wins, and returns null if there is no leader at all.
+    private RaftServer? ElectNextLeader()
     {
-        var last = Leader;
+        var previousLeader = Leader;
         IReadOnlyList<RaftServer> avoided = Dice.Chance(HandoverOdds.WithoutOldLeaders) ? _cluster.Leaders : [];
-        foreach (var candidate in Dice.Shuffled(_all).Where(server => server != last && server.Voters(_all).Contains(server)).Take(4))
+        foreach (var candidate in
+            Dice.Shuffled(_all).Where(server => server != previousLeader && server.Voters(_all).Contains(server)).Take(4))
         {
+            // Sometimes a rival runs in the same term first and takes some votes. The candidate then asks other voters instead.
             var voters = new Contests(_steps, Dice).MaybeContest(candidate, Quorum(candidate, avoided), candidate.Voters(_all));
             if (Win(candidate, voters))
                 return candidate;
         }
 
-        // Only the last leader may have a log that is new enough.
+        // It may be that only the previous leader has a log that is new enough to win.
         return Leader ?? Dice.Shuffled(_all).FirstOrDefault(server => Win(server, _cluster.Except(server)));
     }
 
-    // Snapshots, crashes and old messages must not make a server forget anything.
+    // Hits one server or all servers with snapshots, old messages and restarts, none of which may make a server forget anything. It may
+    // also schedule a crash for the middle of a later step.
     private void Disturb()
     {
         var victims = Dice.Chance(HandoverOdds.AllAreDisturbed)
@@ -186,7 +217,9 @@ internal abstract class HandoverSearch : StoppedClockSearch
                 Faults.Crash(server.Node, TimeSpan.Zero);
         }
 
-        _crash = Dice.Chance(_percent.Crash / 2) ? (Dice.Pick(_all).Node, Dice.Between(1, HandoverOdds.EffectsBeforeCrashMax)) : default;
+        _pendingCrash = Dice.Chance(_percent.Crash / 2)
+            ? (Dice.Pick(_all).Node, Dice.Between(1, HandoverOdds.EffectsBeforeCrashMax))
+            : default;
     }
 
     // ---- Steps ---------------------------------------------------------------------------------------------------------------
@@ -204,7 +237,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
         _steps.Replicate(server, reached, () => isDone);
     }
 
-    // The step ends as soon as the target has won.
+    // Messages stop arriving as soon as any server, normally the target, has won a later term.
     private void DoTransfer(RaftServer leader, RaftServer target, IReadOnlyList<RaftServer> reached)
     {
         if (!_cluster.HasTransfers)
@@ -215,12 +248,16 @@ internal abstract class HandoverSearch : StoppedClockSearch
     }
 }
 
-/// <summary>The probabilities of the search above. They find bugs that need an old leader, or a majority that is too small.</summary>
-/// <remarks>A single number is a chance in percent, unless its name says otherwise. From a list, one value is drawn.</remarks>
+/// <summary>The probabilities of <see cref="HandoverSearch"/>, chosen to find bugs that need an old leader or too small a
+/// majority.</summary>
+/// <remarks>A single number is a chance in percent, unless its name says that it is a count. From an array, one value is picked at
+/// random.</remarks>
 file static class HandoverOdds
 {
+    // The number of rounds in a trial, and the largest number of leaders in a round.
     public const int Rounds = 2;
     public const int LeadersMax = 5;
+
     public const int OldLeaderIsAsked = 80;
     public const int OnlyLoyalAnswer = 75;
     public const int OldLeaderGetsReplies = 80;
@@ -231,12 +268,15 @@ file static class HandoverOdds
     public const int LeaderIsDisturbed = 40;
     public const int EffectsBeforeCrashMax = 4;
 
+    // Chances in percent, picked anew for each round. Many are 0, so that a round concentrates on a few kinds of fault.
     public static readonly int[] LateReplies = [0, 0, 0, 10];
     public static readonly int[] Twice = [0, 0, 0, 20];
     public static readonly int[] Crash = [0, 0, 15, 40];
     public static readonly int[] Snapshot = [0, 0, 30, 70];
     public static readonly int[] OldMessage = [0, 0, 40];
     public static readonly int[] OneServerShort = [0, 0, 20];
+
+    // Counts. RecentMessages is how far back to look for an old message to deliver.
     public static readonly int[] OldLeadersHeartbeats = [0, 0, 1, 4];
     public static readonly int[] CommandsAfterSnapshot = [0, 0, 1, 2];
     public static readonly int[] RecentMessages = [20, 80];

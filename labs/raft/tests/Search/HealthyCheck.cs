@@ -2,28 +2,38 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.RaftLab.Tests;
 
-/// <summary>A staged scenario that checks limits, and can begin in any group that works.</summary>
-/// <param name="Servers">The size of the group for which the handout states the limits.</param>
-/// <param name="Run">The scenario.</param>
+/// <summary>A scripted scenario that a search (a randomized test) reuses at the end of a trial, to check that its faults have not left the
+/// servers slow or wasteful.</summary>
+/// <remarks>The scenario runs on the servers as the search left them, after all faults have ended. So it must not assume an empty log or a
+/// particular term.</remarks>
+/// <param name="Servers">The group size for which the handout states the scenario's limits. The check runs only in a group of that size.
+/// The value 0 marks the check of an idle group in <see cref="EndChecks"/>, which suits any size.</param>
+/// <param name="Run">The scenario. Pass it as a method group, because <see cref="Name"/> is cut from the end of this argument's
+/// text.</param>
 /// <param name="Code">The source text of <paramref name="Run"/>, which the compiler fills in.</param>
 internal sealed record HealthyCheck(int Servers, Func<RaftCluster, Task> Run, [CallerArgumentExpression(nameof(Run))] string Code = "")
 {
-    /// <summary>Whether a snapshot must first replace the entries that the plan has left.</summary>
+    /// <summary>Whether the servers must first compact the log that the search has left, because the scenario limits the size of the saved
+    /// state.</summary>
     public bool NeedsShortLog { get; init; }
 
     public string Name => Code[(Code.LastIndexOf('.') + 1)..];
 }
 
-/// <summary>The staged scenarios that each search may run after its faults.</summary>
+/// <summary>Lists, for each search, the scenarios from which a trial may pick one as its <see cref="HealthyCheck"/>.</summary>
 internal static class HealthyChecks
 {
-    // A leader that has begun a transfer may do without a lease for the rest of its term.
+    /// <summary>Returns the checks for <see cref="LeaseSearch"/>.</summary>
+    /// <remarks>A leader that has begun a leadership transfer may do without a lease for the rest of its term. So a search with transfers
+    /// can't demand that reads are answered at once.</remarks>
     public static HealthyCheck[] Leases(bool hasTransfers)
     {
         HealthyCheck letsGo = new(5, new LeaseScenarios().A_leader_without_a_majority_lets_its_follower_go);
         return hasTransfers ? [letsGo] : [new(3, new LeaseScenarios().A_leader_with_a_lease_answers_at_once), letsGo];
     }
 
+    /// <summary>Returns the checks for the search of one part of the lab: B is log replication, D snapshots, E reads, and F
+    /// transfers.</summary>
     public static HealthyCheck[] Of(char part) => part switch
     {
         'B' =>

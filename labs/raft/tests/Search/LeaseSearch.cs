@@ -1,28 +1,42 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The search for leases. The clocks run, and keep their bound on drift. Each round disturbs a leader, lets its successor commit
-/// as early as possible, and then asks the old leader.</summary>
+/// <summary>The search (randomized test) for leases, which looks for a leader that still answers reads from its lease after another leader
+/// has committed.</summary>
+/// <remarks>
+/// <para>A lease rests on the followers' promise not to vote for a while, so it is safe only if it ends before those promises do. Each
+/// round gives a leader a lease, cuts the leader off or has it hand over, lets a successor commit as early as possible, and then asks the
+/// old leader for a read index. The cluster checks every index that is returned.</para>
+/// <para>Unlike in the other Raft searches, the clocks run, because leases may rely on them. They must stay within the handout's bound on
+/// drift, 10 %, or a correct solution would fail.</para>
+/// <para>With transfers (part F), the leader sends its target an <i>order</i> to begin an election (<c>TimeoutNow</c>). Voters answer in
+/// that election despite their promises, and the order can arrive late.</para>
+/// </remarks>
 internal sealed class LeaseSearch : PlanSearch
 {
     private const int Rounds = 3;
 
-    // No link is slower, because its messages are still under way when all faults end.
-    private static readonly TimeSpan SlowMessage = 2500.Milliseconds();
+    // The highest latency that a step may give a link. It needs a bound, because slow messages are still in flight when all faults end.
+    private static readonly TimeSpan LatencyMax = 2500.Milliseconds();
 
     private readonly RaftCluster _cluster;
     private readonly IReadOnlyList<RaftServer> _all;
     private readonly bool _hasTransfers;
     private readonly List<RaftServer> _transferTargets = [];
-    private readonly Action<int, TimeSpan> _commitAfterTerm;
-    private readonly Action<int> _untilElected;
-    private readonly Action<RaftServer> _read;
-    private readonly Action<RaftServer> _untilCall;
-    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _slowDown;
-    private readonly Action<RaftServer, RaftServer> _transfer;
 
-    // The leader whose requests are being held, so that they can arrive under a later leader.
+    // Calling one of these records the step in the trial's plan and then runs it. Draw must use them rather than the methods behind them,
+    // or a replay would miss the step.
+    private readonly Action<int, TimeSpan> _commitAfterTermStep;
+    private readonly Action<int> _waitForLeaderStep;
+    private readonly Action<RaftServer> _readStep;
+    private readonly Action<RaftServer> _waitForCallStep;
+    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _setLatencyStep;
+    private readonly Action<RaftServer, RaftServer> _transferStep;
+
+    // The leader whose requests are being held, so that they can arrive under a later leader; usually null.
     private RaftServer? _leaderWhoseRequestsAreHeld;
 
+    /// <param name="hasTransfers">Whether the search also begins leadership transfers. The solution may then lack reads, which are
+    /// skipped.</param>
     public LeaseSearch(RaftCluster cluster, bool hasTransfers)
         : base(cluster)
     {
@@ -34,20 +48,21 @@ internal sealed class LeaseSearch : PlanSearch
         cluster.DemandCopies(onDisk: true);
 
         var server = StepWord.OneOf(_all);
-        _commitAfterTerm = Steps.Define(
+        _commitAfterTermStep = Steps.Define(
             "a leader after term {} commits a command, if one is elected within {}",
             StepWord.Number(0, 100_000),
             StepWord.Time,
             CommitAfterTerm);
-        _untilElected = Steps.Passive.Define(
+        _waitForLeaderStep = Steps.Passive.Define(
             "wait for a leader after term {}",
             StepWord.Number(0, 100_000),
             term => Time.WaitUntil(Rules.Election.Limit, () => _cluster.LastLedTerm > term));
-        _read = Steps.Define("{} is asked for a read index", server, Read);
-        _untilCall = Steps.Passive.Define("wait until {} sends a request", server, WaitForCall);
-        _slowDown = Steps.Passive.Define(
-            "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SlowDown);
-        _transfer = Steps.Define("{} begins a transfer to {}", server, server, Transfer);
+        _readStep = Steps.Define("{} is asked for a read index", server, Read);
+        _waitForCallStep = Steps.Passive.Define("wait until {} sends a request", server, WaitForCall);
+        _setLatencyStep = Steps.Passive.Define(
+            "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SetLatency);
+        _transferStep = Steps.Define("{} begins a transfer to {}", server, server, Transfer);
+        // A coverage goal, which doesn't affect a trial's result.
         Sometimes("a leader has committed while another server still believes that it leads", _ =>
             _cluster.Leaders is [var old, .., var newest] && newest.LastApplied > old.LastApplied);
         Endings.Quiet(Odds.Ending.Quiet, QuietAsync);
@@ -60,23 +75,26 @@ internal sealed class LeaseSearch : PlanSearch
         for (int round = 0; round < Rounds; round++)
         {
             // 1. Wait for any leader, and for a commit.
-            _commitAfterTerm(0, Rules.Election.Limit);
+            _commitAfterTermStep(0, Rules.Election.Limit);
             if (_cluster.Leaders is not [.., var leader] || _all.Count < 2)
                 continue;
 
-            // others[0] will be the target of a transfer, or the first server to miss the leader. An earlier target comes first, because it
-            // may keep a privilege. Among the earlier targets, and among the rest, a server with held requests comes last.
+            // others[0] will be the rival: the target of a transfer, or the first server to lose contact with the leader. Prefer the target
+            // of an earlier transfer, because it may wrongly keep its right to be answered despite promises. Within both groups, a server
+            // with held requests comes last.
             var (term, others) = (leader.Term, Dice.Shuffled(_cluster.Except(leader)).ToArray());
-            others = [.. others.OrderBy(one => !_transferTargets.Contains(one)).ThenBy(HasHeldRequests)];
+            others = [.. others.OrderBy(other => !_transferTargets.Contains(other)).ThenBy(HasHeldRequests)];
             bool isTransfer = _hasTransfers && Dice.Chance(round < Rounds - 1 ? LeaseOdds.Transfer : LeaseOdds.TransferInTheLastRound);
 
-            // 2. The leader gets a lease, perhaps with a slow clock while the others have fast ones.
+            // 2. The leader gets a lease. Usually the drift, in percent, is the worst case: a slow clock stretches the leader's lease, and
+            // fast clocks shorten the followers' promises.
             foreach (var server in _all.Where(_ => Dice.Chance(LeaseOdds.Drift)))
                 Faults.Drift(server.Node, server == leader ? -10 : 10);
             Wait(LeaseOdds.MillisecondsBeforeReadMax);
-            _read(leader);
+            _readStep(leader);
 
-            // 3. It loses its followers, or hands over. If its requests are held, they can arrive in a later round, under another leader.
+            // 3. The leader loses its followers, or hands over. One way to lose them is that its requests are held. They are then delivered
+            // in a later round, while another server leads.
             bool hasSlowReplies = SlowRepliesAndStartRival(leader, others, isTransfer);
             if (!isTransfer && round < Rounds - 1 && !_all.Any(HasHeldRequests) && Dice.Chance(LeaseOdds.HoldRequests))
                 _leaderWhoseRequestsAreHeld = leader;
@@ -88,19 +106,21 @@ internal sealed class LeaseSearch : PlanSearch
             // 4. A successor commits, if one is elected in time. After that, an answer from the old leader's lease would be stale.
             if (Dice.Chance(LeaseOdds.SuccessorIsAsked))
                 AskSuccessor(term);
-            _commitAfterTerm(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());
-            _read(leader);
+            _commitAfterTermStep(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());
+            _readStep(leader);
 
-            // 5. The servers recover, except one whose only faults are held requests: these stay held. The clocks keep their drift.
+            // 5. End the faults, but keep the clocks' drift. Recover would also release a server's held requests, so skip a server that has
+            // no other fault.
             _leaderWhoseRequestsAreHeld = null;
             foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node && fault.Harm != Harm.Hold)))
                 Faults.Recover(server.Node);
             if (hasSlowReplies)
-                _slowDown(leader, others, 1.Milliseconds());
+                _setLatencyStep(leader, others, 1.Milliseconds());
             Wait(LeaseOdds.MillisecondsAfterRoundMax);
         }
     }
 
+    // Called in the middle of a step, for example just before a message arrives.
     protected override void DrawAt(SearchPoint point)
     {
         if (point.Message is { IsReply: false } request && request.From == _leaderWhoseRequestsAreHeld?.Node)
@@ -114,58 +134,63 @@ internal sealed class LeaseSearch : PlanSearch
         await _cluster.ReadsReturnAsync();
     }
 
+    // An extra check at the end of some trials: the servers must catch up, and reads must return, without any new command.
     private Task QuietAsync()
     {
         _cluster.EndFaults();
         return EndChecks.QuietAsync(_cluster);
     }
 
+    // An extra check at the end of some trials: the limits of a group without faults must hold again.
     private async Task HealthyAsync()
     {
-        // An order to begin an election may still be under way.
-        await _cluster.PassAsync(SlowMessage);
+        // An order may still be in flight, and would depose the leader in the middle of the check.
+        await _cluster.PassAsync(LatencyMax);
         await EndChecks.HealthyAsync(_cluster, hasCommands: true, _cluster.HasReads ? HealthyChecks.Leases(_hasTransfers) : []);
     }
 
+    // Whether any requests that this server has sent are being held.
     private bool HasHeldRequests(RaftServer server) => Messages.Held.Any(request => request.From == server.Node);
 
-    // May slow down the replies to the leader. Then others[0] may become a rival: by a transfer, or by losing contact with the leader.
-    // Returns whether the replies are slow now.
+    // Sometimes slows down the replies to the leader, which exposes a lease that is counted from a reply's arrival. Then others[0] may
+    // become a rival, by a transfer or by losing contact with the leader. Returns whether the replies have been slowed down.
     private bool SlowRepliesAndStartRival(RaftServer leader, RaftServer[] others, bool isTransfer)
     {
         bool hasSlowReplies = Dice.Chance(isTransfer ? LeaseOdds.SlowRepliesAtTransfer : LeaseOdds.SlowReplies);
         if (hasSlowReplies)
         {
             int milliseconds = Dice.Pick(isTransfer ? LeaseOdds.ReplyMillisecondsAtTransfer : LeaseOdds.ReplyMilliseconds);
-            _slowDown(leader, others, milliseconds.Milliseconds());
-            _read(leader);
+            _setLatencyStep(leader, others, milliseconds.Milliseconds());
+            _readStep(leader);
             Wait(LeaseOdds.MillisecondsOfSlowRepliesMax);
         }
 
         if (isTransfer)
         {
-            // The order may arrive after the leader has given up.
+            // Slow down the link only while the transfer begins, so that the order may arrive after the leader has given up.
             var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
-            _slowDown(others[0], [leader], delay);
-            _transfer(leader, others[0]);
+            _setLatencyStep(others[0], [leader], delay);
+            _transferStep(leader, others[0]);
             _transferTargets.Add(others[0]);
-            _slowDown(others[0], [leader], TimeSpan.Zero);
+            _setLatencyStep(others[0], [leader], TimeSpan.Zero);
             if (Dice.Chance(LeaseOdds.OrderArrivesFirst))
                 Time.Wait(delay);
         }
         else if (Dice.Chance(_hasTransfers || others.Any(HasHeldRequests) ? LeaseOdds.MinorityRunsAfterOthers : LeaseOdds.MinorityRuns))
         {
-            // A minority hears no leader, and keeps asking for votes.
+            // The largest minority stops hearing from the leader, and keeps asking for votes.
             Faults.Separate([leader.Node], Nodes(others.Take(_all.Count - _cluster.Majority)), SearchFaults.Forever);
-            // Held requests and their replies can then overtake its requests for votes.
+            // Delay the rival's vote requests to an old leader, so that the old leader's held requests and their replies can overtake them.
             foreach (var voter in others.Skip(1).Where(HasHeldRequests))
-                _slowDown(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
-            _untilCall(others[0]);
+                _setLatencyStep(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
+            _waitForCallStep(others[0]);
         }
 
         return hasSlowReplies;
     }
 
+    // Pauses the leader, partitions it from a majority, or cuts all its links. Then adds faults that a lease must survive: jumps in the
+    // time of day, in seconds, and restarts, which make followers forget their promises.
     private void CutOffOrPause(RaftServer leader, RaftServer[] others)
     {
         var majority = others.Take(_cluster.Majority).ToList();
@@ -183,19 +208,20 @@ internal sealed class LeaseSearch : PlanSearch
             others.Skip(Dice.Between(0, 1)).ToList().ForEach(other => Faults.Crash(other.Node, TimeSpan.Zero));
     }
 
-    // A new leader may have a lease before it has committed anything.
+    // Asks the next leader for a read index before it gets a command. It may already have a lease, but must not return an index yet.
     private void AskSuccessor(int term)
     {
-        _untilElected(term);
+        _waitForLeaderStep(term);
         Wait(LeaseOdds.MillisecondsAfterElectionMax);
         if (_cluster.Leaders is [.., var successor])
-            _read(successor);
+            _readStep(successor);
     }
 
     private static SimulatedNode[] Nodes(IEnumerable<RaftServer> servers) => [.. servers.Select(server => server.Node)];
 
     private void Wait(int millisecondsMax) => Time.Wait(Dice.Between(1, millisecondsMax).Milliseconds());
 
+    // Waits for a leader of a term later than the given one and, if there is one in time, for it to commit a new command.
     private void CommitAfterTerm(int term, TimeSpan atMost)
     {
         Time.WaitUntil(atMost, () => _cluster.LastLedTerm > term && _cluster.Leaders.Count > 0);
@@ -206,6 +232,7 @@ internal sealed class LeaseSearch : PlanSearch
         Time.WaitUntil(Rules.Commit.Limit, () => _cluster.LastCommitted > committed);
     }
 
+    // Begins a read without waiting for its answer. Here and in Transfer, the wait of zero lets the call start before the step ends.
     private void Read(RaftServer server)
     {
         if (_cluster.HasReads)
@@ -226,19 +253,22 @@ internal sealed class LeaseSearch : PlanSearch
         Time.WaitUntil(Rules.Election.Limit, () => server.Node.Calls > calls);
     }
 
-    private void SlowDown(RaftServer receiver, IReadOnlyList<RaftServer> senders, TimeSpan time)
+    private void SetLatency(RaftServer receiver, IReadOnlyList<RaftServer> senders, TimeSpan time)
     {
-        foreach (var sender in senders.Where(sender => sender != receiver && time <= SlowMessage))
+        foreach (var sender in senders.Where(sender => sender != receiver && time <= LatencyMax))
             _cluster.Network.SetLatency(sender.Node, receiver.Node, time, time + TimeSpan.FromMicroseconds(500));
     }
 }
 
-/// <summary>The probabilities of the search above. They find leases that last too long, and promises that a follower forgets.</summary>
-/// <remarks>A single number is a chance in percent, unless its name says otherwise. From a list, one value is drawn.</remarks>
+/// <summary>The probabilities of <see cref="LeaseSearch"/>, chosen to find leases that last too long, and promises that a follower
+/// forgets.</summary>
+/// <remarks>A number is a chance in percent, unless its name has a unit. From an array, one value is picked at random.</remarks>
 file static class LeaseOdds
 {
+    // The shares of the trials that end with HealthyAsync, and that become stress tests.
     public const int Healthy = 15;
     public const int Large = 4;
+
     public const int HoldRequests = 30;
     public const int VoteDelayMilliseconds = 5;
     public const int Transfer = 85;
@@ -253,8 +283,12 @@ file static class LeaseOdds
     public const int MillisecondsOfSlowRepliesMax = 400;
     public const int OrderMillisecondsMax = 2500;
     public const int OrderArrivesFirst = 40;
+
+    // The chance that a minority is cut off from the leader and runs for election. The first value applies in a search with transfers, or
+    // while an old leader's requests are held.
     public const int MinorityRunsAfterOthers = 80;
     public const int MinorityRuns = 40;
+
     public const int Pause = 25;
     public const int Partition = 60;
     public const int LeadersClockIsSetBack = 30;

@@ -1,24 +1,35 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Asks leaders for changes at any moment, lets each change reach few servers, and then lets the others try to elect a
-/// leader.</summary>
+/// <summary>The search (randomized test) for part G, which looks for membership changes that split the group into two majorities.</summary>
+/// <remarks>
+/// <para>The base class elects one leader after another. This class asks each leader for changes, whether or not a change is safe at that
+/// moment. A change then either stays on a minority, or is committed by the smallest majority. After a commit, the remaining servers try to
+/// elect a leader of their own, which must fail.</para>
+/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, so
+/// <c>Command(leader, [])</c> appends an entry that only the leader has.</para>
+/// </remarks>
 internal sealed class MemberSearch : HandoverSearch
 {
-    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, IReadOnlyList<RaftServer>> _change;
-    private (int CommandFirst, int Add, int Self, int Alone) _percent;
+    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, IReadOnlyList<RaftServer>> _changeStep;
+
+    // The probabilities of the current round; see MemberOdds.
+    private (int CommandFirst, int Add, int RemoveSelf, int Minority) _percent;
 
     public MemberSearch(RaftCluster cluster)
         : base(cluster, 'G')
     {
-        // Two changes can split a group only if it has at least four members, and an even number.
+        // Two changes can split a group only if it has an even number of members, and at least four. So begin with four members if
+        // possible, but leave a server that can be added.
         cluster.BeginWith(members: Math.Clamp(_all.Count - 1, 1, 4));
         var server = StepWord.OneOf(_all);
-        _change = Steps.Define(
+        _changeStep = Steps.Define(
             "{} is asked to change the members to {}, and reaches {}", server, StepWord.ListOf(server), _steps.Group, Change);
+        // Coverage goals, which don't affect a trial's result.
         Sometimes("a leader is not a member", _ => _cluster.Leaders.Any(leader => !leader.Members.Contains(leader.Id)));
         Sometimes("two servers lead with different members", _ =>
             _cluster.Leaders is [var old, .., var newest] && !old.Members.SequenceEqual(newest.Members));
-        // Nodes stay away only in the healthy ending. Before it, the members that count may be those of any uncommitted change.
+        // Endings are extra checks of progress after the faults. There is none in which a minority stays down right away, because any
+        // uncommitted change could decide which servers are a majority. HealthyAgain checks that later, when the members have settled.
         Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.MembersQuietAsync(cluster));
         Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.MembersHealthyAsync(cluster));
         Scale.Allow(Dimensions.All, Odds.Trial.Large('G'));
@@ -29,16 +40,18 @@ internal sealed class MemberSearch : HandoverSearch
 
     protected override void Lead(RaftServer leader)
     {
-        var old = _cluster.Leaders;
+        var leaders = _cluster.Leaders;
+        // A leader must refuse changes until it has committed an entry of its own term. Try both cases: commit a command first, or else
+        // leave the leader with an uncommitted command or none. But always try to commit the trial's first command.
         if (Dice.Chance(_percent.CommandFirst) || _cluster.LastCommitted == 0)
-            Command(leader, Dice.Chance(MemberOdds.CommandReachesAll) ? _cluster.Except(old) : Quorum(leader, old));
+            Command(leader, Dice.Chance(MemberOdds.CommandReachesAll) ? _cluster.Except(leaders) : Quorum(leader, leaders));
         else if (Dice.Chance(MemberOdds.UncommittedCommandFirst))
             Command(leader, []);
         for (int left = Dice.Pick(MemberOdds.Changes); left > 0 && leader.Leads; left--)
         {
-            bool isAlone = Dice.Chance(_percent.Alone);
+            bool staysInMinority = Dice.Chance(_percent.Minority);
             DrawChange(leader);
-            if (isAlone)
+            if (staysInMinority)
                 _steps.TimeOut(leader, Dice.Chance(MemberOdds.ChangeReachesNobody) ? [] : [Dice.Pick(_all)]);
             else
                 Commit(leader);
@@ -53,46 +66,51 @@ internal sealed class MemberSearch : HandoverSearch
         Repair();
         await _cluster.MembersConvergeAsync();
         await _cluster.ReadsReturnAsync();
-        // No earlier change may still count as under way.
+        // One more change must succeed, which shows that no earlier change still counts as under way.
         await _cluster.AddOrRemoveAsync();
     }
 
+    // Asks the leader to add or remove one server or, rarely, for an arbitrary set of members, which it usually must refuse. The change
+    // reaches no other server yet.
     private void DrawChange(RaftServer leader)
     {
-        var (members, strangers) = (leader.Voters(_all), _cluster.Except(leader.Voters(_all)));
+        var (members, nonMembers) = (leader.Voters(_all), _cluster.Except(leader.Voters(_all)));
         if (Dice.Chance(MemberOdds.AnySet))
-            _change(leader, _cluster.Draw(Dice.Random, Dice.Between(0, _all.Count)), []);
-        else if (strangers.Count > 0 && (members.Count < 2 || Dice.Chance(_percent.Add)))
-            _change(leader, _cluster.Except(strangers.Except([Dice.Pick(strangers)])), []);
+            _changeStep(leader, _cluster.Draw(Dice.Random, Dice.Between(0, _all.Count)), []);
+        else if (nonMembers.Count > 0 && (members.Count < 2 || Dice.Chance(_percent.Add)))
+            _changeStep(leader, _cluster.Except(nonMembers.Except([Dice.Pick(nonMembers)])), []);
         else if (members.Count > 0)
-            _change(leader, [.. members.Except([Dice.Chance(_percent.Self) ? leader : Dice.Pick(members)])], []);
+            _changeStep(leader, [.. members.Except([Dice.Chance(_percent.RemoveSelf) ? leader : Dice.Pick(members)])], []);
     }
 
-    // Whatever this commits rests on the smallest majority, so the other servers must not be able to elect a leader.
+    // Tries to commit with the smallest majority. If anything is committed, the remaining servers must not be able to elect a leader, and
+    // old leaders must not return a read index.
     private void Commit(RaftServer leader)
     {
-        var (committed, quorum) = (_cluster.LastCommitted, Quorum(leader, _cluster.Leaders));
+        var (committedBefore, quorum) = (_cluster.LastCommitted, Quorum(leader, _cluster.Leaders));
         if (Dice.Chance(MemberOdds.CommitByHeartbeat))
             _steps.TimeOut(leader, quorum);
-        if (_cluster.LastCommitted == committed && Dice.Chance(MemberOdds.CommitByCommand))
+        if (_cluster.LastCommitted == committedBefore && Dice.Chance(MemberOdds.CommitByCommand))
             Command(leader, quorum);
-        if (_cluster.LastCommitted == committed)
+        if (_cluster.LastCommitted == committedBefore)
             return;
         if (Dice.Chance(MemberOdds.OldLeadersAreAsked))
             AskOldLeaders();
         ElectWithoutCommit(_cluster.Except([leader, .. quorum]));
     }
 
+    // Runs _changeStep. Messages stop arriving as soon as anything is committed, so the followers don't learn of the commit.
     private void Change(RaftServer leader, IReadOnlyList<RaftServer> members, IReadOnlyList<RaftServer> reached)
     {
-        int committed = _cluster.LastCommitted;
+        int committedBefore = _cluster.LastCommitted;
         World.Tester.Start(() => leader.ChangeAsync(RaftCluster.Ids(members)));
-        _steps.Replicate(leader, reached, () => _cluster.LastCommitted > committed);
+        _steps.Replicate(leader, reached, () => _cluster.LastCommitted > committedBefore);
     }
 }
 
-/// <summary>The probabilities of the search above. They find changes that come too early, and majorities among the wrong servers.</summary>
-/// <remarks>A single number is a chance in percent, unless its name says otherwise. From a list, one value is drawn.</remarks>
+/// <summary>The probabilities of <see cref="MemberSearch"/>, chosen to find changes that are accepted too early, and majorities that are
+/// counted among the wrong servers.</summary>
+/// <remarks>A single number is a chance in percent. From an array, one value is picked at random.</remarks>
 file static class MemberOdds
 {
     public const int Healthy = 4;
@@ -106,9 +124,12 @@ file static class MemberOdds
     public const int CommitByCommand = 60;
     public const int OldLeadersAreAsked = 40;
 
+    // Chances in percent, picked anew for each round. Minority is the chance that a change reaches at most one other server.
     public static readonly int[] CommandFirst = [30, 60, 90];
     public static readonly int[] Add = [30, 50, 70];
     public static readonly int[] RemoveSelf = [0, 20, 60];
     public static readonly int[] Minority = [20, 50, 80];
+
+    // The number of changes that each leader is asked for.
     public static readonly int[] Changes = [1, 1, 2, 3];
 }

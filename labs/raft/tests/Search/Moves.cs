@@ -1,6 +1,10 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>A group of moves. A move looks at the servers, and draws a few steps.</summary>
+/// <summary>The base class of the code that generates the random plans of <see cref="RaftSearch"/>. It only provides shorthands for the
+/// state that this code shares, the <see cref="Drawing"/>.</summary>
+/// <remarks>A <i>move</i> is a method that looks at the servers and <i>draws</i> a few steps: it chooses them at random, and runs each at
+/// once. Only the steps are recorded, and a replay doesn't run the moves. So a move may change the servers and the network only by calling
+/// steps.</remarks>
 internal abstract class Moves(Drawing drawing)
 {
     protected Drawing Drawing => drawing;
@@ -19,21 +23,29 @@ internal abstract class Moves(Drawing drawing)
 
     protected Sides Sides => drawing.Sides;
 
+    /// <summary>The probabilities of faults in the current round.</summary>
     protected RoundStyle Style => drawing.Style;
 
+    /// <summary>The server that both sides need for a majority, and at which most faults are aimed.</summary>
     protected RaftServer Witness => drawing.Sides.Witness;
 
+    /// <summary>Crashes a server and restarts it immediately.</summary>
     protected void Restart(RaftServer server) => drawing.Faults.Crash(server.Node, TimeSpan.Zero);
 
+    /// <summary>Proposes a command to a leader. Its requests arrive at the servers in <paramref name="reached"/>, and those to all other
+    /// servers are held back.</summary>
     protected void Propose(RaftServer leader, IReadOnlyList<RaftServer> reached) => Steps.Propose(drawing.NextCommand(), leader, reached);
 
+    /// <summary>Has a server's service take a snapshot, which may leave out the last few applied commands but covers at least
+    /// one.</summary>
     protected void Snapshot(RaftServer server)
     {
         if (server.LastApplied > 0)
             Steps.Snapshot(server, Math.Min(server.LastApplied - 1, Dice.Pick(Odds.Disturbing.CommandsAfterSnapshot)));
     }
 
-    /// <summary>Returns the held requests to a server, among a number of the latest messages.</summary>
+    /// <summary>Returns the requests to a server that are being held back, oldest first.</summary>
+    /// <param name="among">How many of the latest messages to look through, counting the messages between all servers.</param>
     protected List<SearchMessage> HeldRequests(RaftServer server, int among) =>
         [.. Messages.All.TakeLast(among).Where(message => message is { IsHeld: true, IsReply: false } && message.To == server.Node)];
 }

@@ -1,58 +1,78 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>All probabilities of <see cref="RaftSearch"/>.</summary>
-/// <remarks>A single number is a chance in percent, unless its name says otherwise. From a list, one value is drawn.</remarks>
+/// <summary>The tuning of <see cref="RaftSearch"/>, the randomized test of parts A to D: how often it sets up each situation and
+/// fault.</summary>
+/// <remarks>
+/// <para>A single number is a chance in percent, unless its name has a unit or ends in <c>Max</c>. From an array, one value is picked at
+/// random, so a repeated value is more likely. Arrays hold counts or sizes, except in <see cref="Style"/>.</para>
+/// <para>A trial consists of a few <see cref="Rounds"/>. In most rounds, two sides take <i>turns</i> at leading, and both need one shared
+/// server, the <i>witness</i>, for a majority. All clocks are stopped, and a message is <i>held</i> unless a step lets it <i>reach</i> its
+/// receiver.</para>
+/// <para>Each group says which bugs it helps to find, so lowering a value can let such a bug slip through. Any change also alters the
+/// trials that seeds generate: set <c>ChangedIn</c> on the affected scenarios. The searches of the optional parts share a few of these
+/// values.</para>
+/// </remarks>
 internal static class Odds
 {
+    /// <summary>Rare ingredients of a trial. <c>With...</c> is the share of the trials that have an ingredient, and <c>...InSuchATrial</c>
+    /// is the chance that such a trial uses it at each opportunity.</summary>
     public static class Trial
     {
-        // A server saves its whole log for each command, so the work grows with the square of this number.
+        // How often a stress test may repeat a step. A server saves its whole log for each command, so the work grows with the square of
+        // this number.
         public const int RepetitionsMax = 1200;
 
-        // A few trials aim a long time or long commands at the witness. They look for state that expires, and requests with a
-        // limited size.
+        // Letting a long time pass finds state that wrongly expires. Long commands find mistakes with requests of a limited size.
         public const int WithLongTimes = 6, WithLongTimesInPartA = 14, LongTimeInSuchATrial = 40;
         public const int WithLongCommands = 2, LongCommandsInSuchATrial = 60;
 
         // Commands that a solution may split, trim or decode wrongly when it saves them.
         public const int WithUnusualCommands = 10, UnusualInSuchATrial = 40;
 
-        // Entries that fill several batches, and are then sent, replaced or committed under the usual faults.
+        // A long log has entries for several batches, which are then sent, replaced or committed under the usual faults. LongLogNow is the
+        // chance to create it at each opportunity.
         public const int LongLogNow = 35, LongLogMax = 200;
 
         public static readonly int[] Rounds = [1, 3, 4, 5];
 
-        // Part B has the fewest trials, and part D the most.
+        // Part B has the fewest trials, and so needs the largest share. Part D has the most.
         public static int WithLongLog(RaftSteps steps) => steps switch { { HasSnapshots: true } => 2, { HasCrashes: true } => 3, _ => 6 };
 
-        // A large trial costs as much as twenty others. Part A has little that can grow, and part D has many trials.
+        // The share of the trials that become stress tests. Each costs as much as twenty other trials. Part A has little that can grow, and
+        // part D has many trials.
         public static int Large(char part) => part switch { 'A' => 2, 'D' => 2, _ => 5 };
     }
 
+    /// <summary>The shares of the trials that have an extra check of progress after their faults.</summary>
     public static class Ending
     {
+        // Progress without any new command, while a minority stays unavailable, and over slow or lossy links.
         public const int Quiet = 25, WithoutMinority = 18, BadLinks = 4;
 
         // Finds a server that keeps its log for a lagging follower, and so never sends a snapshot.
         public const int NeededSnapshot = 1;
 
-        // This ending costs as much as a staged scenario. The searches with few trials need a larger share.
+        // Checks that the limits of a group without faults hold again, which costs as much as a scripted scenario. The searches with few
+        // trials need a larger share.
         public static int Healthy(char part) => part switch { 'A' => 3, 'B' => 6, 'C' => 1, 'D' => 2, _ => 12 };
     }
 
-    /// <summary>The kind of a round. Each chance applies if none before it was taken.</summary>
+    /// <summary>Chooses the kind of each round. <see cref="Rounds.Draw"/> tries the kinds in a fixed order, so each chance applies only if
+    /// no earlier kind was chosen. A round that gets none of these kinds is a <see cref="Duel"/>.</summary>
     public static class Round
     {
-        // Many repetitions matter most while a follower misses them.
+        // The chance that a trial with a long log or many repetitions ends with a lagging witness, because both matter most while a
+        // follower misses them.
         public const int LargeLag = 85;
+
         public const int Ballots = 10, BallotsWithSnapshots = 15;
         public const int LaggingWitness = 25, LaggingWitnessWithSnapshots = 60;
 
-        // Only a group of more than three has a minority of two servers, in which one can confirm the other's entries.
+        // Only a group of more than three has a minority of two servers, in which one server can confirm the other's entries.
         public const int Rivals = 4, RivalsInALargeGroup = 40;
         public const int Comeback = 45;
 
-        // Parts A and B are about votes and logs. In the later parts, the other rounds find more.
+        // Parts A and B are about votes and logs, so they get many of these rounds. From part C on, the other kinds find more bugs.
         public static int OpenElections(RaftSteps steps, int servers)
         {
             if (steps.HasCommands && steps.HasCrashes)
@@ -61,11 +81,11 @@ internal static class Odds
         }
     }
 
-    /// <summary>The values from which each round draws its <see cref="RoundStyle"/>. Many are 0, so that the other faults of a
-    /// round meet more often.</summary>
+    /// <summary>The chances from which each round picks its <see cref="RoundStyle"/>, which explains them. Many are 0, so that a round has
+    /// few kinds of fault, and combines them more often.</summary>
     public static class Style
     {
-        // Large snapshots find transfers in chunks that a restart interrupts.
+        // Large snapshots find bugs in solutions that send a snapshot in chunks, when a restart interrupts the transfer.
         public const int LargeSnapshots = 25, LargeSnapshotBytes = 9000, SmallSnapshotBytes = 16;
 
         public static readonly int[] RandomFaultsPerMille = [0, 0, 0, 0, 0, 0, 20];
@@ -79,52 +99,75 @@ internal static class Odds
         public static readonly int[] Restart = [0, 60, 60, 100, 100];
         public static readonly int[] OldReplies = [0, 30, 30, 90, 90];
         public static readonly int[] EqualCommands = [0, 0, 50];
+
+        // A count. With 0, services take snapshots only when a step tells them to.
         public static readonly int[] CommandsBetweenSnapshots = [0, 0, 0, 0, 1, 2];
     }
 
-    /// <summary>Finds second votes in a term, and votes that are counted in the wrong election.</summary>
+    /// <summary>The details of one election. They find second votes in a term, and votes that are counted in the wrong election.</summary>
     public static class Election
     {
         public const int FirstOfTheSideRuns = 85;
+
+        // OldRepliesFirst: a candidate with held replies first begins an election in which these may arrive. OneVoterAnswersOften: a single
+        // voter first answers several of the candidate's requests.
         public const int OldLeaderLearnsTheTerm = 85, OldRepliesFirst = 20, OldRepliesFirstInPartA = 50, OneVoterAnswersOften = 15;
+
+        // If a server crashes during the election, the chance that it is the witness and not the candidate.
         public const int WitnessMayCrash = 85;
 
-        // Only among five or more servers can the loser get a vote besides its own.
+        // The chance that a rival runs in the same term. Only among five or more servers can the loser get a vote besides its own.
         public const int Contested = 10, ContestedInALargeGroup = 50;
     }
 
-    /// <summary>Finds voters and candidates that confuse two rivals, or the loser with the winner.</summary>
+    /// <summary>The rounds in which several candidates ask all servers at once. They find voters and candidates that confuse two rivals, or
+    /// the loser with the winner.</summary>
     public static class OpenElection
     {
+        // Interleaved: the vote requests are shuffled, instead of arriving candidate by candidate.
         public const int Interleaved = 35, RequestStaysHeld = 10, RepliesArriveEarly = 15;
         public const int LogsConflict = 35, CommandFirst = 80, WinnerIsHeard = 70, CommandBeforeHeartbeats = 50, WinnerGoesOn = 30;
 
         public static readonly int[] Elections = [3, 4];
     }
 
-    /// <summary>Finds copies that are counted twice, too early, or in the wrong term.</summary>
+    /// <summary>What a leader does in its turn. This finds copies that are counted twice, too early, or in the wrong term.</summary>
     public static class Leading
     {
+        // Command: the leader sends a command, and not a heartbeat. LastCommand: it gets one more command before the other side's turn.
+        // MinorityOfTwo: a command that must stay on a minority reaches one follower, and not none.
         public const int Command = 75, StopAfterCommit = 80, LastCommand = 60, MinorityOfTwo = 60, WitnessMayCrash = 75;
         public const int MinorityAnswersOften = 30, MinorityRestarts = 50, OldRepliesAfterHeartbeat = 30;
         public const int CommandInsideApply = 5, LongCommandReaches = 50, LongCommandsMax = 4;
 
+        // The number of commands or heartbeats in a turn.
         public static readonly int[] Moves = [1, 1, 1, 2, 3];
         public static readonly int[] Retries = [1, 2];
         public static readonly int[] EarlierCommands = [0, 0, 0, 0, 0, 0, 1, 2];
         public static readonly int[] LongCommandBytes = [1000, 5000, 5000, 20_000];
     }
 
-    /// <summary>Finds state that is saved too late, or that an old message or a wait in a handler makes wrong.</summary>
+    /// <summary>The faults between and within steps (see <see cref="Disturbances"/>). They find state that is saved too late, or that is
+    /// made wrong by an old message or by a wait in a handler.</summary>
     public static class Disturbing
     {
+        // Witness: the victim is the witness, and not a random server. RestartBetweenTwo: it may restart between two disturbances.
         public const int Witness = 85, RestartBetweenTwo = 50, UsualOtherServer = 80, RaceAtTheReceiver = 60;
+
+        // A stalled server stays stuck in any short wait inside its handlers. "IfItWaits" applies to solutions that have such waits.
         public const int Stall = 8, StallIfItWaits = 40, CrashAtSave = 50, DisturbWhileStalled = 70, RestartAfterStall = 30;
+
+        // The details of single disturbances. A backlog consists of held requests of one type to the victim.
         public const int CandidateRestartsFirst = 70, CandidateReachesOne = 50, TimeoutReachesNobody = 50, CommandReaches = 70;
         public const int HeartbeatReaches = 80, BacklogInOrder = 60, BacklogIsAnswered = 75, EarlierElectionsMax = 2;
+
+        // The share of snapshots among the disturbances, for each DisturbanceMix.
         public const int SnapshotAtVotes = 60, SnapshotAtEntries = 20, SnapshotAtWaits = 30;
+
+        // When a long time passes, the chance that the leader's side keeps running. Otherwise, only the victim's clock jumps ahead.
         public const int LeaderGoesOn = 60, RunSecondsMax = 130, SleepSecondsMax = 7200;
 
+        // The number of disturbances between two turns.
         public static readonly int[] Times = [1, 1, 2, 4];
         public static readonly int[] EffectsBeforeCrash = [1, 1, 1, 2, 2, 3];
         public static readonly int[] RecentMessages = [10, 30, 80];
@@ -132,7 +175,8 @@ internal static class Odds
         public static readonly int[] CommandsAfterSnapshot = [0, 0, 0, 1, 2];
     }
 
-    /// <summary>Finds votes that are lost, also by the save of a snapshot.</summary>
+    /// <summary>The rounds in which both sides compete for the witness's vote. They find votes that are forgotten, for example when a
+    /// snapshot is saved.</summary>
     public static class Ballots
     {
         public const int WitnessLags = 40, InTheLeadersTerm = 90;
@@ -140,7 +184,8 @@ internal static class Odds
         public static readonly int[] Turns = [2, 4, 6];
     }
 
-    /// <summary>Finds wrong comparisons of logs, and confirmed entries that are lost.</summary>
+    /// <summary>The rounds in which the sides get different entries. They find wrong comparisons of logs, and confirmed entries that are
+    /// lost.</summary>
     public static class Duel
     {
         public const int CommandDuringVote = 40;
@@ -148,16 +193,22 @@ internal static class Odds
         public static readonly int[] Turns = [3, 5, 8];
     }
 
-    /// <summary>Finds wrong next and match indexes, and snapshots that don't fit the log.</summary>
+    /// <summary>The rounds in which the witness falls behind one leader, and then gets the requests that it has missed. They find wrong
+    /// next and match indexes, and snapshots that don't fit the log.</summary>
     public static class Lagging
     {
+        // Minority replaces the round's RoundStyle.Minority. AllTypesAtOnce: the witness is stalled, and gets a request of each type.
         public const int Minority = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60;
+
+        // What may follow the missed requests. Compact: the witness restarts with nothing but a snapshot.
         public const int Command = 85, Heartbeat = 35, Restart = 25, Compact = 15;
+
         public const int LongLogIsCommitted = 40, ChallengeAfterLongLog = 30, WitnessMissesCommand = 85;
         public const int RepeatedCommand = 55, RepeatedCommandReachesNobody = 50;
         public const int HeartbeatAfterCommand = 40, HeartbeatAfterLastCommand = 80, CommandBeforeSnapshot = 50;
 
-        // A leader that counts its lost calls. The parts with crashes have staged scenarios in which a server is down for long.
+        // Finds a leader that counts its failed calls to a follower. Only part B needs this: the parts with crashes have scripted scenarios
+        // in which a server is down for a long time.
         public const int LongSilence = 15, SilenceSecondsMax = 60;
 
         public static readonly int[] Moves = [0, 1, 1, 2];
@@ -166,9 +217,11 @@ internal static class Odds
         public static readonly int[] MissedSnapshots = [0, 1, 1, 1, 2];
     }
 
-    /// <summary>Finds replaced entries that come back, and match indexes of an earlier leadership.</summary>
+    /// <summary>The rounds in which a former leader's entries are replaced, and it may lead again. They find replaced entries that come
+    /// back, and match indexes that are left over from an earlier term.</summary>
     public static class Comeback
     {
+        // An ally is the one follower that may get the entries that the former leader will lose.
         public const int CommandFirst = 70, HasAlly = 70, AllyHearsHeartbeat = 50, AllyGetsRequest = 60;
         public const int SuccessorProposes = 85, AsManyAsWereLost = 30, SuccessorReachesAll = 50, FirstRequestsArriveLate = 25;
         public const int StaysFollower = 70, StaysFollowerInALargeGroup = 30, Compact = 60;
@@ -176,7 +229,8 @@ internal static class Odds
         public static readonly int[] LostCommands = [1, 2, 2, 3, 4, 7, 12, 12];
     }
 
-    /// <summary>Finds entries that are committed by counts of another term, as in figure 8 of the paper.</summary>
+    /// <summary>The rounds in which two servers with conflicting entries lead alternately. They find entries that are committed by counting
+    /// copies of an earlier term, as in figure 8 of the Raft paper.</summary>
     public static class Rivals
     {
         public const int NewCommands = 55, OnlyTheRivalHears = 65;
@@ -184,7 +238,7 @@ internal static class Odds
         public static readonly int[] Turns = [2, 3, 4];
         public static readonly int[] Commands = [1, 2, 3];
 
-        // The older entries are mostly more, so the longer log is not the newer one.
+        // The first leader usually gets more entries than its successor, so that the longer log is not the newer log.
         public static readonly int[] OlderCommands = [1, 2, 2, 3];
         public static readonly int[] NewerCommands = [1, 1, 1, 2];
     }

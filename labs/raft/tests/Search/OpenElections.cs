@@ -1,60 +1,71 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Draws elections without sides. Several candidates ask all servers in one term, before any server hears of a winner.</summary>
+/// <summary>Generates contested elections for a random Raft test, to catch voters and candidates that confuse two rivals, or the loser with
+/// the winner.</summary>
+/// <remarks>
+/// <para>The other kinds of round in <see cref="Rounds"/> split the servers into two sides. These elections are <i>open</i>: several
+/// candidates ask all servers for votes in the same term, before any server hears of a winner.</para>
+/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, so this class can
+/// collect the vote requests of all candidates, and then deliver them in any order.</para>
+/// </remarks>
 internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, Turns turns) : Moves(drawing)
 {
     private readonly Contests _contests = new(drawing.Steps, drawing.Dice);
 
-    /// <summary>Draws a round of a few elections, in a group of at least three servers.</summary>
+    /// <summary>Generates a round of a few elections. The group must have at least three servers.</summary>
     public void Draw()
     {
         for (int left = Dice.Pick(Odds.OpenElection.Elections); left > 0; left--)
         {
+            // Usually make the logs differ first, so that the voters have to compare them.
             var leader = Steps.HasCommands ? turns.AnyLeader(Drawing.Leader ?? Witness) : null;
             if (leader is not null && Dice.Chance(Odds.OpenElection.LogsConflict))
                 LetLogsConflict(leader);
             else if (leader is not null && Dice.Chance(Odds.OpenElection.CommandFirst))
                 Propose(leader, SomeFollowers(leader));
-            Elect();
+            DrawElection();
         }
     }
 
-    // A minority has an entry of one term, and another server has an entry of the next term at the same index.
+    // Gives the largest possible minority, the leader and its allies, an entry of the current term. The remaining majority then elects a
+    // successor, which gets an entry of a later term at the same index.
     private void LetLogsConflict(RaftServer leader)
     {
         var followers = Dice.Shuffled(Cluster.Except(leader));
-        int allies = All.Count - Cluster.Majority - 1;
+        int allyCount = All.Count - Cluster.Majority - 1;
         Steps.TimeOut(leader, followers);
-        Propose(leader, followers[..allies]);
+        Propose(leader, followers[..allyCount]);
         var successor = followers[^1];
-        turns.Win(successor, followers[allies..^1]);
+        turns.Win(successor, followers[allyCount..^1]);
         if (successor.Leads)
             Propose(successor, []);
     }
 
-    // Returns no follower, those of the smallest majority, or all but one.
+    // Returns no followers, just enough for a majority with the leader, or all but one.
     private RaftServer[] SomeFollowers(RaftServer leader)
     {
         int count = Dice.OneOf(0, Cluster.Majority - 1, All.Count - 2);
         return Dice.Shuffled(Cluster.Except(leader))[..count];
     }
 
-    private void Elect()
+    private void DrawElection()
     {
         List<RaftServer> candidates = [.. Dice.Shuffled(All).Take(Dice.OneOf(2, Cluster.Majority, Cluster.Majority))];
-        var requests = Stand(candidates);
+        var requests = StartCandidacies(candidates);
         if (Dice.Chance(Odds.OpenElection.Interleaved))
             requests = [.. Dice.Shuffled(requests)];
 
-        int first = Messages.All.Count;
+        int messagesBefore = Messages.All.Count;
+        // Messages that are caused by a delivery are held in turn. So the replies need a delivery of their own, and the requests that are
+        // held after that are the winner's first heartbeats.
         requests.ForEach(Deliver);
         foreach (var candidate in Dice.Shuffled(candidates))
             Messages.DeliverReplies(candidate.Node);
         if (candidates.Find(server => server.Leads) is { } winner && Dice.Chance(Odds.OpenElection.WinnerIsHeard))
-            Announce(winner, RequestsSince(first));
+            Announce(winner, HeldRequestsSince(messagesBefore));
     }
 
-    // The losers and their voters hear the winner, which may have accepted a command since its first heartbeats.
+    // Lets the losers and their voters hear from the winner, which may have accepted a command since it sent these first heartbeats.
     private void Announce(RaftServer winner, List<SearchMessage> heartbeats)
     {
         if (Steps.HasCommands && Dice.Chance(Odds.OpenElection.CommandBeforeHeartbeats))
@@ -64,8 +75,8 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
             Steps.TimeOut(winner, Cluster.Except(winner));
     }
 
-    // Returns the requests for votes, one candidate after the other.
-    private List<SearchMessage> Stand(List<RaftServer> candidates)
+    // Brings the candidates to the same term, and lets each begin an election. Returns their held vote requests, grouped by candidate.
+    private List<SearchMessage> StartCandidacies(List<RaftServer> candidates)
     {
         foreach (var leader in candidates.Where(server => server.Leads))
             Depose(leader);
@@ -73,15 +84,16 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
         foreach (var candidate in candidates)
             _contests.CatchUp(candidate, term);
 
-        int first = Messages.All.Count;
+        int messagesBefore = Messages.All.Count;
         foreach (var candidate in candidates.Where(server => !server.Leads))
             Steps.Stand(candidate, Cluster.Except(candidate));
-        return RequestsSince(first);
+        return HeldRequestsSince(messagesBefore);
     }
 
-    private List<SearchMessage> RequestsSince(int first) =>
-        [.. Messages.All.Skip(first).Where(message => message is { IsHeld: true, IsReply: false })];
+    private List<SearchMessage> HeldRequestsSince(int messagesBefore) =>
+        [.. Messages.All.Skip(messagesBefore).Where(message => message is { IsHeld: true, IsReply: false })];
 
+    // Makes a leader step down: another server times out until its term is higher, and then answers the leader's heartbeat.
     private void Depose(RaftServer leader)
     {
         var other = Cluster.Except(leader).OrderBy(server => server.Term).Last();

@@ -1,24 +1,36 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The search of parts A to D. <see cref="Rounds"/> draws its plans, with the probabilities of <see cref="Odds"/>.</summary>
+/// <summary>The search (randomized test) for parts A to D, which looks for bugs in elections, replication, persistence and snapshots that
+/// no scripted scenario provokes.</summary>
+/// <remarks>
+/// <para>Each trial <i>draws</i> a plan: it chooses steps at random, and runs and records them. <see cref="Rounds"/> makes those choices,
+/// with the probabilities in <see cref="Odds"/>. This class sets the search up: it adds a few steps to those of <see cref="RaftSteps"/>,
+/// and defines the coverage goals and the final check of progress.</para>
+/// <para>A replay runs only the recorded steps, and not <see cref="Draw"/>. So anything that affects the final check must be set by a
+/// step.</para>
+/// </remarks>
 internal sealed class RaftSearch : StoppedClockSearch
 {
     private readonly Drawing _drawing;
     private readonly Disturbances _disturbances;
-    private readonly Dictionary<SearchMessage, int> _termsOfCallers = [];
-    private readonly Action _needSnapshot;
+    private readonly Dictionary<SearchMessage, int> _callerTermByHeldReply = [];
+    private readonly Action _demandSnapshotStep;
+
+    // The servers that stay cut off during a first check of progress. Only a step of old saved plans sets this.
     private IReadOnlyList<RaftServer> _absent = [];
-    private int _longCommands;
-    private int _batched;
+
+    // These counters make the text of each command unique.
+    private int _longCommandCount;
+    private int _batchedCommandCount;
 
     public RaftSearch(RaftCluster cluster, char part)
         : base(cluster, part)
     {
         cluster.DemandCopies(onDisk: _steps.HasCrashes);
         var server = StepWord.OneOf(_all);
-        // Saved plans may have this step. New ones have the ending without a minority instead.
+        // No new plan has this step, because the ending WithoutMinority covers the case. It is defined so that saved plans still replay.
         Steps.Passive.Define("after the repair, the others must first work without {}", _steps.Group, absent => _absent = absent);
-        _needSnapshot = Steps.Passive.Define(
+        _demandSnapshotStep = Steps.Passive.Define(
             "at the end, a follower must have needed a snapshot", () => cluster.DemandsSnapshots = CanNeedSnapshot);
         _drawing = new Drawing(cluster, _steps, Dice, Messages, Time, Faults, RandomFaults, Scale)
         {
@@ -33,12 +45,13 @@ internal sealed class RaftSearch : StoppedClockSearch
         };
         _disturbances = new Disturbances(_drawing);
         DefineStarts();
-        NameSituations();
+        DefineCoverageGoals();
         DefineEndings(HealthyChecks.Of(part), Odds.Ending.Healthy(part));
+        // A few trials become stress tests. Part A has no commands, and so nothing whose length could grow.
         Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.Large(part));
     }
 
-    // The others must be able to commit without the follower.
+    // A follower can be made to need a snapshot only if the others can commit without it.
     private bool CanNeedSnapshot => _steps.HasSnapshots && _all.Count > _cluster.Majority;
 
     protected override void Draw()
@@ -46,9 +59,11 @@ internal sealed class RaftSearch : StoppedClockSearch
         new Rounds(_drawing, _disturbances).Draw();
         var dice = new Dice(World.RandomFor("needed snapshot"));
         if (CanNeedSnapshot && dice.Chance(Odds.Ending.NeededSnapshot))
-            _needSnapshot();
+            _demandSnapshotStep();
     }
 
+    // Called in the middle of a step, where a fault can be injected: before a message arrives, or after a server has sent or saved
+    // something.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -66,18 +81,21 @@ internal sealed class RaftSearch : StoppedClockSearch
         }
 
         await WorksAsync(_all);
+        // This does nothing unless the plan contains _demandSnapshotStep.
         await Demand.InstallAsync(_cluster);
     }
 
     private void ProposeLong(int bytes, RaftServer server, IReadOnlyList<RaftServer> followers) =>
-        _steps.Propose($"long{++_longCommands}".PadRight(bytes, '.'), server, followers);
+        _steps.Propose($"long{++_longCommandCount}".PadRight(bytes, '.'), server, followers);
 
     private void ProposeMany(int commands, RaftServer server)
     {
         for (int left = commands; left > 0; left--)
-            _steps.Propose($"b{++_batched}", server, []);
+            _steps.Propose($"b{++_batchedCommandCount}", server, []);
     }
 
+    // Defines the fixed openings from which an exhaustive search tries out combinations of faults. In each of them, "first" and "second"
+    // compete, and either of them makes a majority with "rest".
     private void DefineStarts()
     {
         if (_all.Count < 3)
@@ -101,15 +119,18 @@ internal sealed class RaftSearch : StoppedClockSearch
         });
     }
 
+    // Returns whether the reply that was just delivered went to a server that has won a later term while the reply was held. The search
+    // can't read a message's term, so each call also notes the callers' current terms for any newly held replies.
     private bool HasLateReplyArrived()
     {
         foreach (var reply in Messages.Held.Where(held => held is { IsReply: true, IsAwaited: true }))
-            _termsOfCallers.TryAdd(reply, _all[reply.To.Id].Term);
-        return Messages.LastDelivered is { IsReply: true } arrived && _termsOfCallers.Remove(arrived, out int term)
+            _callerTermByHeldReply.TryAdd(reply, _all[reply.To.Id].Term);
+        return Messages.LastDelivered is { IsReply: true } arrived && _callerTermByHeldReply.Remove(arrived, out int term)
             && _all[arrived.To.Id] is { Leads: true } caller && caller.Term > term;
     }
 
-    private void NameSituations()
+    // Names situations that some trials should reach, so that "labs soak" can report how often they do. They don't affect a trial's result.
+    private void DefineCoverageGoals()
     {
         Sometimes("two servers believe that they lead", _ => _all.Count(server => server.Leads) > 1);
         Sometimes("a reply arrives after its caller's next election", _ => HasLateReplyArrived());
@@ -129,9 +150,10 @@ internal sealed class RaftSearch : StoppedClockSearch
             "a leader's snapshot covers entries that conflict with a follower's", point => point?.Message is { IsReply: false } message
             && Probe(message.From, raft => raft.LastIncludedIndex == raft.LastLogIndex) && Conflicts(message.From, message.To));
 
+        // Reads a server's internal state, which the solution exposes for the tests.
         static T Probe<T>(SimulatedNode node, Func<IRaftProbe, T> read) => node.Inspect(read)!;
 
-        // The other log has an entry of another term where the leader's ends.
+        // Whether the other server's log has an entry of a different term at the leader's last index.
         static bool Conflicts(SimulatedNode leader, SimulatedNode other) =>
             Probe(leader, raft => (Index: raft.LastLogIndex, Term: raft.TermAt(raft.LastLogIndex))) is var (index, term)
             && Probe(other, raft => raft.LastIncludedIndex < index && index <= raft.LastLogIndex && raft.TermAt(index) != term);

@@ -1,7 +1,15 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The steps that the searches share while all clocks stand still.</summary>
-/// <remarks>The steps see only each server's status, what it has applied, and the types of its messages.</remarks>
+/// <summary>Defines the steps with which a search (a randomized test) drives Raft servers while all clocks are stopped and all messages are
+/// held back.</summary>
+/// <remarks>
+/// <para>A step makes one server act, and lists the servers that it <i>reaches</i>. Messages among these servers arrive, and all others
+/// stay held until a later step delivers them. For example, <c>TimeOut(a, [b])</c> fires a's timer and lets b answer, while a's request to
+/// c waits. Calling one of the delegates here records the step in the trial's plan, and then runs the matching <c>Do</c> method.</para>
+/// <para>The steps must work with every correct design. So they see only each server's status, what it has applied, and the types of its
+/// messages. Plans are shrunk and edited, so a step must also be harmless in any state. Saved plans contain the steps' sentences: don't
+/// reword them.</para>
+/// </remarks>
 internal sealed class RaftSteps
 {
     private readonly RaftCluster _cluster;
@@ -13,6 +21,8 @@ internal sealed class RaftSteps
     public RaftSteps(RaftCluster cluster, char part, StepKinds steps, SearchMessages messages, SearchTime time)
     {
         (_cluster, _messages, _time) = (cluster, messages, time);
+        // Part A tests elections, with crashes. Part B adds commands, but has no crashes, because logs need not be saved before part C.
+        // Snapshots begin with part D.
         (HasCommands, HasCrashes, HasSnapshots) = (part != 'A', part != 'B', part >= 'D');
         cluster.HandOverOldSnapshots();
         cluster.DemandRestore();
@@ -35,28 +45,37 @@ internal sealed class RaftSteps
 
     public bool HasSnapshots { get; }
 
-    /// <summary>The word for the servers that a step reaches.</summary>
+    /// <summary>Prints and parses the list of servers that a step reaches, for use in the definitions of further steps.</summary>
     public StepWord<IReadOnlyList<RaftServer>> Group { get; }
 
-    /// <summary>The step in which a server runs for election, several times if the voters need that.</summary>
+    /// <summary>The step in which a server runs for election among the given voters, several times if necessary.</summary>
+    /// <remarks>Messages stop arriving as soon as the candidate has won, so no other server has heard of the new leader yet.</remarks>
     public Action<RaftServer, IReadOnlyList<RaftServer>> Elect { get; }
 
-    /// <summary>The step in which a leader sends its next heartbeats, or another server begins an election.</summary>
+    /// <summary>The step that fires a server's timer: a leader sends its next heartbeats, and any other server begins an
+    /// election.</summary>
     public Action<RaftServer, IReadOnlyList<RaftServer>> TimeOut { get; }
 
-    /// <summary>The step in which a server becomes a candidate. Its requests for votes are held.</summary>
+    /// <summary>The step in which a server becomes a candidate in a new term, but its vote requests are held.</summary>
     public Action<RaftServer, IReadOnlyList<RaftServer>> Stand { get; }
 
+    /// <summary>The step that proposes a command to a server, which replicates it to the given followers.</summary>
+    /// <remarks>Messages stop arriving as soon as any command is committed, so no other server knows of the commit yet.</remarks>
     public Action<string, RaftServer, IReadOnlyList<RaftServer>> Propose { get; }
 
+    /// <summary>The step that makes a server's service propose a command from inside its next <c>Apply</c>, to test reentrancy.</summary>
     public Action<string, RaftServer> ProposeInApply { get; }
 
+    /// <summary>The step in which a server's service takes a snapshot of what it has applied, except for the given number of commands at
+    /// the end.</summary>
     public Action<RaftServer, int> Snapshot { get; }
 
     public static SimulatedNode[] Nodes(RaftServer one, IReadOnlyList<RaftServer> others) =>
         [one.Node, .. others.Select(other => other.Node)];
 
-    /// <summary>The step that sets the size of snapshots, and the number of commands between two; 0 if only steps take them.</summary>
+    /// <summary>The step that sets the size of snapshots, and how often the services take them by themselves.</summary>
+    /// <param name="commands">The number of commands between two snapshots, or 0 if only the step <see cref="Snapshot"/> takes
+    /// them.</param>
     public void SnapshotEvery(int bytes, int commands)
     {
         if (commands > 0)
@@ -65,18 +84,23 @@ internal sealed class RaftSteps
             _snapshotByStep(bytes);
     }
 
-    // The election ends as soon as the candidate has won, so no other server has heard of the new leader yet.
     private void DoElect(RaftServer candidate, IReadOnlyList<RaftServer> voters)
     {
-        for (int round = 0; round < 3 && !candidate.Leads; round++)
+        for (int attempt = 0; attempt < 3 && !candidate.Leads; attempt++)
         {
-            var (term, highest) = (candidate.Term, voters.Select(voter => voter.Term).DefaultIfEmpty().Max());
+            var (termBefore, highestVoterTerm) = (candidate.Term, voters.Select(voter => voter.Term).DefaultIfEmpty().Max());
             _messages.Exchange(Nodes(candidate, voters), () => _time.TimeOut(candidate.Node, Rules.Election.Limit), () => candidate.Leads);
-            // In some designs, a server ignores candidates until it has not heard its leader for a while.
-            var loyal = voters.Where(voter => !voter.Leads && (candidate.Term == term || voter.Term < candidate.Term)).ToList();
-            if (candidate.Leads || _messages.WasCutShort || (loyal.Count == 0 && term >= highest))
+
+            // In some designs, a server ignores candidates until it has not heard from its leader for a while. That shows as a voter that
+            // has not adopted the candidate's term or, with pre-votes, as a candidate whose term has not risen.
+            var ignoringVoters =
+                voters.Where(voter => !voter.Leads && (candidate.Term == termBefore || voter.Term < candidate.Term)).ToList();
+            // Try again only if a voter has ignored the candidate, or the candidate began in an outdated term. Don't retry an election that
+            // a fault has interrupted.
+            if (candidate.Leads || _messages.WasCutShort || (ignoringVoters.Count == 0 && termBefore >= highestVoterTerm))
                 return;
-            loyal.ForEach(round == 0 ? voter => _time.Age(voter.Node) : voter => DoTimeOut(voter, []));
+            // First move these voters' clocks to just before their next timer. If that isn't enough, let them time out.
+            ignoringVoters.ForEach(attempt == 0 ? voter => _time.Age(voter.Node) : voter => DoTimeOut(voter, []));
         }
     }
 
@@ -88,14 +112,14 @@ internal sealed class RaftSteps
             _messages.Exchange(Nodes(server, others), () => _time.TimeOut(server.Node, Rules.Election.Limit), () => server.Leads);
     }
 
-    // In some designs, a server asks the others before it begins an election.
+    // In designs with a pre-vote, a server raises its term only after the others have agreed. So messages must arrive until the term
+    // changes.
     private void DoStand(RaftServer server, IReadOnlyList<RaftServer> others)
     {
         int term = server.Term;
         _messages.Exchange(Nodes(server, others), () => _time.TimeOut(server.Node, Rules.Election.Limit), () => server.Term != term);
     }
 
-    // The step ends as soon as a command is committed, so no other server knows that yet.
     private void DoPropose(string command, RaftServer server, IReadOnlyList<RaftServer> followers)
     {
         if (!HasCommands)
@@ -111,38 +135,41 @@ internal sealed class RaftSteps
             _cluster.ProposeInNextApply(server, Commands.OfText(command));
     }
 
-    /// <summary>Lets a leader's requests reach these followers, until a condition holds. Call it inside a step.</summary>
-    /// <remarks>A leader may send at once or at its next heartbeat. It may also have a timer for each follower, or only one call at a
-    /// time.</remarks>
+    /// <summary>Fires a leader's timers until it has sent something to each of the followers, and lets those messages and their replies
+    /// arrive. Call it inside a step.</summary>
+    /// <param name="until">The condition that ends the step early, after which further messages are held. Pass null for a plain heartbeat.
+    /// With a condition, the caller has just given the leader work, so no timer fires if the leader sends its requests at once.</param>
     public void Replicate(RaftServer leader, IReadOnlyList<RaftServer> followers, Func<bool>? until)
     {
-        int first = _messages.All.Count;
-        _messages.Exchange(Nodes(leader, followers), Beat, until);
+        int messagesBefore = _messages.All.Count;
+        _messages.Exchange(Nodes(leader, followers), SendToFollowers, until);
 
-        void Beat()
+        void SendToFollowers()
         {
             if (until is not null)
                 _time.Settle();
+            // A leader may have a separate timer for each follower, so a single timeout may not be enough.
             for (int beat = 0; beat <= _cluster.Servers.Count && leader.Leads && until?.Invoke() != true; beat++)
             {
-                var left = followers.Where(follower => follower != leader && !WasSentTo(follower)).ToList();
-                if (left.Count == 0 && (beat > 0 || until is not null))
+                var unreached = followers.Where(follower => follower != leader && !WasSentTo(follower)).ToList();
+                if (unreached.Count == 0 && (beat > 0 || until is not null))
                     return;
+                // A leader may also allow only one call at a time to each follower, and be waiting for a held call. Fail such calls.
                 if (beat == 1)
-                    left.ForEach(follower => _messages.FailCalls(leader.Node, follower.Node));
+                    unreached.ForEach(follower => _messages.FailCalls(leader.Node, follower.Node));
                 _time.TimeOut(leader.Node, Rules.Commit.Limit);
                 _time.Settle();
             }
         }
 
-        bool WasSentTo(RaftServer follower) => _messages.All.Skip(first).Any(message => message.To == follower.Node);
+        bool WasSentTo(RaftServer follower) => _messages.All.Skip(messagesBefore).Any(message => message.To == follower.Node);
     }
 
-    private void DoSnapshot(RaftServer server, int without)
+    private void DoSnapshot(RaftServer server, int commandsLeftOut)
     {
-        if (!HasSnapshots || server.LastApplied <= without)
+        if (!HasSnapshots || server.LastApplied <= commandsLeftOut)
             return;
-        _cluster.TakeSnapshot(server, server.LastApplied - without);
+        _cluster.TakeSnapshot(server, server.LastApplied - commandsLeftOut);
         _time.Settle();
     }
 

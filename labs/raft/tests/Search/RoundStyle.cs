@@ -1,16 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The chances in one round, in percent.</summary>
-/// <param name="CutShort">That an exchange of messages is cut short at a message.</param>
-/// <param name="LateReplies">That its replies are held from a reply on.</param>
-/// <param name="Twice">That a request arrives twice in a row.</param>
-/// <param name="Race">That something else happens just as a message arrives.</param>
-/// <param name="Minority">That a command reaches no majority.</param>
-/// <param name="Disturb">That the witness is disturbed between two turns.</param>
-/// <param name="CrashInStep">That a server crashes in the middle of a step.</param>
-/// <param name="Restart">That the witness restarts between two turns.</param>
-/// <param name="OldReplies">That a new leader gets the replies to its old requests.</param>
-/// <param name="EqualCommands">That a command is empty, or equal to an earlier one.</param>
+/// <summary>The probabilities of faults, in percent, during one round of the random plan that <see cref="Rounds"/> generates.</summary>
+/// <remarks>Each round picks new values, and many of them are 0. This is swarm testing: a round with only a few kinds of fault combines
+/// them more often. In a round, two sides take <i>turns</i> at leading, and both depend on one shared server, the <i>witness</i> (see
+/// <see cref="Sides"/>).</remarks>
+/// <param name="CutShort">The chance, at each message, that it and all remaining messages of the current step are held back.</param>
+/// <param name="LateReplies">The chance, at each reply, that it and all remaining replies of the current step are held back.</param>
+/// <param name="Twice">The chance that a request arrives twice in a row.</param>
+/// <param name="Race">The chance, just before a message arrives, that a <see cref="Disturbance"/> hits its receiver or sender.</param>
+/// <param name="Minority">The chance that a leader's command reaches only a minority.</param>
+/// <param name="Disturb">The chance that a server, usually the witness, gets one or more disturbances between two turns.</param>
+/// <param name="CrashInStep">The chance that a server crashes in the middle of a step, for example right after a save.</param>
+/// <param name="Restart">The chance that a server, usually the witness, restarts between two turns.</param>
+/// <param name="OldReplies">The chance that a leader or candidate gets the held replies to its earlier requests.</param>
+/// <param name="EqualCommands">The chance that a command comes from a small fixed set, so that it may be empty or equal to an earlier
+/// command.</param>
 internal sealed record RoundStyle(
     int CutShort,
     int LateReplies,
@@ -23,8 +27,11 @@ internal sealed record RoundStyle(
     int OldReplies,
     int EqualCommands)
 {
+    /// <summary>The style without any faults. Some code compares a style with this value, to skip faults that have no probability
+    /// here.</summary>
     public static RoundStyle Calm { get; } = new(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
+    /// <summary>Picks a random style. Adding or reordering picks changes which plan a seed generates.</summary>
     public static RoundStyle Draw(Dice dice, bool hasCrashes) => new(
         dice.Pick(Odds.Style.CutShort),
         dice.Pick(Odds.Style.LateReplies),

@@ -1,28 +1,34 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Draws a plan as a few rounds. Each round lets a decision rest on the witness, disturbs the witness, and then challenges
-/// the decision.</summary>
+/// <summary>Generates the random steps of a <see cref="RaftSearch"/> trial as a few rounds, each of which sets up a situation in which Raft
+/// is easy to get wrong.</summary>
 /// <remarks>
-/// <para><see cref="Sides"/> splits the servers into two sides and the <i>witness</i>. Of five servers in the order 0 to 4, server 0 is the
-/// witness, 1 and 2 are the active side, and 3 and 4 wait. Neither side has a majority without the witness, so only what the witness
-/// remembers keeps them from contradicting each other. With an even number of servers, the sides share one more server.</para>
-/// <para>In a <i>turn</i>, the active side tries to win an election and to lead. Each round assigns new sides and draws a new style. It is
-/// of one of six kinds: <see cref="OpenElections"/>, or one of the five methods from which <see cref="Draw"/> chooses. A step's list of
-/// servers names those that it reaches, so <c>Steps.TimeOut(leader, [])</c> sends requests that stay held.</para>
-/// <para>The order of the calls to <c>Dice</c> decides the trials, so a change of it needs a release mark.</para>
+/// <para>A server that forgets a vote or an entry usually gets away with it, because other servers remember. So most rounds make a decision
+/// depend on a single server, the <i>witness</i>, then disturb that server with crashes or old messages, and then challenge the
+/// decision.</para>
+/// <para><see cref="Sides"/> splits the servers for this. With five servers in the order 0 to 4, server 0 is the witness, 1 and 2 are the
+/// active side, and 3 and 4 are the waiting side. Neither side has a majority without the witness. With an even number of servers, the
+/// sides share one more server. In a <i>turn</i>, the active side tries to win an election and to commit.</para>
+/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
+/// late. So <c>Steps.TimeOut(leader, [])</c> sends heartbeats that nobody gets yet. To <i>draw</i> a step is to choose it at random and run
+/// it at once. This class checks nothing itself: the cluster's invariants notice when a server goes wrong.</para>
+/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates. If you change it, set <c>ChangedIn</c> on the
+/// scenarios in <see cref="SearchScenarios"/>.</para>
 /// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
     private readonly Turns _turns = new(drawing, disturbances);
 
-    // Whether this trial should still get its one long log. LengthenLog makes it, and clears this flag.
+    // Whether this trial was chosen to get one long log, and has not got it yet.
     private bool _wantsLongLog;
 
     public void Draw()
     {
-        int withLongTimes = Steps.HasCommands ? Odds.Trial.WithLongTimes : Odds.Trial.WithLongTimesInPartA;
+        // Decide once per trial which rare ingredients it has. Drawing.Scale.Drawn tells whether it is a stress test, and in which
+        // dimension.
+        int longTimesPercent = Steps.HasCommands ? Odds.Trial.WithLongTimes : Odds.Trial.WithLongTimesInPartA;
         Drawing.Rare = (
-            Dice.Chance(withLongTimes) ? Odds.Trial.LongTimeInSuchATrial : 0,
+            Dice.Chance(longTimesPercent) ? Odds.Trial.LongTimeInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithLongCommands) && Drawing.AllowsBulk ? Odds.Trial.LongCommandsInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithUnusualCommands) ? Odds.Trial.UnusualInSuchATrial : 0);
         _wantsLongLog = Drawing.Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Trial.WithLongLog(Steps));
@@ -30,15 +36,17 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         {
             Sides.Assign(Dice.Shuffled(All));
             DrawStyle();
+            // Pick the kind of round. A long log or many repeated steps matter most while a follower misses them, so a trial with either
+            // usually ends with a lagging witness.
             bool wantsLag = _wantsLongLog || Drawing.Scale.Drawn == Dimensions.Repetitions;
             if (left == 1 && Steps.HasCommands && wantsLag && Dice.Chance(Odds.Round.LargeLag))
-                LaggingWitness(isLast: true);
+                LaggingWitness(isLastRound: true);
             else if (All.Count > 2 && Dice.Chance(Odds.Round.OpenElections(Steps, All.Count)))
                 new OpenElections(Drawing, disturbances, _turns).Draw();
             else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
                 CompeteForVote();
             else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
-                LaggingWitness(isLast: left == 1);
+                LaggingWitness(isLastRound: left == 1);
             else if (All.Count > 2 && Dice.Chance(All.Count > 3 ? Odds.Round.RivalsInALargeGroup : Odds.Round.Rivals))
                 Rivals();
             else if (All.Count > 2 && Dice.Chance(Odds.Round.Comeback))
@@ -48,10 +56,12 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         }
     }
 
+    // Picks the round's probabilities of faults, both for the framework's generic faults and for those specific to Raft.
     private void DrawStyle()
     {
         var faults = Drawing.RandomFaults;
         faults.DrawStyle();
+        // Cuts and pauses are not allowed while the clocks are stopped. The Pivot gets a larger share of the remaining faults.
         faults.Harms = [.. faults.Harms.Where(harm => harm is not (Harm.Cut or Harm.Pause))];
         (faults.PerMille, faults.Pivot) = (Dice.Pick(Odds.Style.RandomFaultsPerMille), Witness.Node);
         Drawing.Style = RoundStyle.Draw(Dice, Steps.HasCrashes);
@@ -61,7 +71,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         Steps.SnapshotEvery(bytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
     }
 
-    // Both sides have the same log, so only the witness's vote keeps them from leading in the same term. Odds calls this round Ballots.
+    // The round whose probabilities are in Odds.Ballots. Both sides have the same log, so only the witness's memory of its vote keeps them
+    // from leading in the same term.
     private void CompeteForVote()
     {
         if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
@@ -76,23 +87,24 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.RunInTheLeadersTerm(Sides.Active[0]);
     }
 
-    // The sides get different entries, and only the witness's log keeps one from replacing what the other has committed. Odds calls
-    // this round Duel.
+    // The round whose probabilities are in Odds.Duel. The sides get different entries, and only the witness's log keeps one side from
+    // replacing what the other side has committed.
     private void CompeteWithEntries()
     {
         for (int left = Dice.Pick(Odds.Duel.Turns); left > 0; left--)
         {
             if (!_turns.Turn())
             {
-                // This side lacks an entry. Make one of its servers the witness, so the next candidates lack only the newest entry.
-                // In the new order, the witness comes first. One server that is ahead and the rest of this side follow, and then the
-                // others.
+                // The active side lost, presumably because it lacks an entry. Reassign the sides so that the round can go on: a server that
+                // is behind becomes the witness, a server that is ahead joins the rest of the losing side as its usual candidate, and the
+                // remaining servers wait. After that turn, the next candidates lack only the newest entry.
                 var (behind, ahead) = (Sides.Active, Dice.Shuffled(Sides.Waiting.Append(Witness).Except(Sides.Active)));
                 Sides.Assign([behind[0], .. ahead.Take(1), .. behind.Skip(1), .. All.Except([.. ahead, .. behind]), .. ahead.Skip(1)]);
                 if (!_turns.Turn())
                     continue;
             }
 
+            // If the solution waits in the middle of its handlers, sometimes let a command and a vote request race at the witness.
             if (Time.HasShortWaits && Dice.Chance(Odds.Duel.CommandDuringVote))
                 disturbances.CommandDuringVote();
             else
@@ -103,25 +115,28 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.Turn();
     }
 
-    // One leader keeps its term. The witness falls behind, and then gets what it has missed, one type of request after the other.
-    // isLast says that no further round follows, so the leader can stay in office until the repair.
-    private void LaggingWitness(bool isLast)
+    // The round whose probabilities are in Odds.Lagging. One leader stays in office while the witness falls behind. The witness then gets
+    // the requests that it has missed, one type of request after another.
+    private void LaggingWitness(bool isLastRound)
     {
         var leader = _turns.AnyLeader(Drawing.Leader ?? Sides.Active[0]);
         if (leader is null)
             return;
+        // A random follower becomes the witness, and the leader heads the active side.
         Sides.Assign([All.Count > 1 ? Dice.Pick(Cluster.Except(leader)) : leader, leader, .. Dice.Shuffled(All)]);
         Drawing.Style = Style with { Minority = Odds.Lagging.Minority };
-        if (isLast && _wantsLongLog)
+        if (isLastRound && _wantsLongLog)
         {
             CatchUpOnLongLog(leader);
             return;
         }
 
         // One list for each type of request, such as entries or snapshots.
-        var missed = Dice.Shuffled(LeaveBehind(leader, isLast).GroupBy(request => request.Type, (_, requests) => requests.ToList()));
+        var missed = Dice.Shuffled(
+            LeaveWitnessBehind(leader, isLastRound).GroupBy(request => request.Type, (_, requests) => requests.ToList()));
         if (missed.Length > 1 && Dice.Chance(Time.HasShortWaits ? Odds.Lagging.AllTypesAtOnceIfItWaits : Odds.Lagging.AllTypesAtOnce))
         {
+            // Keep the witness stuck in any wait inside its handlers, while the newest request of each type arrives.
             Time.Stall(Witness.Node);
             Array.ForEach(missed, requests => Messages.Deliver(requests[^1]));
         }
@@ -137,12 +152,14 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
                 Restart(Witness);
         }
 
-        // A leader that is confused about a follower shows that only if it is still in office at the repair.
-        if (!isLast)
+        // A leader that is confused about a follower shows that only if it is still in office at the final check of progress. So don't
+        // challenge the leader of the last round.
+        if (!isLastRound)
             LetOtherSideTry(leader, Odds.Lagging.Compact);
     }
 
-    // The witness needs several batches, which meet faults. The leader reaches a majority only with the witness.
+    // Makes the witness lack so many entries that it needs several batches, which the round's faults can hit. While the witness catches up,
+    // the leader reaches only its own side, and so needs the witness for a majority.
     private void CatchUpOnLongLog(RaftServer leader)
     {
         LengthenLog(leader, Dice.Chance(Odds.Lagging.LongLogIsCommitted) ? Cluster.Except(leader, Witness) : []);
@@ -152,12 +169,14 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             LetOtherSideTry(leader, Odds.Lagging.Compact);
     }
 
-    // Returns the requests that the witness has missed: first entries, and then snapshots, which may be older or newer.
-    private List<SearchMessage> LeaveBehind(RaftServer leader, bool isLast)
+    // Lets the leader go on, mostly without the witness, and returns the held requests that the witness has missed: first entries, and then
+    // snapshots, which may be older or newer than those entries.
+    private List<SearchMessage> LeaveWitnessBehind(RaftServer leader, bool isLastRound)
     {
-        var (first, others) = (Messages.All.Count, Cluster.Except(leader, Witness));
-        // A leader that gives up on a silent follower shows that only if it is still in office at the end.
-        if (isLast && Drawing.Scale.Drawn == Dimensions.Repetitions)
+        var (messagesBefore, others) = (Messages.All.Count, Cluster.Except(leader, Witness));
+        // In a stress test with repetitions, DrawNow repeats the command or heartbeat many times. This catches a leader that gives up on a
+        // silent follower, which shows only if that leader is still in office at the end.
+        if (isLastRound && Drawing.Scale.Drawn == Dimensions.Repetitions)
         {
             if (Dice.Chance(Odds.Lagging.RepeatedCommand))
                 Propose(leader, Dice.Chance(Odds.Lagging.RepeatedCommandReachesNobody) ? [] : others);
@@ -173,7 +192,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
                 Steps.TimeOut(leader, []);
         }
 
-        if (isLast && !Steps.HasCrashes && Dice.Chance(Odds.Lagging.LongSilence))
+        // Sometimes let the clocks of all other servers run for a long time, during which the witness answers nothing.
+        if (isLastRound && !Steps.HasCrashes && Dice.Chance(Odds.Lagging.LongSilence))
             Drawing.Scale.DrawRun(RaftSteps.Nodes(leader, others), Odds.Lagging.SilenceSecondsMax.Seconds());
         for (int left = Steps.HasSnapshots ? Dice.Pick(Odds.Lagging.MissedSnapshots) : 0; left > 0; left--)
         {
@@ -183,22 +203,23 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Steps.TimeOut(leader, []);
         }
 
-        return HeldRequests(Witness, Messages.All.Count - first);
+        return HeldRequests(Witness, Messages.All.Count - messagesBefore);
     }
 
-    // The witness has led, and its last entries are replaced. Then it is trusted with a commit, or it leads again.
+    // The round whose probabilities are in Odds.Comeback. The witness is a former leader, whose uncommitted entries a successor replaces.
+    // Then either a commit depends on the witness, or the witness leads again.
     private void Comeback()
     {
-        if (SyncLogs(without: null, hasCommand: Dice.Chance(Odds.Comeback.CommandFirst)) is not { } former)
+        if (SyncLogs(without: null, hasCommand: Dice.Chance(Odds.Comeback.CommandFirst)) is not { } formerLeader)
             return;
-        Sides.Assign([former, .. Dice.Shuffled(All)]);
+        Sides.Assign([formerLeader, .. Dice.Shuffled(All)]);
         var leader = Sides.Waiting[0];
 
         // The former leader gets entries that reach no majority; at most one ally hears of them.
-        int lost = Dice.Pick(Odds.Comeback.LostCommands);
+        int lostCommands = Dice.Pick(Odds.Comeback.LostCommands);
         IReadOnlyList<RaftServer> allies = Cluster.Majority > 2 && Dice.Chance(Odds.Comeback.HasAlly) ? [Sides.Active[0]] : [];
-        ProposeToNobody(former, lost);
-        Steps.TimeOut(former, Dice.Chance(Odds.Comeback.AllyHearsHeartbeat) ? allies : []);
+        ProposeToNobody(formerLeader, lostCommands);
+        Steps.TimeOut(formerLeader, Dice.Chance(Odds.Comeback.AllyHearsHeartbeat) ? allies : []);
         if (allies is [var ally] && Dice.Chance(Odds.Comeback.AllyGetsRequest)
             && Messages.Held.LastOrDefault(held => held.To == ally.Node) is { } request)
         {
@@ -206,31 +227,34 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         }
 
         // A successor wins without the former leader and its ally, and replaces the entries.
-        if (!_turns.Win(leader, Cluster.Except([leader, former, .. allies])))
+        if (!_turns.Win(leader, Cluster.Except([leader, formerLeader, .. allies])))
             return;
         if (Dice.Chance(Odds.Comeback.SuccessorProposes))
-            ProposeToNobody(leader, Dice.Chance(Odds.Comeback.AsManyAsWereLost) ? lost : 1);
+            ProposeToNobody(leader, Dice.Chance(Odds.Comeback.AsManyAsWereLost) ? lostCommands : 1);
         if (Dice.Chance(Odds.Comeback.FirstRequestsArriveLate))
-            disturbances.Disturb(former, Disturbance.Backlog);
+            disturbances.Disturb(formerLeader, Disturbance.Backlog);
         disturbances.MaybeCrashDuring(
-            former, () => Steps.TimeOut(leader, Dice.Chance(Odds.Comeback.SuccessorReachesAll) ? Cluster.Except(leader) : [former]));
+            formerLeader,
+            () => Steps.TimeOut(leader, Dice.Chance(Odds.Comeback.SuccessorReachesAll) ? Cluster.Except(leader) : [formerLeader]));
 
-        // The former leader either stays a follower, on whom the next commit rests, or leads again and reaches only a minority.
+        // The former leader either stays a follower, whose copy the next commit needs, or leads again and reaches only a minority. In the
+        // second case, it must not commit on the strength of match indexes or replies from its earlier term.
         if (Dice.Chance(All.Count > 4 ? Odds.Comeback.StaysFollowerInALargeGroup : Odds.Comeback.StaysFollower))
         {
             Sides.Swap();
             LetOtherSideTry(leader, Odds.Comeback.Compact);
         }
-        else if (_turns.Win(former, Cluster.Except(former)))
+        else if (_turns.Win(formerLeader, Cluster.Except(formerLeader)))
         {
             IReadOnlyList<RaftServer> others = Cluster.Majority > 2 ? [leader] : [];
-            _turns.ProposeSome(former, others);
-            Messages.DeliverReplies(former.Node);
-            _turns.RetryWithMinority(former, others);
+            _turns.ProposeSome(formerLeader, others);
+            Messages.DeliverReplies(formerLeader.Node);
+            _turns.RetryWithMinority(formerLeader, others);
         }
     }
 
-    // Two servers each get entries that no other has. Then they are elected in turn, and each one spreads its entries in some way.
+    // The round whose probabilities are in Odds.Rivals, modeled on figure 8 of the Raft paper. Two servers each get entries that no other
+    // server has. They are then elected alternately, and each spreads its entries without being allowed to commit them.
     private void Rivals()
     {
         if (SyncLogs(without: null, hasCommand: true) is not { } leader)
@@ -243,18 +267,20 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         ProposeToNobody(rival, Dice.Pick(Odds.Rivals.NewerCommands));
         for (int left = Dice.Pick(Odds.Rivals.Turns); left > 0 && _turns.Win(leader, voters); left--)
         {
-            // Neither old entries on a majority nor new ones on a minority are committed.
-            bool hasNew = Dice.Chance(Odds.Rivals.NewCommands);
-            if (hasNew)
+            // Send either only entries of earlier terms to a majority, or also entries of this term to a single follower. Neither commits
+            // anything, unless that follower makes a majority with the leader.
+            bool hasNewCommands = Dice.Chance(Odds.Rivals.NewCommands);
+            if (hasNewCommands)
                 ProposeToNobody(leader, Dice.Pick(Odds.Rivals.Commands));
-            Steps.TimeOut(leader, !hasNew ? voters : Dice.Chance(Odds.Rivals.OnlyTheRivalHears) ? [rival] : [Dice.Pick(voters)]);
+            Steps.TimeOut(leader, !hasNewCommands ? voters : Dice.Chance(Odds.Rivals.OnlyTheRivalHears) ? [rival] : [Dice.Pick(voters)]);
             (leader, rival) = (rival, leader);
         }
 
         _turns.Win(leader, voters);
     }
 
-    // The leader may commit once more. Then the witness is disturbed, and the other side has its turn.
+    // Challenges the leader's decisions: the leader may commit once more, the witness is disturbed, and then the other side has its turn.
+    // compactPercent is the chance that the witness also replaces its log with a snapshot.
     private void LetOtherSideTry(RaftServer leader, int compactPercent)
     {
         if (Dice.Chance(Odds.Leading.LastCommand) && _turns.Win(leader))
@@ -272,7 +298,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.Turn();
     }
 
-    // Brings all logs to the same end, without faults, and returns the leader. Any server that can win has everything that is committed.
+    // Suspends the round's faults, finds or elects a leader, and brings all logs up to date, except that of "without" if it isn't null.
+    // Returns the leader, or null if no server wins. Any winner will do, because a winner has all committed entries.
     private RaftServer? SyncLogs(RaftServer? without, bool hasCommand)
     {
         var (style, perMille) = (Style, Drawing.RandomFaults.PerMille);
@@ -290,6 +317,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         return leader;
     }
 
+    // Proposes a command, and has DrawFill repeat that step many times with new commands.
     private void LengthenLog(RaftServer leader, IReadOnlyList<RaftServer> reached)
     {
         _wantsLongLog = false;
@@ -297,14 +325,14 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         Drawing.Scale.DrawFill(Odds.Trial.LongLogMax);
     }
 
-    // The leader gets commands whose requests stay held. The trial's long log may come first.
+    // Gives the leader commands whose requests stay held. The trial's long log may come first.
     private void ProposeToNobody(RaftServer leader, int commands)
     {
         if (_wantsLongLog && Dice.Chance(Odds.Trial.LongLogNow))
             LengthenLog(leader, []);
+        // Use one step for all commands if the trial allows that, and otherwise one step for each.
         if (Drawing.AllowsBulk)
             Drawing.ProposeMany(commands, leader);
-        // Otherwise, each command is a step of its own.
         for (int left = Drawing.AllowsBulk ? 0 : commands; left > 0; left--)
             Propose(leader, []);
     }

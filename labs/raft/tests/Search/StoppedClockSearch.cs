@@ -1,31 +1,40 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>A search in which all clocks stand still and all messages are held, until a step moves them. Progress is demanded only at the
-/// end, when the clocks run again.</summary>
+/// <summary>The base class of the Raft searches (randomized tests) that control exactly who times out and who hears from whom.</summary>
+/// <remarks>
+/// <para>Many Raft bugs need a precise order of elections and messages, which running timers rarely produce, and which the next heartbeat
+/// would repair. So these searches stop all clocks and hold all messages. Things happen only through steps such as "server 0 times out, and
+/// reaches server 2" (see <see cref="RaftSteps"/>). A trial's steps are recorded as its <i>plan</i>, which can be replayed.</para>
+/// <para>The safety rules are checked throughout. Progress is demanded only after the plan, when the clocks run again.</para>
+/// </remarks>
 internal abstract class StoppedClockSearch : PlanSearch
 {
     private protected readonly RaftCluster _cluster;
     private protected readonly IReadOnlyList<RaftServer> _all;
     private protected readonly RaftSteps _steps;
 
+    /// <param name="part">The letter of the lab's part. It decides whether commands, crashes and snapshots occur.</param>
     protected StoppedClockSearch(RaftCluster cluster, char part)
         : base(cluster)
     {
         (_cluster, _all) = (cluster, cluster.Servers);
-        // An ending may run a staged scenario, and a saved plan must keep its run.
+        // The final checks may run a scripted scenario, and some of those propose extra commands to force a snapshot. Turn that off unless
+        // a step asks for it, because the extra commands would change the runs of saved plans.
         cluster.DemandsSnapshots = false;
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, TimeSpan.FromMicroseconds(500)) };
         StopClocks();
         Scale.RepetitionsMax = Odds.Trial.RepetitionsMax;
         _steps = new RaftSteps(cluster, part, Steps, Messages, Time);
         Faults.Allow(Harm.Messages | Harm.Cut | Harm.Pause | (_steps.HasCrashes ? Harm.Crash : Harm.None), _all);
-        // Only an ending needs cuts and pauses. Before it, a server hears nothing anyway unless a step reaches it.
+        // Only the final checks need cuts and pauses. While the clocks are stopped, a server hears nothing anyway unless a step reaches it.
         Faults.Permits = (harm, _, _) => harm is not (Harm.Cut or Harm.Pause) || !Time.AreClocksStopped;
     }
 
-    /// <summary>Defines the endings of a group whose members never change.</summary>
-    /// <param name="checks">The staged scenarios that may follow when the group is healthy again.</param>
-    /// <param name="healthyPercent">The share of the trials that check the limits of a healthy group.</param>
+    /// <summary>Defines the <i>endings</i>, the extra checks of progress that some trials run after their plan, such as working while a
+    /// minority stays down. They suit only a group whose members never change.</summary>
+    /// <param name="checks">The scripted scenarios from which the ending <c>HealthyAgain</c> may pick one.</param>
+    /// <param name="healthyPercent">The share of the trials that have that ending, which checks the limits of a group without
+    /// faults.</param>
     protected void DefineEndings(IReadOnlyList<HealthyCheck> checks, int healthyPercent)
     {
         SimulatedNode[] nodes = [.. _all.Select(server => server.Node)];
@@ -42,7 +51,7 @@ internal abstract class StoppedClockSearch : PlanSearch
             EndChecks.BadLinksAsync(_cluster, _all.First(server => server.Node == node), _steps.HasSnapshots));
     }
 
-    /// <summary>Waits until these servers have applied a new command or, in part A, agree on a leader.</summary>
+    /// <summary>Demands progress of the given servers: they must apply a new command or, in part A, agree on a leader.</summary>
     protected virtual Task WorksAsync(IReadOnlyList<RaftServer> among) =>
         _steps.HasCommands ? _cluster.AgreeAsync(among) : _cluster.LeaderAsync(Rules.LongElection, among);
 }

@@ -1,20 +1,30 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Begins transfers to any server, and lets their orders arrive at once, after further commits, or in a later term.</summary>
+/// <summary>The search (randomized test) for part F, which looks for leadership transfers that lose a command or give a term two
+/// leaders.</summary>
+/// <remarks>
+/// <para>To hand over, a leader sends its target an <i>order</i> to begin an election (<c>TimeoutNow</c> in Ongaro's dissertation). The
+/// order can arrive long after the leader has given up. So this class lets orders arrive at once, after further commits, or in a later
+/// term. The base class elects the leaders.</para>
+/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
+/// late. <c>Quorum(a, b)</c> picks the smallest majority for a, if possible without b.</para>
+/// </remarks>
 internal sealed class TransferSearch : HandoverSearch
 {
     private const int BeatsMax = 30;
 
-    private readonly Action<RaftServer, int> _beat;
+    private readonly Action<RaftServer, int> _beatStep;
 
-    // The requests to targets that were sent during their transfers. The orders are among them.
+    // For each transfer, all requests that the leader sent to the target while the transfer began; never an empty list. The search doesn't
+    // know the solution's message types, so it treats the whole list as the order.
     private readonly List<List<SearchMessage>> _orders = [];
 
     public TransferSearch(RaftCluster cluster)
         : base(cluster, 'F')
     {
-        _beat = Steps.Define(
+        _beatStep = Steps.Define(
             "{} sends {} rounds of requests that reach no other server", StepWord.OneOf(_all), StepWord.Number(1, BeatsMax), Beat);
+        // A coverage goal, which doesn't affect a trial's result.
         Sometimes("a request of a transfer is held, and its target is in a later term", _ => _orders.Exists(
             order => order[0].IsHeld && _all[order[0].To.Id].Term > _all[order[0].From.Id].Term));
         cluster.DemandCopies(onDisk: true);
@@ -27,48 +37,56 @@ internal sealed class TransferSearch : HandoverSearch
         for (int left = Dice.Between(1, TransferOdds.TransfersMax); left > 0 && _all.Count > 1 && leader.Leads; left--)
         {
             var target = Dice.Pick(_cluster.Except(leader));
+            // The command reaches a majority and the target, only the target, or a majority that avoids the target, which then lags.
             if (Dice.Chance(TransferOdds.CommandFirst))
                 Command(leader, Dice.OneOf<List<RaftServer>>([.. Quorum(leader).Union([target])], [target], Quorum(leader, target)));
+            // Rarely, ask for a transfer that may have to be refused: at a follower, or to the server itself.
             if (Dice.Chance(TransferOdds.AnyServerIsAsked))
                 Transfer(Dice.Pick(_all), Dice.Pick(_all), []);
-            Order(leader, target);
+            BeginTransfer(leader, target);
             if (leader.Leads && Dice.Chance(TransferOdds.GiveUp))
-                GiveUp(leader, target);
+                LetLeaderGiveUp(leader, target);
             if (_orders.Count > 0 && Dice.Chance(TransferOdds.OrderArrives))
                 DeliverOrder(Dice.Chance(TransferOdds.NewestOrder) ? _orders[^1] : Dice.Pick(_orders));
+            // Go on with whichever server leads now. Its commit makes any read index of an old leader stale.
             leader = Leader ?? leader;
             Command(leader, Quorum(leader, _cluster.Leaders));
             AskOldLeaders();
         }
     }
 
-    private void Order(RaftServer leader, RaftServer target)
+    // Begins a transfer whose messages reach nobody, only the target, or the target and enough voters to elect it.
+    private void BeginTransfer(RaftServer leader, RaftServer target)
     {
-        int first = Messages.All.Count;
+        int messagesBefore = Messages.All.Count;
         Transfer(leader, target, Dice.OneOf<List<RaftServer>>([], [], [target], [target, .. Quorum(target, leader).Except([leader])]));
-        var sent = Messages.All.Skip(first).Where(message => message.From == leader.Node && message.To == target.Node && !message.IsReply);
+        var sent = Messages.All.Skip(messagesBefore)
+            .Where(message => message.From == leader.Node && message.To == target.Node && !message.IsReply);
         if (sent.Any())
             _orders.Add([.. sent]);
     }
 
-    // The leader commits again, mostly without the target, whose order is still under way.
-    private void GiveUp(RaftServer leader, RaftServer target)
+    // Lets the leader's clock run, heartbeat by heartbeat, until it abandons the transfer and commits again, in at most three attempts. The
+    // commit mostly leaves out the target, whose order may still be held.
+    private void LetLeaderGiveUp(RaftServer leader, RaftServer target)
     {
-        int committed = _cluster.LastCommitted;
-        for (int left = 3; left > 0 && leader.Leads && _cluster.LastCommitted == committed; left--)
+        int committedBefore = _cluster.LastCommitted;
+        for (int left = 3; left > 0 && leader.Leads && _cluster.LastCommitted == committedBefore; left--)
         {
-            _beat(leader, TransferOdds.HeartbeatsUntilGivingUp);
+            _beatStep(leader, TransferOdds.HeartbeatsUntilGivingUp);
             Command(leader, Quorum(leader, target));
         }
     }
 
+    // Delivers an order, or a duplicate if it has arrived before, and then lets the election that the target may have begun take its
+    // course.
     private void DeliverOrder(List<SearchMessage> order)
     {
         var target = _all[order[0].To.Id];
         order.ForEach(Messages.Deliver);
         if (Dice.Chance(TransferOdds.TargetRestarts))
             Faults.Crash(target.Node, TimeSpan.Zero);
-        // Another server may win the same term first.
+        // The target's vote requests are still held, so another server may win the same term first.
         if (Dice.Chance(TransferOdds.RivalRuns) && _cluster.Except([target, .. _cluster.Leaders]) is { Count: > 0 } rivals)
         {
             var rival = Dice.Pick(rivals);
@@ -78,6 +96,7 @@ internal sealed class TransferSearch : HandoverSearch
         Messages.DeliverAmong(RaftSteps.Nodes(target, Quorum(target, _cluster.Leaders)));
     }
 
+    // Runs _beatStep: moves the leader's clock ahead by some heartbeats, which are all held.
     private void Beat(RaftServer leader, int rounds)
     {
         for (; rounds > 0 && leader.Leads; rounds--)
@@ -85,8 +104,10 @@ internal sealed class TransferSearch : HandoverSearch
     }
 }
 
-/// <summary>The probabilities of the search above. They find orders that are obeyed too late, or without an ordinary election.</summary>
-/// <remarks>A single number is a chance in percent, unless its name says otherwise. From a list, one value is drawn.</remarks>
+/// <summary>The probabilities of <see cref="TransferSearch"/>, chosen to find orders that are obeyed too late, or without an ordinary
+/// election.</summary>
+/// <remarks>All are chances in percent, except for the counts <see cref="TransfersMax"/> and
+/// <see cref="HeartbeatsUntilGivingUp"/>.</remarks>
 file static class TransferOdds
 {
     public const int TransfersMax = 3;

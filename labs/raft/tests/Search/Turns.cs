@@ -1,55 +1,75 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Draws the turn of one side: it elects a leader and commits, both with the witness.</summary>
+/// <summary>Generates the elections and commands of a random Raft test, with faults mixed in that tempt a server to miscount votes or
+/// copies.</summary>
+/// <remarks>
+/// <para>The servers are split into two sides, which both need one shared server, the <i>witness</i>, for a majority (see
+/// <see cref="Sides"/>). In a <i>turn</i>, the active side tries to elect a leader and to commit, while the other side hears
+/// nothing.</para>
+/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
+/// late. So <c>Steps.TimeOut(server, [])</c> makes a server send requests that nobody gets yet.</para>
+/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates, so even swapping two conditions can change
+/// trials.</para>
+/// </remarks>
 internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
     private readonly Contests _contests = new(drawing.Steps, drawing.Dice);
 
-    /// <summary>Draws a whole turn, and returns whether the side has elected a leader.</summary>
+    /// <summary>Generates a whole turn of the active side, and returns whether that side has elected a leader.</summary>
     public bool Turn()
     {
         var candidate = Dice.Chance(Odds.Election.FirstOfTheSideRuns) ? Sides.Active[0] : Dice.Pick(Sides.Active);
         if (!Win(candidate))
             return false;
-        int committed = Cluster.LastCommitted;
+        int committedBefore = Cluster.LastCommitted;
         for (int left = Dice.Pick(Odds.Leading.Moves); left > 0 && candidate.Leads; left--)
         {
             Lead(candidate, hasCommand: Dice.Chance(Odds.Leading.Command));
-            // Stop after the commit: more heartbeats would copy the entry, and hide a bug that loses it.
-            if (Cluster.LastCommitted > committed && Dice.Chance(Odds.Leading.StopAfterCommit))
+            // Usually stop after a commit: more heartbeats would spread the entry, and hide a bug that loses it.
+            if (Cluster.LastCommitted > committedBefore && Dice.Chance(Odds.Leading.StopAfterCommit))
                 break;
         }
 
         return true;
     }
 
-    /// <summary>Lets a server that has not heard of the newest leader ask for votes in that leader's term, and then run again.</summary>
+    /// <summary>Lets a server that has not heard of the newest leader ask for votes in that leader's term, to catch a voter that has
+    /// forgotten its vote. Returns whether the server leads afterwards.</summary>
     public bool RunInTheLeadersTerm(RaftServer candidate)
     {
         int term = Cluster.LastLedTerm;
+        // A restart turns an outdated leader into a follower without telling it the newer term.
         if (candidate.Leads && candidate.Term < term && Steps.HasCrashes)
             Restart(candidate);
+        // Let the candidate time out alone until its next election would be in the leader's term. If it is in that term already, deliver
+        // its vote requests that are still held.
         _contests.CatchUp(candidate, term - 1);
         if (!candidate.Leads && candidate.Term == term && term > 0)
             Messages.DeliverAmong(RaftSteps.Nodes(candidate, Sides.Quorum(candidate)));
         return Win(candidate);
     }
 
-    /// <summary>Lets one server after the other run for election, until one leads; returns null if none can win.</summary>
+    /// <summary>Lets one server after another run for election with all others as voters, beginning with <paramref name="first"/>. Returns
+    /// the first winner, or null if no server wins.</summary>
     public RaftServer? AnyLeader(RaftServer first) =>
         Dice.Shuffled(All).Prepend(first).Distinct().FirstOrDefault(server => Win(server, Cluster.Except(server)));
 
+    /// <summary>Lets a server run for election with its own side and the witness as voters, and returns whether it leads
+    /// afterwards.</summary>
     public bool Win(RaftServer candidate) => Win(candidate, Sides.Quorum(candidate));
 
-    /// <summary>Lets a server run for election with these voters, and returns whether it leads afterwards.</summary>
+    /// <summary>Lets a server run for election with the given voters, unless it already leads, and returns whether it leads
+    /// afterwards.</summary>
     public bool Win(RaftServer candidate, IReadOnlyList<RaftServer> voters)
     {
-        if (candidate.Leads && All.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } newer
+        // An outdated leader can't run for election. Usually, let its heartbeat reach a server in a later term, so that it steps down.
+        if (candidate.Leads && All.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } inLaterTerm
             && Dice.Chance(Odds.Election.OldLeaderLearnsTheTerm))
         {
-            Steps.TimeOut(candidate, [newer.Contains(Witness) ? Witness : Dice.Pick(newer)]);
+            Steps.TimeOut(candidate, [inLaterTerm.Contains(Witness) ? Witness : Dice.Pick(inLaterTerm)]);
         }
 
+        // Sometimes begin an election, and deliver replies to earlier requests during it. They must not count as votes in the new term.
         if (!candidate.Leads && HasOldReplies(candidate)
             && Dice.Chance(Steps.HasCommands ? Odds.Election.OldRepliesFirst : Odds.Election.OldRepliesFirstInPartA))
         {
@@ -61,6 +81,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             RetryWithMinority(candidate, [Dice.Pick(voters)]);
         if (candidate.Leads)
             return true;
+        // Sometimes let a rival run in the same term first and take some votes. The candidate then asks other voters instead.
         if (Style != RoundStyle.Calm)
             voters = _contests.MaybeContest(candidate, voters, [.. Sides.Waiting.Union(All)]);
         var victim = Dice.Chance(Odds.Election.WitnessMayCrash) ? Witness : candidate;
@@ -68,43 +89,44 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         return candidate.Leads;
     }
 
-    /// <summary>Draws a command or a heartbeat of a leader, which may reach only a minority.</summary>
+    /// <summary>Makes a leader send either a new command, which may reach only a minority, or a heartbeat.</summary>
     public void Lead(RaftServer leader, bool hasCommand)
     {
         var quorum = Sides.Quorum(leader);
-        bool isMinority = hasCommand && Dice.Chance(Style.Minority);
+        bool reachesOnlyMinority = hasCommand && Dice.Chance(Style.Minority);
         IReadOnlyList<RaftServer> reached = quorum;
-        if (isMinority)
+        if (reachesOnlyMinority)
             reached = quorum.Count > 1 && Dice.Chance(Odds.Leading.MinorityOfTwo) ? [Dice.Pick(quorum)] : [];
         if (hasCommand)
-            MaybeProposeOthers(leader, reached);
+            MaybeProposeExtraCommands(leader, reached);
         Action step = hasCommand ? () => Propose(leader, reached) : () => Steps.TimeOut(leader, reached);
         disturbances.MaybeCrashDuring(Dice.Chance(Odds.Leading.WitnessMayCrash) ? Witness : leader, step);
-        if (isMinority && Dice.Chance(Odds.Leading.MinorityAnswersOften))
+        if (reachesOnlyMinority && Dice.Chance(Odds.Leading.MinorityAnswersOften))
             RetryWithMinority(leader, reached);
         if (hasCommand || Dice.Chance(Odds.Leading.OldRepliesAfterHeartbeat))
             MaybeDeliverOldReplies(leader);
     }
 
-    /// <summary>Lets a minority answer several requests of a server. However often it answers, it must decide nothing.</summary>
-    public void RetryWithMinority(RaftServer server, IReadOnlyList<RaftServer> few)
+    /// <summary>Makes a candidate or leader send its requests repeatedly, and lets a minority answer all of them. This catches a server
+    /// that counts replies rather than distinct servers.</summary>
+    public void RetryWithMinority(RaftServer server, IReadOnlyList<RaftServer> minority)
     {
-        if (few.Count > 0 && Steps.HasCrashes && Dice.Chance(Odds.Leading.MinorityRestarts))
-            Restart(few[0]);
+        if (minority.Count > 0 && Steps.HasCrashes && Dice.Chance(Odds.Leading.MinorityRestarts))
+            Restart(minority[0]);
         for (int left = Dice.Pick(Odds.Leading.Retries); left > 0; left--)
             Steps.TimeOut(server, []);
-        if (few.Count > 0)
-            Messages.DeliverAmong(RaftSteps.Nodes(server, few));
+        if (minority.Count > 0)
+            Messages.DeliverAmong(RaftSteps.Nodes(server, minority));
     }
 
-    /// <summary>Proposes a command, perhaps right after some others.</summary>
+    /// <summary>Proposes a command that reaches the given followers, sometimes right after a few extra commands.</summary>
     public void ProposeSome(RaftServer leader, IReadOnlyList<RaftServer> followers)
     {
-        MaybeProposeOthers(leader, followers);
+        MaybeProposeExtraCommands(leader, followers);
         Propose(leader, followers);
     }
 
-    private void MaybeProposeOthers(RaftServer leader, IReadOnlyList<RaftServer> followers)
+    private void MaybeProposeExtraCommands(RaftServer leader, IReadOnlyList<RaftServer> followers)
     {
         if (Dice.Chance(Odds.Leading.CommandInsideApply))
             Steps.ProposeInApply(Drawing.NextCommand(), leader);
@@ -124,6 +146,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             Messages.DeliverReplies(server.Node);
     }
 
+    // Whether any reply is being held for which the server is still waiting.
     private bool HasOldReplies(RaftServer server) =>
         Messages.Held.Any(held => held.To == server.Node && held is { IsReply: true, IsAwaited: true });
 }
