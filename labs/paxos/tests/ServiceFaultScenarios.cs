@@ -1,6 +1,16 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part C, while links fail, and messages are lost, late or duplicated.</summary>
+/// <summary>Part C: the key/value service stays correct and keeps answering while links fail, and messages are lost, late or
+/// duplicated.</summary>
+/// <remarks>
+/// <para>Each client calls the service through the student's <i>clerk</i>. The cluster records all operations, and
+/// <see cref="KvCluster.ConcludeAsync"/> checks at the end that they are linearizable. A <see cref="StressRun"/> keeps clients busy during
+/// rounds of faults, and ends with the same check.</para>
+/// <para><c>PatienceRule</c> sets the time limit for operations that begin afterwards, and <c>Patience = null</c> removes the limit, for
+/// operations that may block. <c>Partition</c> and <c>ConnectOnly</c> cut only links between servers, whereas <c>ReachOnly</c> cuts a
+/// client's links.</para>
+/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
+/// </remarks>
 public sealed class ServiceFaultScenarios
 {
     /// <summary>Clients that can reach only a minority of the servers get no answer until the servers are connected again.</summary>
@@ -20,6 +30,7 @@ public sealed class ServiceFaultScenarios
         clients[2].ReachOnly(majority);
         await cluster.PassAsync(Durations.InFlight);
 
+        // The two operations at the minority must block, while those at the majority complete.
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("k", "by a minority");
@@ -29,11 +40,13 @@ public sealed class ServiceFaultScenarios
         await clients[2].GetAsync("k");
         await cluster.PassAsync(Durations.NoDecision);
         cluster.World.Announce("two clients that have asked a minority can reach no server for half a minute or more");
-        // Even a clerk that can't reach any server continues.
+        // A clerk must keep retrying even if it can't reach any server.
         clients[0].ReachOnly();
         clients[1].ReachOnly();
-        // The time varies, because a pause that is much too long could end just then.
+        // The length of the outage is random. With a fixed length, a backoff that has grown far too long could end just after the repair,
+        // and pass by luck.
         await cluster.PassAsync(Durations.LongFault + cluster.RandomFor(1).Between(TimeSpan.Zero, 3 * Durations.LongFault));
+        // IsFaultSuppressed means that this run shrinks a failure and has left out a fault, perhaps the partition.
         Rules.Minority.Check(
             (!get.IsCompleted && !put.IsCompleted) || cluster.World.IsFaultSuppressed,
             $"an operation returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0], clients[1])}");
@@ -44,8 +57,8 @@ public sealed class ServiceFaultScenarios
     }
 
     /// <summary>Each append is executed only once although many clients share a few keys, and requests and replies are lost.</summary>
-    /// <remarks>2015: TestUnreliable. Usual bugs: a repeated request is executed again; the clerk gives it a new number; its answer differs
-    /// from the lost one.</remarks>
+    /// <remarks>2015: TestUnreliable. Usual bugs: a retried request is executed again; the clerk gives a retry a new request number; the
+    /// answer to a retry differs from the answer that was lost.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public Task Clients_append_concurrently_on_an_unreliable_network(KvCluster cluster)
     {
@@ -56,6 +69,7 @@ public sealed class ServiceFaultScenarios
             Clients = 6,
             PauseMax = 20.Milliseconds(),
             Rounds = 4,
+            // The README demands three times as many completed operations when lost messages are the only fault.
             Least = 3 * (int)Rules.WorkDuringFaults.Limit,
             Round = _ =>
             {
@@ -65,8 +79,9 @@ public sealed class ServiceFaultScenarios
         }.RunAsync();
     }
 
-    /// <summary>Requests that arrive twice, or seconds after their client has continued, are executed only once.</summary>
-    /// <remarks>Usual bug: a server remembers only a client's last request, and takes an older one for a new one.</remarks>
+    /// <summary>Requests that arrive twice, or seconds after their client has moved on to later operations, are executed only
+    /// once.</summary>
+    /// <remarks>Usual bug: a server remembers only a client's last request, and mistakes an older request for a new one.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public Task Duplicated_and_late_requests_are_executed_once(KvCluster cluster)
     {
@@ -86,8 +101,8 @@ public sealed class ServiceFaultScenarios
 
     /// <summary>A request that was sent to every server while none could reach another is executed only once when they are connected again,
     /// even if it is chosen in several instances.</summary>
-    /// <remarks>Usual bugs: only the server that got a request first detects a repeated one; a server executes a chosen request without
-    /// checking whether it was executed before; the clerk uses a new number for each server.</remarks>
+    /// <remarks>Usual bugs: only the server that first received a request recognizes its duplicates; a server executes a chosen request
+    /// without checking whether it was executed before; the clerk uses a new request number for each server.</remarks>
     [Scenario(Part = "C")]
     public async Task A_request_that_waits_at_every_server_is_executed_once(KvCluster cluster)
     {
@@ -96,19 +111,24 @@ public sealed class ServiceFaultScenarios
         for (var round = 0; round < 4; round++)
         {
             var servers = cluster.Shuffled(cluster.RandomFor(round));
+            // Cut all links between servers. One server gets another client's request first, so the wanderer's request may end up in a
+            // different instance there than at the other servers.
             cluster.ConnectOnly();
             other.ReachOnly(servers[0]);
             cluster.Patience = null;
-            var first = other.AppendAsync("k", $"other {round};");
+            var otherAppend = other.AppendAsync("k", $"other {round};");
             await cluster.PassAsync(Durations.InFlight);
-            var before = wanderer.Node.Calls;
-            var second = wanderer.AppendAsync("k", $"wanderer {round};");
-            await cluster.PassUntilAsync(Durations.Faults, () => wanderer.Node.Calls - before > cluster.Servers.Count);
+            // The wanderer's clerk gets no answer, and goes from server to server. Wait until it has made more calls than there are
+            // servers.
+            var callsBefore = wanderer.Node.Calls;
+            var wandererAppend = wanderer.AppendAsync("k", $"wanderer {round};");
+            await cluster.PassUntilAsync(Durations.Faults, () => wanderer.Node.Calls - callsBefore > cluster.Servers.Count);
             Rules.Minority.Check(
-                (!first.IsCompleted && !second.IsCompleted) || cluster.World.IsFaultSuppressed,
+                (!otherAppend.IsCompleted && !wandererAppend.IsCompleted) || cluster.World.IsFaultSuppressed,
                 $"an operation returned, but no server could reach another: {cluster.History.LastAnswer(other, wanderer)}");
+            // Now any server can get the request chosen. The get shows whether the value was appended more than once.
             cluster.EndFaults();
-            await cluster.ReturnAsync(first, second);
+            await cluster.ReturnAsync(otherAppend, wandererAppend);
             cluster.PatienceRule = Rules.AnswerAfterFaults;
             await wanderer.GetAsync("k");
         }
@@ -118,8 +138,8 @@ public sealed class ServiceFaultScenarios
 
     /// <summary>An operation that can't finish, because its server is in a minority or has crashed, doesn't delay other
     /// operations.</summary>
-    /// <remarks>2015: TestHole. DSLabs: logs with holes. Usual bugs: a server waits for an instance that no other server has begun; it
-    /// skips an instance.</remarks>
+    /// <remarks>The blocked operation can leave a hole: an instance that was begun but not decided. 2015: TestHole. DSLabs: logs with
+    /// holes. Usual bugs: a server waits for an instance that no other server is working on; it skips an instance.</remarks>
     [Scenario(Part = "C", Servers = 5)]
     public async Task A_blocked_operation_does_not_delay_others(KvCluster cluster)
     {
@@ -128,6 +148,7 @@ public sealed class ServiceFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
+            // An append blocks at servers[0], and only servers[1] can hear of it. Meanwhile, the majority completes up to four operations.
             cluster.Partition([servers[0], servers[1]], [servers[2], servers[3], servers[4]]);
             clients[0].ReachOnly(servers[0]);
             clients[1].ReachOnly(servers.Skip(2));
@@ -139,6 +160,8 @@ public sealed class ServiceFaultScenarios
             for (var i = random.Next(3); i > 0; i--)
                 await Task.WhenAll(clients[1].AppendAsync("k", $"{round}.{i};"), clients[2].GetAsync("k"));
 
+            // Move servers[1] into a majority, either without the crashed proposer or together with the live one. In both cases, the
+            // unfinished instance must not hold up new operations.
             if (random.Next(2) == 0)
             {
                 servers[0].Crash();
@@ -161,7 +184,7 @@ public sealed class ServiceFaultScenarios
 
     /// <summary>Operations at three of five servers stay fast although messages from and to the other two take seconds.</summary>
     /// <remarks>Usual bugs: a server answers only when all servers have executed the operation; idle servers propose an empty operation in
-    /// each instance that they hear of, and so take it from a server with slower links.</remarks>
+    /// each instance that they hear of, and so win every instance against a server with slower links.</remarks>
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.9.0")]
     public async Task A_slow_minority_does_not_slow_operations_down(KvCluster cluster)
     {
@@ -174,7 +197,7 @@ public sealed class ServiceFaultScenarios
         foreach (var client in clients)
             client.ReachOnly(quick);
         await cluster.PassAsync(Durations.InFlight);
-        // A clerk may have to change to another server first.
+        // The first operation gets more time, because a clerk may have to find a fast server first.
         cluster.PatienceRule = Rules.OtherServer;
         await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
         cluster.PatienceRule = Rules.OperationWithSlowMinority;
@@ -187,7 +210,8 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    // The other servers hear of each instance that this one begins, and could decide it first.
+    // Sends appends through a server with slower links than the others. The other servers hear of each instance that the far server begins,
+    // and would starve its client if they always got an empty operation decided there first.
     private static async Task AskFarServerAsync(KvCluster cluster, KvClient client)
     {
         var far = cluster.Draw(cluster.RandomFor(1), 1)[0];
@@ -200,7 +224,7 @@ public sealed class ServiceFaultScenarios
         client.ReachOnly(far);
         for (var i = 0; i < 3; i++)
         {
-            // In the first operation, the clerk must find this server.
+            // The first operation gets more time, because the clerk must find the only server that it can reach.
             cluster.PatienceRule = i == 0 ? Rules.AnswerAfterFaults : Rules.Operation;
             await client.AppendAsync("far", $"{i};");
         }
@@ -210,8 +234,8 @@ public sealed class ServiceFaultScenarios
 
     /// <summary>When two of five servers are cut off from the others, their clients get answers from the other servers within
     /// seconds.</summary>
-    /// <remarks>The clients can still reach the two servers. Usual bugs: the clerk waits forever, or for the ten seconds that a call takes
-    /// by default, or not long enough for a slow link; it asks only one server.</remarks>
+    /// <remarks>The clients can still reach the two servers, so a clerk has to time out and move on. Usual bugs: the clerk waits forever,
+    /// or for a call's default timeout of ten seconds, or not long enough for a slow link; it asks only one server.</remarks>
     [Scenario(Part = "C", Servers = 5)]
     public async Task Clients_leave_servers_that_are_cut_off(KvCluster cluster)
     {
@@ -220,6 +244,7 @@ public sealed class ServiceFaultScenarios
         {
             cluster.World.Announce("five clients append while two of five servers are cut off from the other servers");
             cluster.ConnectOnly([.. cluster.Draw(cluster.RandomFor(round), 3)]);
+            // A server that was cut off in the previous round gets extra time to learn the decisions that it missed.
             cluster.PatienceRule = Rules.OtherServer.Plus(cluster.CatchUpTime);
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{round};")));
             cluster.World.Announce("all servers are connected again, and five clients get the key");
@@ -229,7 +254,7 @@ public sealed class ServiceFaultScenarios
         }
 
         cluster.World.Announce("a client gets a key while its messages from and to all servers take 40 ms");
-        // A clerk doesn't leave servers that are only far away.
+        // The opposite mistake: a clerk whose timeout is too short abandons servers that are merely far away, and never gets an answer.
         foreach (var server in cluster.Servers)
         {
             cluster.Network.SetLatency(clients[0].Node, server.Node, 40.Milliseconds(), 41.Milliseconds());
@@ -258,10 +283,10 @@ public sealed class ServiceFaultScenarios
         },
     }.RunAsync();
 
-    /// <summary>Clients see one copy of the data while bare majorities take turns, and most servers of a new majority lack the last
+    /// <summary>Clients see one copy of the data while the connected majority keeps changing, so that its new members lack the latest
     /// decisions.</summary>
-    /// <remarks>DSLabs: an append is visible to every client that asks an intersecting majority. Usual bug: a server answers a get when it
-    /// has executed all instances that it knows of.</remarks>
+    /// <remarks>Each round connects a random three of the five servers. DSLabs: an append is visible to every client that asks an
+    /// intersecting majority. Usual bug: a server answers a get as soon as it has executed all instances that it knows of.</remarks>
     [Scenario(Part = "C", Servers = 5)]
     public Task Clients_see_one_copy_while_majorities_alternate(KvCluster cluster) => new StressRun(cluster)
     {
@@ -280,6 +305,7 @@ public sealed class ServiceFaultScenarios
     public Task The_service_survives_a_storm(KvCluster cluster)
     {
         var faults = cluster.Faults();
+        // No operation has to complete during the storm, only after it.
         return new StressRun(cluster) { Rounds = 15, Least = 0, Round = faults.InjectAsync }.RunAsync();
     }
 }

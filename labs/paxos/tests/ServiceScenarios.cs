@@ -1,8 +1,15 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part C: the answers and the cost of a key/value service on the sequence of instances.</summary>
-/// <remarks>Every scenario of part C also checks that the operations of all clients together are linearizable. At the end, it gets each key
-/// from each server.</remarks>
+/// <summary>Part C: the key/value service on top of Paxos gives correct answers, and stays within its limits on time, messages and disk
+/// space.</summary>
+/// <remarks>
+/// <para>Each client calls the service through the student's clerk. Every scenario ends with <see cref="KvCluster.ConcludeAsync"/>, which
+/// reads each key from each server, and checks that the operations of all clients together are linearizable.</para>
+/// <para><c>GetsAsync</c> is a get that must return the given value. <c>PatienceRule</c> sets the time limit for later operations.
+/// <see cref="ServiceLimits.SettleAsync"/> runs ten short operations at each of the given servers, so that the Done values spread and old
+/// instances can be forgotten. It then checks that the saved state of these servers is small.</para>
+/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
+/// </remarks>
 public sealed class ServiceScenarios
 {
     /// <summary>A client gets the values that other clients have put and appended, whichever servers they use.</summary>
@@ -12,28 +19,30 @@ public sealed class ServiceScenarios
     public async Task Clients_get_what_others_have_put(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
-        string[] values = ["", "", ""];
+        string[] expected = ["", "", ""];
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);
-            var (key, text, writer) = (random.Next(values.Length), $"x{round}", clients[random.Next(3)]);
+            var (key, text, writer) = (random.Next(expected.Length), $"x{round}", clients[random.Next(3)]);
             var isPut = random.Next(3) == 0;
             await (isPut ? writer.PutAsync($"key {key}", text) : writer.AppendAsync($"key {key}", text));
-            values[key] = isPut ? text : values[key] + text;
-            await clients[random.Next(3)].GetsAsync($"key {key}", values[key]);
+            expected[key] = isPut ? text : expected[key] + text;
+            await clients[random.Next(3)].GetsAsync($"key {key}", expected[key]);
         }
 
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>Keys and values can be empty or contain any characters, also in a snapshot. A client's time of day can go back.</summary>
-    /// <remarks>Usual bugs: requests or snapshots are texts with separators; a request's number is the time of day.</remarks>
+    /// <summary>Keys and values can be empty or contain any characters, even in a snapshot, and a client's wall clock can jump
+    /// back.</summary>
+    /// <remarks>Usual bugs: requests or snapshots are encoded as text with separators; the clerk uses the time as its request
+    /// number.</remarks>
     [Scenario(Part = "C", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings_and_clocks_can_jump(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
         const string signs = "|,:;/\t\n\"\\'";
-        var values = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        var expected = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             [""] = "",
             ["a"] = "",
@@ -44,40 +53,40 @@ public sealed class ServiceScenarios
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);
-            var (key, text, writer) = (values.Keys.ElementAt(random.Next(values.Count)), $"{round}{signs}", clients[random.Next(3)]);
-            await clients[random.Next(3)].GetsAsync(key, values[key]);
-            // Its next request is newer than the last one, whatever time its clock shows.
+            var (key, text, writer) = (expected.Keys.ElementAt(random.Next(expected.Count)), $"{round}{signs}", clients[random.Next(3)]);
+            await clients[random.Next(3)].GetsAsync(key, expected[key]);
+            // The writer's next request must count as newer than its previous one, whatever its clock shows.
             writer.Node.JumpClock(-10.Seconds());
             if (random.Next(3) == 0)
             {
                 // An empty string is a value like any other.
                 var put = round % 2 == 0 ? text : "";
                 await writer.PutAsync(key, put);
-                values[key] = put;
+                expected[key] = put;
             }
             else
             {
                 await writer.AppendAsync(key, text);
-                values[key] += text;
+                expected[key] += text;
             }
 
-            await clients[random.Next(3)].GetsAsync(key, values[key]);
+            await clients[random.Next(3)].GetsAsync(key, expected[key]);
         }
 
-        // The snapshots must contain all of it, too.
+        // Give the servers time to take snapshots, from which the unusual keys and values must be restored after the crash.
         await cluster.PassAsync(2.Seconds());
         cluster.World.Announce("all servers crash and restart, and a client gets the empty and unusual keys");
         cluster.CrashAll();
         cluster.RestartAll();
         cluster.PatienceRule = Rules.AnswerAfterFaults;
-        foreach (var (key, value) in values)
+        foreach (var (key, value) in expected)
             await clients[0].GetsAsync(key, value);
         await cluster.ConcludeAsync();
     }
 
     /// <summary>Ten clients that never pause are all served, within the limits of time and messages.</summary>
     /// <remarks>2015: TestBasic, 'concurrent clients'. DSLabs: 15 and 25 clients at once, and full throughput. Usual bugs: a refused
-    /// proposer tries again immediately; a server forgets a request if another one was chosen in its instance.</remarks>
+    /// proposer tries again immediately; a server drops a request if a different request was chosen in its instance.</remarks>
     [Scenario(Part = "C", Servers = 5)]
     public async Task Clients_that_never_pause_are_all_served(KvCluster cluster)
     {
@@ -97,7 +106,7 @@ public sealed class ServiceScenarios
 
     /// <summary>An operation costs few calls, and servers without requests send few messages or none.</summary>
     /// <remarks>DSLabs: messages per command. Usual bugs: a server proposes empty operations continuously to learn of new decisions; a
-    /// server proposes an empty operation in each instance that another one has begun, and competes with it.</remarks>
+    /// server proposes an empty operation in each instance that another server has begun, and so competes with that server.</remarks>
     [Scenario(Part = "C", Servers = 5)]
     public async Task An_operation_costs_few_messages(KvCluster cluster)
     {
@@ -107,8 +116,9 @@ public sealed class ServiceScenarios
     }
 
     /// <summary>Servers free the memory of instances that they have executed, even if clients use only one server.</summary>
-    /// <remarks>2015: TestDone. The other servers free theirs when clients have used them, too. Usual bugs: no server calls Done, or only
-    /// the one that clients use; a proposer ignores the Done in replies that arrive after a majority.</remarks>
+    /// <remarks>"Memory" is measured as the size of the saved state. The other servers only have to free theirs once clients have used
+    /// them, too. 2015: TestDone. Usual bugs: no server calls Done, or only the server that clients use; a proposer ignores the Done value
+    /// in replies that arrive after it has a majority.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Executed_instances_free_memory(KvCluster cluster)
     {
@@ -118,16 +128,16 @@ public sealed class ServiceScenarios
         {
             var asked = cluster.Draw(cluster.RandomFor(round), 1);
             client.ReachOnly(asked);
-            // The same server always replies last, after a majority.
+            // Slow down one server's replies, so that they always arrive after the proposer has its majority.
             cluster.Network.SetLatency(cluster.Except(asked)[round].Node, asked[0].Node, 3.Milliseconds(), 3.Milliseconds());
             var beginsIdle = round == 1;
             cluster.World.Announce(beginsIdle
                 ? "after 45 idle seconds, a client puts forty long values and ten short ones at one server"
                 : "a client puts forty long values and ten short ones, all at one server");
-            // However long nothing has happened, the other servers soon notice new operations.
+            // Even after a long idle period, the servers without clients must notice new operations quickly.
             if (beginsIdle)
                 await cluster.PassAsync(45.Seconds());
-            // Servers that execute only one operation each time they look can't follow.
+            // The puts follow each other without a pause, so an idle server that executes only one operation per poll falls behind.
             await ServiceLimits.PutLongAsync(client, 40, round);
             await ServiceLimits.SettleAsync(cluster, client, asked);
             cluster.World.Announce("after long values at one server, the client puts ten short ones at each server");
@@ -135,7 +145,7 @@ public sealed class ServiceScenarios
         }
 
         cluster.World.Announce("a client only reads: 200 times at one server, and then ten times at each");
-        // Gets change nothing, but they fill instances, too.
+        // Gets change no data, but they use up instances, which must be forgotten as well.
         for (var i = 0; i < 200; i++)
             await client.GetAsync("short");
         await ServiceLimits.SettleAsync(cluster, client, cluster.Servers, isReading: true);
@@ -143,8 +153,8 @@ public sealed class ServiceScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A server that was away learns what it missed, even if no client uses it, and only then do the others forget those
-    /// instances.</summary>
+    /// <summary>A server that was down or cut off learns the instances that it missed, even if no client uses it, and only then do the
+    /// other servers forget those instances.</summary>
     /// <remarks>DSLabs: memory, with a server cut off. Usual bugs: a server learns only instances that a client's request needs; it waits
     /// for other servers to send what it missed.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
@@ -157,6 +167,7 @@ public sealed class ServiceScenarios
             var random = cluster.RandomFor(round);
             var absent = cluster.Draw(random, 1)[0];
             var others = cluster.Except(absent);
+            // One server misses twelve long values, which the other servers must keep for it.
             if (random.Next(2) == 0)
                 cluster.ConnectOnly([.. others]);
             else
@@ -164,6 +175,7 @@ public sealed class ServiceScenarios
             client.ReachOnly(others);
             await ServiceLimits.PutLongAsync(client, 12, round);
             cluster.EndFaults();
+            // No client asks the returned server yet. The others' saved state can shrink only if it catches up by itself.
             await ServiceLimits.SettleAsync(cluster, client, others);
             await ServiceLimits.SettleAsync(cluster, client, cluster.Servers);
         }
@@ -171,7 +183,7 @@ public sealed class ServiceScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A server without clients learns the decision of the newest instance, although it has got only the first request of
+    /// <summary>A server without clients learns the decision of the newest instance, although it has received only the first message of
     /// that instance, and no further operation follows.</summary>
     /// <remarks>Usual bug: an idle server proposes only in the instances below Max.</remarks>
     [Scenario(Part = "C", AddedIn = "1.4.0")]
@@ -183,33 +195,35 @@ public sealed class ServiceScenarios
         {
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             var (asked, idle) = (servers[0], servers[1]);
+            // Let earlier calls finish, so that only the new append can raise the idle server's Max.
             await cluster.PassAsync(Durations.CalmDown);
-            // The idle server is cut off between two phases.
+            // Slow links leave time to isolate the idle server after it has heard of the new instance, but before phase 2 reaches it.
             cluster.SlowDown(5.Milliseconds(), 5.Milliseconds());
             client.ReachOnly(asked);
-            var (before, append) = (idle.Max, client.AppendAsync("k", $"{round};"));
-            await cluster.PassUntilAsync(Rules.Operation.Limit, () => idle.Max > before);
+            var (maxBefore, append) = (idle.Max, client.AppendAsync("k", $"{round};"));
+            await cluster.PassUntilAsync(Rules.Operation.Limit, () => idle.Max > maxBefore);
             cluster.Isolate(idle);
             await append;
             await cluster.PassAsync(Durations.InFlight);
 
             cluster.EndFaults();
-            if (idle.Max is { } heard && cluster.DecisionLog.Decided(heard) is not null)
-                await ServiceLimits.LearnsAsync(cluster, idle, heard);
+            // The check applies only if the newest instance that the idle server has heard of was really decided.
+            if (idle.Max is { } newestHeard && cluster.DecisionLog.Decided(newestHeard) is not null)
+                await ServiceLimits.LearnsAsync(cluster, idle, newestHeard);
         }
 
         await cluster.ConcludeAsync();
     }
 
     /// <summary>A snapshot does not grow with the number of operations. It still has all data when all servers crash and restart.</summary>
-    /// <remarks>Usual bugs: a server keeps every request forever in order to detect repeated ones; a get of a missing key creates
-    /// it.</remarks>
+    /// <remarks>Usual bugs: a server keeps every request forever in order to detect duplicates; a get of a missing key creates the
+    /// key.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_snapshot_is_as_small_as_the_data(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
         cluster.World.Announce("clients get a long, missing key, and overwrite short values until each server needs its snapshot");
-        // A get of a missing key leaves nothing behind.
+        // This key alone exceeds the limit on a snapshot's size, so the get must leave no trace of it.
         await clients[0].GetsAsync("missing".PadRight(2000, '.'), "");
         for (var i = 0; i < 60; i++)
             await clients[i % 2].PutAsync("k", $"{i}");
@@ -222,6 +236,7 @@ public sealed class ServiceScenarios
                 (_, snapshot) => snapshot,
                 "bytes in a snapshot of three short values",
                 cluster.AdviceOnDisk(server));
+        // ConcludeAsync restarts the servers, and reads every key back.
         cluster.CrashAll();
         await cluster.ConcludeAsync();
     }

@@ -1,21 +1,23 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>An adversary that loses no message, but chooses the delay of each one, so that two proposers repeatedly interrupt each other
-/// between their two phases.</summary>
+/// <summary>Demonstrates the livelock of Paxos: an adversary that loses no message, but chooses the delays so that two proposers keep
+/// preempting each other's ballots.</summary>
 /// <remarks>
-/// The adversary doesn't read messages. It sees only which server sends, and when: if a proposer sends as soon as the replies can have
-/// arrived, that is its second phase. A first phase reaches the other servers immediately, a second phase only after the next first phase
-/// of the other proposer. To achieve that, the second phases of the two proposers arrive in turn, at fixed times.
+/// <para>Phase 1 (prepare) is delivered quickly. Phase 2 (accept) is held back until the rival has had time for a phase 1 with a higher
+/// ballot, and is then refused. To achieve that, phase 2 arrives only at multiples of <see cref="SlotLength"/>: even multiples for the
+/// first proposer, and odd multiples for the second.</para>
+/// <para>Students design their own messages, so the adversary can't read them. It infers the phase from the timing: calls that a proposer
+/// sends as soon as the replies to phase 1 can have arrived are its phase 2.</para>
 /// </remarks>
 internal sealed class DuelingProposers
 {
     // This leaves a refused proposer enough time to return with a higher ballot before the other's second phase arrives.
-    private static readonly TimeSpan Step = 350.Milliseconds();
+    private static readonly TimeSpan SlotLength = 350.Milliseconds();
 
     private static readonly TimeSpan Quick = 5.Milliseconds();
 
-    // A round trip to another server, and a little more.
-    private static readonly TimeSpan Answered = 12.Milliseconds();
+    // A quick round trip, plus a margin. A proposer that stays silent for this long after phase 1 is assumed to have been refused.
+    private static readonly TimeSpan ReplyWindow = 12.Milliseconds();
 
     private readonly PaxosCluster _cluster;
     private readonly Proposer[] _proposers;
@@ -28,7 +30,8 @@ internal sealed class DuelingProposers
         _proposers = [new Proposer(servers[0], 0), new Proposer(servers[1], 1)];
     }
 
-    /// <summary>Lets the two servers propose, and controls their messages for some time.</summary>
+    /// <summary>Lets the two servers propose, and controls their delays until a value is decided or the time is over.</summary>
+    /// <remarks>A decision is no failure, because a correct solution with other timing can beat this adversary.</remarks>
     public async Task RunAsync(TimeSpan time)
     {
         foreach (var server in _cluster.Servers)
@@ -38,8 +41,8 @@ internal sealed class DuelingProposers
         await _cluster.StartAsync([_proposers[0].Server]);
         while (_cluster.World.Now - start < time && _cluster.Decided() is null)
         {
-            // The second proposer begins while the second phase of the first one is under way.
-            if (!_proposers[1].HasBegun && _cluster.World.Now - start >= Step + 20.Milliseconds())
+            // Start the second proposer in slot 1, while the first proposer's phase 2 is still being held back.
+            if (!_proposers[1].HasBegun && _cluster.World.Now - start >= SlotLength + 20.Milliseconds())
             {
                 _proposers[1].HasBegun = true;
                 await _cluster.StartAsync([_proposers[1].Server]);
@@ -56,8 +59,9 @@ internal sealed class DuelingProposers
             : "a decision despite the adversary");
     }
 
-    // A message's delay is set before the message is sent. So after a first phase, the next messages are slowed down. If none follow when
-    // the replies have arrived, the replies were refusals, and the next messages are another first phase.
+    // Follows a proposer through its phases. A delay must be set before the message is sent, so the proposer's links are slowed down as
+    // soon as it has sent phase 1. They become quick again once it has sent phase 2, or has stayed silent because it was refused. Either
+    // way, its next calls are expected to be another phase 1.
     private void Watch(Proposer proposer, TimeSpan now)
     {
         var hasSent = proposer.Server.Node.Calls != proposer.Calls;
@@ -65,9 +69,9 @@ internal sealed class DuelingProposers
         if (hasSent && proposer.Asked is null)
         {
             proposer.Asked = now;
-            Delay(proposer.Server, ArrivalAfter(now, proposer.Turn) - now);
+            Delay(proposer.Server, NextArrival(now, proposer.Turn) - now);
         }
-        else if (proposer.Asked is { } asked && (hasSent || now - asked > Answered))
+        else if (proposer.Asked is { } asked && (hasSent || now - asked > ReplyWindow))
         {
             proposer.Asked = null;
             proposer.Overtaken += hasSent ? 1 : 0;
@@ -81,29 +85,33 @@ internal sealed class DuelingProposers
             _cluster.Network.SetLatency(server.Node, other.Node, latency, latency);
     }
 
-    // Returns this proposer's first arrival time that leaves the other one a time before it.
-    private static TimeSpan ArrivalAfter(TimeSpan now, int turn)
+    // Returns the time at which a phase 2 should arrive: the proposer's first slot after the rival's next slot. The rival is refused in its
+    // slot, and so gets the time to preempt this ballot.
+    private static TimeSpan NextArrival(TimeSpan now, int slotParity)
     {
-        var step = (int)(now / Step) + 1;
-        if (step % 2 == turn)
-            step += 2;
+        var slot = (int)(now / SlotLength) + 1;
+        if (slot % 2 == slotParity)
+            slot += 2;
         else
-            step++;
-        return step * Step;
+            slot++;
+        return slot * SlotLength;
     }
 
-    private sealed class Proposer(PaxosServer server, int turn)
+    private sealed class Proposer(PaxosServer server, int slotParity)
     {
         public PaxosServer Server => server;
 
-        public int Turn => turn;
+        /// <summary>0 if the proposer's phase 2 arrives in even slots, and 1 if it arrives in odd slots.</summary>
+        public int Turn => slotParity;
 
+        /// <summary>The number of calls that the server had sent at the last poll.</summary>
         public long Calls { get; set; }
 
-        /// <summary>The time at which the proposer sent a first phase, while its replies are under way.</summary>
+        /// <summary>The time at which the proposer sent phase 1; null unless the adversary expects phase 2 next.</summary>
         public TimeSpan? Asked { get; set; }
 
-        /// <summary>The number of second phases that the proposer has sent.</summary>
+        /// <summary>The number of times that the proposer has sent phase 2. As long as nothing is decided, they all count as
+        /// preempted.</summary>
         public int Overtaken { get; set; }
 
         public bool HasBegun { get; set; }

@@ -1,6 +1,7 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The times for which scenarios let faults last, or wait for the network.</summary>
+/// <summary>The spans of virtual time that the Paxos scenarios share: how long faults last, and how long to wait for the network.</summary>
+/// <remarks>The time limits that a submission must meet are in <see cref="Rules"/>.</remarks>
 internal static class Durations
 {
     /// <summary>The time after which no message sent before a cut can still arrive on the reliable network.</summary>
@@ -9,19 +10,20 @@ internal static class Durations
     /// <summary>The time for which a minority must decide nothing, as in the 2015 lab.</summary>
     public static readonly TimeSpan NoDecision = 1.Seconds();
 
-    /// <summary>The length of a long fault, after which servers and clerks must still continue.</summary>
+    /// <summary>The length of a long outage, after which servers and clerks must not have given up retrying.</summary>
     public static readonly TimeSpan LongFault = 30.Seconds();
 
-    /// <summary>The longest time for which faults continue until a few operations are done.</summary>
+    /// <summary>The longest time for which a scenario prolongs its faults while it waits for the clients to make enough progress.</summary>
     public static readonly TimeSpan Faults = 60.Seconds();
 
     /// <summary>The longest delay of a late message on the worst network, over a slow link.</summary>
     public static readonly TimeSpan LateMessages = 5.Seconds();
 
-    /// <summary>The time after which every call from before a repair has returned, and its caller has reacted.</summary>
+    /// <summary>The time after the end of faults by which every earlier call has returned or timed out, and its caller has
+    /// reacted.</summary>
     public static readonly TimeSpan CalmDown = 12.Seconds();
 
-    /// <summary>The time of a message on a slow link, so that a reply takes nearly 100 ms.</summary>
+    /// <summary>The one-way delay of a slow link, chosen so that a round trip stays below the 100 ms that the README announces.</summary>
     public static readonly TimeSpan SlowLink = 40.Milliseconds();
 
     /// <summary>The shortest timeout of a call that the README allows.</summary>

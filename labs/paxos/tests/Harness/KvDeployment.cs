@@ -1,10 +1,11 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The key/value service as real processes. Each server runs the student's service on the student's Paxos.</summary>
+/// <summary>Tells <c>labs run</c> how to run the student's key/value service, on top of the student's Paxos, as real processes.</summary>
 public sealed class KvDeployment : Deployment
 {
     public override SequentialModel Model => SequentialModel.Kv;
 
+    /// <summary>The faults that the service must survive, each with the simulated scenarios that test it, simplest first.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {

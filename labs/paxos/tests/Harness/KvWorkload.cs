@@ -1,9 +1,11 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>A workload whose clients get, put and append until it is stopped.</summary>
+/// <summary>Keeps clients busy with random gets, puts and appends on a few shared keys, until the workload is stopped.</summary>
+/// <remarks>The workload checks no answers. The cluster records them, and checks them for linearizability at the end. Every written value
+/// is unique, so a lost or repeated write can be recognized.</remarks>
 internal sealed class KvWorkload(KvCluster cluster) : Workload<KvClient>(cluster)
 {
-    private int _values;
+    private int _valueCount;
 
     /// <summary>The number of keys that the clients share.</summary>
     public int Keys { get; init; } = 2;
@@ -14,11 +16,12 @@ internal sealed class KvWorkload(KvCluster cluster) : Workload<KvClient>(cluster
     protected override async Task StepAsync(KvClient client, Random random)
     {
         var (key, kind, pause) = ($"k{random.Next(Keys)}", random.Next(5), random.Between(TimeSpan.Zero, PauseMax));
-        var value = $"{client.Id}.{++_values};";
+        var value = $"{client.Id}.{++_valueCount};";
+        // Shrinking a failure may leave the operation out. All random choices were made above, so later operations stay the same.
         if (ShouldInclude(client, $"uses \"{key}\"", isNeeded: false))
             await DoAsync(client, kind, key, value);
         Done++;
-        // Time must pass, even if the operation was left out.
+        // Always let some time pass. Otherwise, a client whose operations are left out could loop forever at one instant.
         await cluster.PassAsync(pause + 100.Microseconds());
     }
 

@@ -1,19 +1,22 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Promises for a proposer's first ballot that arrive while it waits for those of its next one.</summary>
+/// <summary>Stages a trap for proposers that mix up ballots: two promises for a failed first ballot arrive while the proposer is collecting
+/// promises for its next ballot.</summary>
+/// <remarks>The scenario can't know the student's timeouts and pauses, so there are two delays to try, each based on a bound in the
+/// README.</remarks>
 internal static class LatePromises
 {
-    // The first ballot is refused after this time.
-    private static readonly TimeSpan FirstBallot = 20.Milliseconds();
+    // How long the first ballot takes to fail: the delay of its phase 2, and of the failure of calls over cut links.
+    private static readonly TimeSpan FirstBallotTime = 20.Milliseconds();
 
-    /// <summary>A delay after which no call has timed out.</summary>
-    public static TimeSpan BeforeAnyTimeout => Durations.CallTimeoutMin - FirstBallot;
+    /// <summary>A delay so short that the promises arrive before even the shortest allowed timeout.</summary>
+    public static TimeSpan BeforeAnyTimeout => Durations.CallTimeoutMin - FirstBallotTime;
 
-    /// <summary>A delay after which every proposer has begun its next ballot.</summary>
-    public static TimeSpan AfterAnyPause => Durations.PauseMax + FirstBallot + FirstBallot;
+    /// <summary>A delay so long that the proposer has begun its next ballot, even after the longest allowed pause.</summary>
+    public static TimeSpan AfterAnyPause => Durations.PauseMax + FirstBallotTime + FirstBallotTime;
 
-    /// <summary>Lets a rival's value be chosen while two promises are on their way. They don't mention that value, so a proposer that
-    /// counts them for its next ballot chooses another one.</summary>
+    /// <summary>Lets a rival's value be chosen while two promises are in flight. The promises don't mention that value, so a proposer that
+    /// counts them for its next ballot gets a second value chosen.</summary>
     /// <param name="cluster">Five servers that have agreed on nothing.</param>
     /// <param name="random">Chooses the servers' roles.</param>
     /// <param name="delay">The delay of the two promises.</param>
@@ -23,14 +26,18 @@ internal static class LatePromises
         var voters = others[1..];
         await cluster.PassAsync(10.Milliseconds());
         var ballot = new SplitBallot(cluster);
+        // These two servers send the late promises. The proposer and the two voters are a majority without them.
         cluster.Network.SetLatency(rival.Node, proposer.Node, delay, delay);
         cluster.Network.SetLatency(others[0].Node, proposer.Node, delay, delay);
-        cluster.Profile = cluster.Reliable with { NoRouteDelay = new(FirstBallot, FirstBallot) };
-        await ballot.ProposeAsync(proposer, promising: [rival, .. others], voting: voters, FirstBallot);
+        cluster.Profile = cluster.Reliable with { NoRouteDelay = new(FirstBallotTime, FirstBallotTime) };
+        // The proposer's phase 2 is slow, so the rival's whole ballot overtakes it. Afterwards, the proposer's outgoing links stay cut.
+        await ballot.ProposeAsync(proposer, promising: [rival, .. others], voting: voters, FirstBallotTime);
         await ballot.ProposeAsync(rival, promising: [proposer, .. voters], voting: voters, 1.Milliseconds());
 
-        // The requests of the next ballot are lost, but their calls return only after the late promises.
+        // The requests of the next ballot are lost. Make their calls fail only after the late promises, so that the ballot is still open
+        // when the promises arrive.
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(delay, delay) };
+        // Reconnect the voters just before the late promises arrive, so that a mistaken phase 2 can reach a majority.
         await cluster.PassAsync(delay - Durations.InFlight);
         foreach (var voter in voters)
             cluster.Network.Join(proposer.Node, voter.Node);

@@ -1,12 +1,16 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Servers that agree on one value, for part A. Part B extends them to a sequence of values.</summary>
+/// <summary>The cluster for part A, in which a scenario plays the service on top of Paxos: it proposes values, and waits for
+/// decisions.</summary>
+/// <remarks>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Part A uses only instance 0, so a scenario
+/// calls <see cref="Renew"/> to repeat an experiment. <see cref="SequenceCluster"/> adds many instances for part B. The safety checks run
+/// in <see cref="PaxosGroup"/>.</remarks>
 public class PaxosCluster : PaxosGroup
 {
     private const int InstancesListedMax = 8;
 
-    private int _groups = 1;
-    private int _values;
+    private int _groupCount = 1;
+    private int _valueCount;
 
     /// <summary>Starts the servers.</summary>
     public PaxosCluster(Trial trial)
@@ -24,18 +28,20 @@ public class PaxosCluster : PaxosGroup
     {
         EndFaults();
         CrashAll();
-        StartGroup($"paxos{++_groups}");
+        StartGroup($"paxos{++_groupCount}");
     }
 
     /// <summary>Returns a new, unique value.</summary>
-    public string NextValue() => $"v{++_values}";
+    public string NextValue() => $"v{++_valueCount}";
 
     /// <summary>Returns the decided value of an instance; <see langword="null"/> if no server has reported a decision.</summary>
     public string? Decided(int sequence = 0) => DecisionLog.Decided(sequence);
 
     // ---- Proposing -----------------------------------------------------------------------------------------------------------
 
-    /// <summary>Lets each of these servers that is up propose a different value in an instance.</summary>
+    /// <summary>Lets each of these servers propose a different value in an instance, unless the server is down or paused.</summary>
+    /// <remarks>With <paramref name="isNeeded"/> false, the scenario says that its checks hold even if shrinking a failure leaves these
+    /// proposals out.</remarks>
     public async Task StartAsync(IEnumerable<PaxosServer> servers, int sequence = 0, bool isNeeded = true)
     {
         foreach (var server in servers.ToList())
@@ -45,6 +51,8 @@ public class PaxosCluster : PaxosGroup
     // ---- What must be decided, and what must not -----------------------------------------------------------------------------
 
     /// <summary>Waits until these servers know the decision of an instance.</summary>
+    /// <remarks>The limit is that of <see cref="Rules.Decision"/>, unless <paramref name="within"/> replaces it. <paramref name="what"/>
+    /// completes "waiting for" in the message of a timeout.</remarks>
     public Task DecidesAsync(IReadOnlyList<PaxosServer> servers, int sequence = 0, TimeSpan? within = null, string what = "a decision") =>
         DecidesAsync(Rules.Decision.Plus((within - Rules.Decision.Limit) ?? TimeSpan.Zero), servers, sequence, what);
 
@@ -59,10 +67,11 @@ public class PaxosCluster : PaxosGroup
     public async Task StaysUndecidedAsync(TimeSpan time, int sequence = 0)
     {
         RequireMinority(Servers);
-        var before = Decided(sequence);
+        var decidedBefore = Decided(sequence);
         await PassAsync(time);
+        // An earlier decision is fine. So is any decision if this run shrinks a failure and has left out a fault.
         Rules.MajorityAccepts.Check(
-            before is not null || Decided(sequence) is not { } value || World.IsFaultSuppressed,
+            decidedBefore is not null || Decided(sequence) is not { } value || World.IsFaultSuppressed,
             $"\"{Decided(sequence)}\" was decided in instance {sequence}, but no server could reach a majority");
     }
 
@@ -72,12 +81,13 @@ public class PaxosCluster : PaxosGroup
     {
         using var story = World.Announce("all faults end, and each server that doesn't know the decision proposes a value", line: 0);
         EndFaults();
-        // Lets restarted servers run their first events.
+        // Let restarted servers run their first event, which creates their Paxos.
         await PassAsync(PollInterval);
         await StartAsync(Servers.Where(server => !server.HasDecided(sequence)), sequence);
         await DecidesAsync(Rules.DecisionAfterFaults, Servers, sequence, "every server to learn the decision after the faults");
     }
 
+    /// <summary>Lists the decisions that each server knows, for the message of a timeout.</summary>
     public override string Describe() =>
         string.Join(", ", Servers.Select(server => $"{server} {(server.IsUp ? Describe(server) : "is down")}"));
 

@@ -1,10 +1,18 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>A group of servers, each with a Paxos, and the faults that a scenario can inject.</summary>
-/// <remarks>After every event, each group is checked for the conditions that must always hold: see <see cref="Watch"/>.</remarks>
+/// <summary>The base of this lab's clusters: it starts a group of servers that each run the student's Paxos, installs the safety checks,
+/// and offers faults to inject.</summary>
+/// <remarks>
+/// <para>A scenario needn't check safety itself. After every event, <see cref="Watch"/> compares what a server reports with the
+/// <see cref="DecisionLog"/>, the record of all proposals, decisions and calls of <c>Done</c>. So every call of <c>Start</c> or <c>Done</c>
+/// must be recorded there, as <see cref="PaxosServer"/> and <see cref="PaxosSpy"/> do.</para>
+/// <para>A trial may replace its group with a fresh one. <c>Servers</c> and the log then refer to the new group.</para>
+/// </remarks>
 public abstract class PaxosGroup : Cluster<PaxosServer>
 {
     private readonly int _size;
+
+    // True in parts B and C, which have many instances. In part A, Min must not be read, because the student hasn't written it yet.
     private readonly bool _isSequence;
 
     /// <summary>Starts the servers.</summary>
@@ -20,12 +28,13 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
     /// <summary>The proposals and decisions of the current group.</summary>
     internal DecisionLog DecisionLog { get; private set; } = new();
 
-    /// <summary>Demands that a majority saves something before each decision, in this group and in later ones.</summary>
-    /// <remarks>Only the searches and the scenarios about crashes demand it, so that the first scenarios pass before a student has
-    /// written the saves.</remarks>
+    /// <summary>Turns on the check that a majority has saved something to disk before each decision, for this group and later
+    /// ones.</summary>
+    /// <remarks>The check is off by default, so that the first scenarios pass before a student has implemented persistence. The searches
+    /// and the scenarios about crashes turn it on.</remarks>
     internal void DemandSaves() => DecisionLog.Majority.DemandsSaves = true;
 
-    /// <summary>Lists each server's Min and Done, for a message about forgetting.</summary>
+    /// <summary>Lists each server's Min and highest Done, which show in a failure message why old instances aren't forgotten.</summary>
     internal string DescribeForgetting()
     {
         var mins = Servers.Select(server => server.LastMin);
@@ -36,7 +45,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
     /// <summary>Returns the end of a message about a server that has saved too much.</summary>
     internal string AdviceOnDisk(PaxosServer server) => $"{DescribeForgetting()}; look at the last save of {server}";
 
-    /// <summary>Creates the program of a server, in each incarnation.</summary>
+    /// <summary>Creates the object that a server's node runs, at every start and restart. By default, this is the Paxos itself.</summary>
     /// <param name="node">The node.</param>
     /// <param name="server">The server, whose Paxos already exists.</param>
     private protected virtual object Create(INode node, PaxosServer server) => server.Paxos!;
@@ -45,6 +54,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
     private protected void StartGroup(string name)
     {
         var decisions = new DecisionLog();
+        // The boot callback captures this variable. It runs only in a later event, when the array has been assigned.
         PaxosServer[] servers = [];
         servers = [.. World.AddGroup(name, _size, (node, handle) => Boot(node, servers![handle.Id]))
             .Select(node => new PaxosServer(node, decisions))];
@@ -54,17 +64,18 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         World.ShowState(node => servers.FirstOrDefault(server => server.Node == node) is { Paxos: not null } server
             ? ShownState.Of(server, decisions, _isSequence)
             : null);
+        // The Watch registers its checks with the world.
         _ = new Watch(World, servers, decisions, _isSequence);
     }
 
-    // Runs in the first event of each incarnation, when the group already exists.
+    // Runs in the node's first event after every start or restart.
     private object Boot(INode node, PaxosServer server)
     {
         server.Paxos = Subject.Create<IPaxos>(node);
         return Create(node, server);
     }
 
-    /// <summary>Lets the messages from and to all other servers take seconds.</summary>
+    /// <summary>Delays all messages between servers by seconds, except those between two of the <paramref name="quick"/> servers.</summary>
     internal void SlowDownAllBut(IReadOnlyList<PaxosServer> quick)
     {
         foreach (var slow in Except(quick))
@@ -77,7 +88,8 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         }
     }
 
-    /// <summary>Creates a fault injector that mixes faults of all kinds.</summary>
+    /// <summary>Creates a fault injector with a random mix of cuts, pauses, crashes and other faults. Every mix also has the two repairs:
+    /// healing the network, and restarting all servers.</summary>
     /// <param name="round">The round whose random numbers decide the mix.</param>
     public FaultInjector Faults(int round = 0)
     {
@@ -88,7 +100,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
             CrashAtEffect,
         ])
         {
-            // Often, this is just enough time for one phase of a ballot.
+            // The time until the next fault. Half of the time, it is so short that the next fault can hit between the phases of a ballot.
             Duration = random => random.Next(2) == 0
                 ? random.Between(TimeSpan.Zero, 5.Milliseconds())
                 : random.Between(5.Milliseconds(), 400.Milliseconds()),
@@ -103,10 +115,11 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         void SlowDown(Random random)
         {
             var pair = Shuffled(random);
-            var least = random.Between(TimeSpan.Zero, 1.Seconds());
-            Network.SetLatency(pair[0].Node, pair[1].Node, least, least + random.Between(TimeSpan.Zero, 1.Seconds()));
+            var minDelay = random.Between(TimeSpan.Zero, 1.Seconds());
+            Network.SetLatency(pair[0].Node, pair[1].Node, minDelay, minDelay + random.Between(TimeSpan.Zero, 1.Seconds()));
         }
 
+        // Plans a crash just before or after one of a server's next effects of any kind, such as a send or a save.
         void CrashAtEffect(Random random)
         {
             var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;

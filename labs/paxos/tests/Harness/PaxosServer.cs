@@ -1,6 +1,8 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>A server of a group, as a scenario uses it. It never exposes the student's object.</summary>
+/// <summary>A scenario's handle on one server, through which it calls the student's Paxos as a service would.</summary>
+/// <remarks>The student's object is not public. The handle stays valid across restarts, and records each <c>Start</c> and <c>Done</c> in
+/// the <see cref="DecisionLog"/>, on which the safety checks rely.</remarks>
 public sealed class PaxosServer : NodeHandle
 {
     private readonly DecisionLog _decisions;
@@ -8,17 +10,18 @@ public sealed class PaxosServer : NodeHandle
     internal PaxosServer(SimulatedNode node, DecisionLog decisions)
         : base(node, $"server {node.Address}") => _decisions = decisions;
 
-    /// <summary>The server's current Max; <see langword="null"/> while it is down.</summary>
+    /// <summary>The highest instance that the server has heard of; <see langword="null"/> while the server is down.</summary>
     public int? Max => Look<int?>(static paxos => paxos.Max);
 
-    /// <summary>The server's current Min; <see langword="null"/> while it is down.</summary>
+    /// <summary>The lowest instance that the server has not forgotten; <see langword="null"/> while the server is down.</summary>
     public int? Min => Look<int?>(static paxos => paxos.Min);
 
     /// <summary>The Min that the server reported after its last event; 0 in part A.</summary>
-    /// <remarks>Messages use this value, because reading it runs none of the student's code.</remarks>
+    /// <remarks><see cref="Watch"/> updates it. Failure messages use this copy, because reading it runs none of the student's
+    /// code.</remarks>
     internal int LastMin { get; set; }
 
-    /// <summary>The student's object in the current incarnation.</summary>
+    /// <summary>The student's object from the server's latest start; null before the first start. A crash doesn't clear it.</summary>
     internal IPaxos? Paxos { get; set; }
 
     /// <summary>Returns the status of an instance on this server; <see langword="null"/> while the server is down.</summary>
@@ -27,10 +30,11 @@ public sealed class PaxosServer : NodeHandle
     /// <summary>Whether the server is up and knows the decision of an instance.</summary>
     public bool HasDecided(int sequence) => Status(sequence) is { Fate: Fate.Decided };
 
-    /// <summary>Starts an instance, unless the server is down or paused.</summary>
+    /// <summary>Proposes a value in an instance, unless the server is down or paused. It doesn't wait for the decision.</summary>
     /// <param name="sequence">The instance.</param>
     /// <param name="value">The value to propose.</param>
-    /// <param name="isNeeded">Whether the scenario depends on the proposal. If not, a shrunk run may leave it out.</param>
+    /// <param name="isNeeded">Whether the scenario's checks rely on the proposal. If shrinking a failure leaves out a needed proposal, a
+    /// failed check of the scenario doesn't count.</param>
     public async Task StartAsync(int sequence, string value, bool isNeeded = true)
     {
         if (!IsUp || Node.IsPaused
@@ -43,7 +47,8 @@ public sealed class PaxosServer : NodeHandle
         await InvokeAsync(paxos => paxos.Start(sequence, value));
     }
 
-    /// <summary>Calls Done, unless the server is down or paused.</summary>
+    /// <summary>Tells the server that its service no longer needs the instances up to this one, unless the server is down or
+    /// paused.</summary>
     public async Task DoneAsync(int sequence)
     {
         if (!IsUp || Node.IsPaused || !Node.World.ShouldInclude(Node.Address, () => $"{this} is done with instance {sequence}"))
@@ -53,9 +58,11 @@ public sealed class PaxosServer : NodeHandle
         await InvokeAsync(paxos => paxos.Done(sequence));
     }
 
-    /// <summary>Shortens a value for a message.</summary>
+    /// <summary>Shortens a value for a failure message or the trace to 40 characters and three dots.</summary>
     internal static string Show(string? value) => value is null ? "null" : value.Length <= 43 ? value : $"{value[..40]}...";
 
+    /// <summary>Reads the student's Paxos at once, without a simulated event. Returns the default value while the server is down.</summary>
+    /// <remarks>The trial fails if the student's code sends or saves anything meanwhile.</remarks>
     internal T? Look<T>(Func<IPaxos, T> look) => Node.Inspect<object, T>(_ => look(Paxos!));
 
     private async Task InvokeAsync(Action<IPaxos> call)
@@ -66,7 +73,7 @@ public sealed class PaxosServer : NodeHandle
         }
         catch (NodeDownException)
         {
-            // The server crashed during the call.
+            // A crash during the call is one of the scenario's own faults, and no failure.
         }
     }
 }

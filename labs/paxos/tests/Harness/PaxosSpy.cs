@@ -1,6 +1,9 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Records the calls from a student's service to a student's Paxos.</summary>
+/// <summary>Sits between the student's key/value service and the student's Paxos, and records the calls of <c>Start</c> and
+/// <c>Done</c>.</summary>
+/// <remarks>In part C, the service makes these calls instead of the scenario. The safety checks still have to know them, to verify that a
+/// decided value was proposed, and that no instance is forgotten too early.</remarks>
 internal sealed class PaxosSpy(PaxosServer server, IPaxos paxos, DecisionLog decisions) : IPaxos
 {
     public int Max => paxos.Max;

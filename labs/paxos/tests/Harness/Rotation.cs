@@ -1,36 +1,41 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Connects one bare majority after the other, while some of its servers crash in the middle of their work and restart.</summary>
+/// <summary>Leaves many ballots half finished, by connecting one random bare majority after another and crashing some of its
+/// servers.</summary>
+/// <remarks>Each new majority then has to deal with the promises and votes that earlier majorities left behind. This class checks nothing
+/// itself: the cluster notices if two values are decided.</remarks>
 internal static class Rotation
 {
+    // The kinds of action at which a server may crash; null stands for any kind.
     private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, null];
 
-    /// <summary>Runs one turn.</summary>
-    /// <param name="cluster">The servers.</param>
-    /// <param name="random">The turn's random numbers.</param>
-    /// <param name="sequence">The instance to start.</param>
+    /// <summary>Connects the next majority, lets one or two of its servers propose, and gives them a short time to work.</summary>
+    /// <remarks>The faults stay in place afterwards, including planned crashes that haven't happened yet.</remarks>
+    /// <param name="sequence">The instance in which the servers propose.</param>
     public static async Task TurnAsync(PaxosCluster cluster, Random random, int sequence)
     {
         var servers = cluster.Shuffled(random);
-        var turn = servers.Take(cluster.Majority).ToList();
-        foreach (var server in turn)
+        var majority = servers.Take(cluster.Majority).ToList();
+        foreach (var server in majority)
         {
             server.Node.CancelPlannedCrash();
-            // A restarted server begins a new attempt immediately, without the pause after a refusal.
+            // Restart some servers that are up, too: a restarted proposer tries at once, whereas a refused one may still be backing off.
             if (random.Next(3) == 0)
                 server.Crash();
             server.Restart();
         }
 
-        cluster.ConnectOnly([.. turn]);
+        cluster.ConnectOnly([.. majority]);
+        // Let the restarted servers boot. Then plan crashes just before or after one of a server's next few effects.
         await cluster.PassAsync(100.Microseconds());
-        foreach (var server in turn)
+        foreach (var server in majority)
         {
             if (random.Next(4) == 0)
                 server.CrashAt(Kinds[random.Next(Kinds.Length)], random.Next(1, 8), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
         }
 
-        await cluster.StartAsync(turn.Take(random.Next(1, 3)), sequence, isNeeded: false);
+        await cluster.StartAsync(majority.Take(random.Next(1, 3)), sequence, isNeeded: false);
+        // Usually, move on so soon that the next majority interrupts the ballot.
         await cluster.PassAsync(random.Next(3) > 0
             ? random.Between(TimeSpan.Zero, 4.Milliseconds())
             : random.Between(5.Milliseconds(), 150.Milliseconds()));

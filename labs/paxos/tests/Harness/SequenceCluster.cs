@@ -1,6 +1,9 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Servers that agree on a sequence of values, for part B.</summary>
+/// <summary>The cluster for part B, whose servers decide many numbered instances and forget the old ones.</summary>
+/// <remarks>The scenario plays each server's service, and calls <c>Done</c> when it no longer needs an instance. A server may forget the
+/// instances below its <c>Min</c>, which is one more than the lowest Done of all servers. Done values may travel only on ordinary Paxos
+/// messages, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</remarks>
 public sealed class SequenceCluster : PaxosCluster
 {
     private int _next;
@@ -9,10 +12,11 @@ public sealed class SequenceCluster : PaxosCluster
     public SequenceCluster(Trial trial)
         : base(trial, isSequence: true) => World.AddInvariant(new MaxWatch(this).Check);
 
-    /// <summary>Returns the next instance that this counter has not given out, starting with 0.</summary>
+    /// <summary>Allocates the next instance number, starting with 0. The counter doesn't know of instances that were begun without
+    /// it.</summary>
     public int Next() => _next++;
 
-    /// <summary>Returns the next instances that this counter has not given out.</summary>
+    /// <summary>Allocates several consecutive instance numbers.</summary>
     public IReadOnlyList<int> Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
     /// <summary>Lets <see cref="Next()"/> continue after the highest instance that any server has begun.</summary>
@@ -21,7 +25,7 @@ public sealed class SequenceCluster : PaxosCluster
     /// <summary>Returns a new, unique value of the given length.</summary>
     public string NextValue(int letters) => NextValue().PadRight(letters, '.');
 
-    /// <summary>Starts a new instance on one of these servers, and waits until all of them know the decision.</summary>
+    /// <summary>Starts a new instance on one of these servers, waits until all of them know the decision, and returns its number.</summary>
     public async Task<int> AgreeAsync(Random random, IReadOnlyList<PaxosServer> among)
     {
         var sequence = Next();
@@ -30,15 +34,17 @@ public sealed class SequenceCluster : PaxosCluster
         return sequence;
     }
 
-    /// <summary>Calls Done on every server, and lets the servers exchange messages until all have forgotten the instances.</summary>
+    /// <summary>Calls Done on every server, and lets the servers exchange messages until all have forgotten the instances up to and
+    /// including <paramref name="upTo"/>.</summary>
     public Task ForgetAsync(int upTo) => ForgetAsync(upTo, restarts: false);
 
-    /// <summary>Does the same, but all servers may restart before the last call of Done. No service repeats its call.</summary>
+    /// <summary>Like <see cref="ForgetAsync(int)"/>, but can crash and restart all servers before the last server calls Done.</summary>
+    /// <remarks>The earlier calls of Done are not repeated after the restart, so Min can rise only if they were saved.</remarks>
     public async Task ForgetAsync(int upTo, bool restarts)
     {
         foreach (var server in Servers.Skip(1))
             await server.DoneAsync(upTo);
-        // The servers tell each other, so they must have saved it.
+        // A server must save its Done before others hear of it. So after this exchange, the values have to survive a crash.
         await GossipAsync();
         if (restarts)
         {
@@ -70,7 +76,7 @@ public sealed class SequenceCluster : PaxosCluster
         $"it should be {min}",
         () => AllHave(Servers, server => server.Min == min, ShownState.Min));
 
-    /// <summary>Checks that no server has saved too much.</summary>
+    /// <summary>Checks that every server's saved state is small. Call it after nearly all instances have been forgotten.</summary>
     public void CheckMemory()
     {
         foreach (var server in Servers)
@@ -87,7 +93,7 @@ public sealed class SequenceCluster : PaxosCluster
     {
         using var story = World.Announce("all faults end, and each server proposes in the instances whose decisions it lacks", line: 0);
         EndFaults();
-        // Lets restarted servers run their first events.
+        // Let restarted servers run their first event, which creates their Paxos.
         await PassAsync(PollInterval);
         foreach (var sequence in DecisionLog.Begun.ToList())
             await StartAsync(Servers.Where(server => !Knows(server, sequence)), sequence);
@@ -100,5 +106,6 @@ public sealed class SequenceCluster : PaxosCluster
 
     public override string Describe() => $"{DescribeForgetting()}; {base.Describe()}";
 
+    // A forgotten instance counts as known, because the server can't learn its decision again.
     private static bool Knows(PaxosServer server, int sequence) => server.Status(sequence) is { Fate: not Fate.Pending };
 }

@@ -1,6 +1,10 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The state of a server in the picture of a run: its Min, and the newest instances as its probe shows them.</summary>
+/// <summary>Formats a server's state for failure reports and the picture of a run: its Min, and the most recently begun
+/// instances.</summary>
+/// <remarks>An instance looks like <c>promised 7, accepted "v1" in 5, decided "v1"</c>. The ballots come from the optional
+/// <see cref="IPaxosProbe"/>, which may be missing or still throw <see cref="NotImplementedException"/>. Without the probe, only "decided"
+/// or "forgotten" is shown.</remarks>
 internal static class ShownState
 {
     /// <summary>The name of the value that shows Min.</summary>
@@ -8,25 +12,29 @@ internal static class ShownState
 
     private const int InstancesMax = 3;
 
+    /// <summary>Reads the values to show. <paramref name="isSequence"/> is false in part A, where Min isn't implemented yet.</summary>
     public static IEnumerable<StateValue> Of(PaxosServer server, DecisionLog decisions, bool isSequence)
     {
         if (isSequence)
             yield return new(Min, $"{server.Min}");
-        var highest = 0L;
+        var highestPromised = 0L;
         foreach (var sequence in decisions.ByBeginning.TakeLast(InstancesMax))
         {
-            var (promised, text) = server.Look(paxos => Look(paxos, sequence));
-            highest = Math.Max(highest, promised);
+            var (promised, text) = server.Look(paxos => DescribeInstance(paxos, sequence));
+            highestPromised = Math.Max(highestPromised, promised);
             yield return new(NameOf(sequence), text ?? "");
         }
 
-        if (highest > 0)
-            yield return new("ballot", $"{highest}", StateRole.Epoch);
+        // The ballot determines the color of the server's column in the picture.
+        if (highestPromised > 0)
+            yield return new("ballot", $"{highestPromised}", StateRole.Epoch);
+        // This marker makes a failure report suggest implementing the probe.
         if (decisions.ByBeginning is [.., var newest] && server.Look(paxos => LacksProbe(paxos, newest)))
             yield return StateValue.MissingProbe(nameof(IPaxosProbe));
     }
 
-    /// <summary>Returns the name of an instance's state.</summary>
+    /// <summary>Returns the name of the value that shows an instance. A wait passes it on, so that the report of a timeout compares this
+    /// value across the servers.</summary>
     public static string NameOf(int sequence) => $"instance {sequence}";
 
     private static bool LacksProbe(IPaxos paxos, int sequence)
@@ -41,19 +49,20 @@ internal static class ShownState
         }
     }
 
-    private static (long Promised, string Text) Look(IPaxos paxos, int sequence)
+    private static (long Promised, string Text) DescribeInstance(IPaxos paxos, int sequence)
     {
         var status = paxos.Status(sequence);
         if (status.Fate == Fate.Forgotten)
             return (0, "forgotten");
-        var fate = status.Fate == Fate.Decided ? $"decided \"{status.Value}\"" : "";
+        var decision = status.Fate == Fate.Decided ? $"decided \"{status.Value}\"" : "";
         try
         {
             var probed = paxos is IPaxosProbe probe ? ProbedInstance.Of(paxos, probe, sequence) : default;
+            // 0 can mean "no ballot" or a real ballot 0, so it is shown only if the server has certainly voted.
             if (probed is { Promised: > 0 } or { Promised: 0, HasVote: true })
             {
                 var vote = probed.HasVote ? $", accepted \"{probed.Value}\" in {probed.Accepted}" : "";
-                return (probed.Promised, $"promised {probed.Promised}{vote}{(fate.Length == 0 ? "" : ", ")}{fate}");
+                return (probed.Promised, $"promised {probed.Promised}{vote}{(decision.Length == 0 ? "" : ", ")}{decision}");
             }
         }
         catch (NotImplementedException)
@@ -61,6 +70,6 @@ internal static class ShownState
             // The student has not written the probe yet.
         }
 
-        return (0, fate);
+        return (0, decision);
     }
 }

@@ -1,8 +1,14 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Creates ballots whose two phases reach different acceptors, or whose second phase arrives long after newer ballots.</summary>
-/// <remarks>Every message takes a millisecond, so the scenario knows when a proposer sends its second phase. Replies are never
-/// lost.</remarks>
+/// <summary>Lets a scenario script a ballot: which acceptors get its phase 1 (prepare), which get its phase 2 (accept), and how
+/// late.</summary>
+/// <remarks>
+/// <para>Students design their own messages, so the phases can be told apart only by their timing. With a fixed delay of 1 ms, phase 1
+/// leaves at 0 ms and phase 2 at 2 ms, when the promises arrive. The proposer's links are switched in between. A change to a link doesn't
+/// affect messages that are already in flight.</para>
+/// <para>Only a proposer's outgoing links are cut, so it still gets replies. These links stay cut after its ballot, until the scenario
+/// repairs them.</para>
+/// </remarks>
 internal sealed class SplitBallot
 {
     private static readonly TimeSpan Trip = 1.Milliseconds();
@@ -10,7 +16,8 @@ internal sealed class SplitBallot
     private readonly PaxosCluster _cluster;
     private readonly int _sequence;
 
-    /// <summary>Gives every message the same delay. All ballots belong to one instance.</summary>
+    /// <summary>Gives every message between servers the fixed delay. All ballots belong to the instance
+    /// <paramref name="sequence"/>.</summary>
     public SplitBallot(PaxosCluster cluster, int sequence = 0)
     {
         _cluster = cluster;
@@ -19,7 +26,6 @@ internal sealed class SplitBallot
     }
 
     /// <summary>Lets a server propose a new value, and returns when its second phase is under way.</summary>
-    /// <param name="proposer">The server.</param>
     /// <param name="promising">The other servers that its first phase reaches.</param>
     /// <param name="voting">The other servers that its second phase reaches.</param>
     /// <param name="delay">The delay of the second phase.</param>
@@ -28,14 +34,15 @@ internal sealed class SplitBallot
     {
         Reach(proposer, promising, Trip);
         await _cluster.StartAsync([proposer], _sequence);
-        // The promises arrive after two trips.
+        // Stop after phase 1 has arrived, but before the promises are back.
         await _cluster.PassAsync(1500.Microseconds());
         Reach(proposer, voting, delay);
         await _cluster.PassAsync(Trip);
-        // If the proposer decides, no other server learns it.
+        // Phase 2 has been sent. Silence the proposer, so that it can neither announce a decision nor get another ballot through.
         Reach(proposer, [], Trip);
     }
 
+    // Sets the delay of the server's outgoing links, and cuts all of them except those to the reached servers.
     private void Reach(PaxosServer server, IReadOnlyList<PaxosServer> reached, TimeSpan delay)
     {
         _cluster.SlowDown(server, delay, delay);

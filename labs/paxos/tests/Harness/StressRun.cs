@@ -1,13 +1,15 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Runs clients for several rounds with faults, until enough operations are done. Then it ends the faults, and checks that all
-/// clients get answers.</summary>
-/// <remarks>The number of operations in a given time of faults depends on luck. So the faults continue, less and less often, until the
-/// required number is reached, and only a solution that takes far too long fails.</remarks>
+/// <summary>The common frame of part C's stress scenarios: clients run random operations while the scenario injects rounds of faults. Then
+/// the faults end, every client must get its answer, and the history must be linearizable.</summary>
+/// <remarks>The clients must also complete <see cref="Least"/> operations during the faults. How many complete in a fixed time depends on
+/// luck, so the run adds rounds, less and less often, until that number is reached. Only a solution that hasn't reached it after
+/// <see cref="Durations.Faults"/> fails.</remarks>
 internal sealed class StressRun(KvCluster cluster)
 {
-    // After this time, the pauses between the faults become longer and longer, if the clients have done too little. A server that keeps
-    // decisions only in memory learns them all again after each restart, and may call Done only once a second.
+    // If the clients have completed too little by this time, the pauses between rounds begin to grow. A correct server may need such
+    // pauses: if it keeps decisions only in memory, it must learn them all again after each restart, and it may call Done only once a
+    // second.
     private static readonly TimeSpan UsualLength = 5.Seconds();
 
     /// <summary>The number of clients.</summary>
@@ -25,37 +27,40 @@ internal sealed class StressRun(KvCluster cluster)
     /// <summary>The number of operations that must be completed before the faults end.</summary>
     public int Least { get; init; } = (int)Rules.WorkDuringFaults.Limit;
 
-    /// <summary>Whether an append loses its answer before the first round. The faults of the rounds don't always cause a retry.</summary>
+    /// <summary>Whether to drop the replies to one append before the first round, so that its clerk has to retry. The random faults of the
+    /// rounds don't always cause a retry.</summary>
     public bool ForcesRetry { get; init; }
 
-    /// <summary>Injects the faults of one round, and returns at its end.</summary>
+    /// <summary>Injects the faults of one round, and completes when the round is over. Faults that it doesn't undo stay in place.</summary>
     public required Func<Random, Task> Round { get; init; }
 
     /// <summary>Runs the clients and the faults.</summary>
     public async Task RunAsync()
     {
         var clients = await cluster.StartAsync(Clients);
+        // A single operation has no time limit while the faults last.
         cluster.Patience = null;
         if (ForcesRetry)
-            await RetryAsync(clients[0]);
+            await ForceRetryAsync(clients[0]);
         var load = new KvWorkload(cluster) { Keys = Keys, PauseMax = PauseMax };
         load.Start(clients);
         var start = cluster.World.Now;
         for (var round = 1; round <= Rounds || (load.Done < Least && cluster.World.Now - start < Durations.Faults); round++)
         {
             await Round(cluster.RandomFor(round));
-            var late = cluster.World.Now - start - UsualLength;
-            if (load.Done < Least && late > TimeSpan.Zero)
-                await cluster.PassAsync(late / 5);
+            var overtime = cluster.World.Now - start - UsualLength;
+            if (load.Done < Least && overtime > TimeSpan.Zero)
+                await cluster.PassAsync(overtime / 5);
         }
 
         var rule = Rules.WorkDuringFaults;
+        // Check the rule with Least in place of its usual limit. Then record how much of the allowed time was needed.
         rule.Plus(Least - rule.Limit).Check(cluster.World, load.Done, "operations completed during the faults");
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Durations.Faults);
         await cluster.ConcludeAsync(load);
     }
 
-    private async Task RetryAsync(KvClient client)
+    private async Task ForceRetryAsync(KvClient client)
     {
         using var story = cluster.World.Announce("a client appends, and all replies to it are lost for 100 ms");
         foreach (var server in cluster.Servers)
