@@ -85,7 +85,6 @@ public sealed class AgreementFaultScenarios
             var isolated = random.Next(2) == 0 ? follower : bystander;
             cluster.ConnectOnly(cluster.Except(leader, isolated));
             await cluster.AgreeAsync(cluster.Except(leader, isolated));
-            // The old leader returns, with the command still in its log.
             cluster.ConnectOnly(cluster.Except(isolated));
             await cluster.AgreeAsync(cluster.Except(isolated));
             cluster.EndFaults();
@@ -206,10 +205,10 @@ public sealed class AgreementFaultScenarios
             cluster.ConnectOnly([leader, slowServer, ally]);
             await cluster.AgreeAsync([leader, slowServer, ally]);
 
-            // Cut off the other two of these three. The slow server's remaining peers lack that command, so they can't win.
+            // Cut off the leader and the ally. The slow server's remaining peers lack that command, so they can't win.
             cluster.ConnectOnly(cluster.Except(leader, ally));
-            // Normally, each failed election extends the time limit. Here the peers' elections are meant to fail, and with unlimited
-            // retries the slow server would eventually win by luck, even in a faulty Raft.
+            // Normally, each failed election extends the time limit. Here the peers' elections are meant to fail, and with more time for
+            // each failure the slow server would eventually win by luck, even in a faulty Raft.
             await cluster.LeaderAsync(Rules.LongElection with { AllowsForElections = false }, cluster.Except(leader, ally));
         }
 
@@ -367,7 +366,7 @@ public sealed class AgreementFaultScenarios
         oldLeader.Node.Pause();
         await cluster.AgreeAsync(cluster.Except(oldLeader));
         var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
-        // These two are one short of a majority, so they keep starting elections while the old leader is paused.
+        // These two are one short of a majority, so they can't elect a leader while the old leader is paused.
         var candidates = cluster.Except(oldLeader, successor).Take(cluster.Majority - 1).ToList();
         cluster.ConnectOnly([oldLeader, .. candidates]);
         await cluster.PassUntilElectionAsync(candidates, successor.Term);

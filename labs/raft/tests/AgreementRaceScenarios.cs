@@ -6,8 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>A handler that awaits something, such as its disk, lets other handlers run, so what it checked before the await may no longer
 /// hold. The window is only a few milliseconds wide, so these scenarios try many random timings.</para>
 /// <para>The assertions are implicit: the cluster checks that all servers apply the same commands, each only once. <c>AgreeAsync</c>
-/// proposes new commands until the given servers (by default, all) apply one, and fails the trial if that takes too long. <c>PassAsync</c>
-/// and <c>PassUntilAsync</c> only let virtual time pass. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// proposes new commands until the given servers (by default, all) apply one, and fails the trial if that takes too long. Numbers such as
+/// 5.3 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class AgreementRaceScenarios
 {

@@ -7,7 +7,7 @@ namespace Labs.RaftLab.Tests;
 /// the change was not saved, this majority overwrites a committed command, which the cluster's check of all applied commands
 /// detects.</para>
 /// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and fails the trial if that takes too
-/// long. <c>PassAsync</c> and <c>PassUntilAsync</c> only let virtual time pass. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// long. Numbers such as 5.3 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class CrashOrderScenarios
 {

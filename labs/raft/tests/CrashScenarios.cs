@@ -93,7 +93,6 @@ public sealed class CrashScenarios
             await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 3.Milliseconds() : 150.Milliseconds()));
             cluster.CrashAll();
             await cluster.PassAsync(random.Between(1.Milliseconds(), 100.Milliseconds()));
-            // Restart at least a majority, and at most all five.
             foreach (var server in cluster.Draw(random, random.Next(cluster.Majority, 6)))
                 server.Restart();
         }

@@ -7,11 +7,11 @@ namespace Labs.RaftLab.Tests;
 /// and that no server's term goes back while that server stays up. That is why many helpers assert nothing: they set up a situation in
 /// which a faulty server would elect a second leader, and then let time pass.</para>
 /// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
-/// than the rule allows. <c>PassUntilAsync</c> just gives up, because a correct server may never reach the staged situation.
-/// <c>Demand.FailoverAsync</c> forces a change of leader if there has been none, so that a fixed leader can't pass.</para>
+/// than the rule allows. <c>PassUntilAsync</c> gives up without failing the trial, because a correct server may never reach the staged
+/// situation. <c>Demand.FailoverAsync</c> forces a change of leader if there has been none, so that a fixed leader can't pass.</para>
 /// <para>Clock speeds decide who times out first. <c>ClockDrift</c> is in parts per million: -900,000 is a tenth of the normal speed.
 /// <c>Network.Cut</c> and <c>Join</c> affect only the direction from the first node to the second, and messages that were already sent
-/// still arrive. <c>ConnectOnly</c> also resets earlier cuts and link delays. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// still arrive. <c>ConnectOnly</c> also resets earlier cuts and link delays. Numbers such as 5.2 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class ElectionFaultScenarios
 {
@@ -320,7 +320,6 @@ public sealed class ElectionFaultScenarios
         }
 
         await cluster.PassUntilAsync(1.Seconds(), () => one.Leads || other.Leads || !one.IsUp || !other.IsUp);
-        // If a planned crash has happened, that server is the victim.
         if (!one.IsUp || !other.IsUp)
             victim = one.IsUp ? other : one;
         // Let the voter's reply arrive.

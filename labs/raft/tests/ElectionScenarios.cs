@@ -7,7 +7,7 @@ namespace Labs.RaftLab.Tests;
 /// and that no server's term goes back while that server stays up.</para>
 /// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
 /// than the rule allows. <c>KeepsLeadingAsync</c> and <c>HasNoLeaderAsync</c> check a condition for the whole given time. Cutting a link
-/// doesn't stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. Numbers such as 5.3 are
+/// doesn't stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. Numbers such as 5.2 are
 /// sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.</para>
 /// </remarks>
 public sealed class ElectionScenarios

@@ -6,8 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
 /// and that no server's term goes back while that server stays up.</para>
 /// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
-/// than the rule allows. <c>PassUntilAsync</c> just gives up. <c>Demand.FailoverAsync</c> forces a change of leader if there has been none,
-/// so that a fixed leader can't pass. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// than the rule allows. <c>PassUntilAsync</c> gives up at its time limit without failing the trial. <c>Demand.FailoverAsync</c> forces a
+/// change of leader if there has been none, so that a fixed leader can't pass. Numbers such as 5.2 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class ElectionStormScenarios
 {
@@ -105,7 +105,6 @@ public sealed class ElectionStormScenarios
                     cutsSurvived++;
             }
 
-            // Give the verdict if this try has passed, or if it was the last.
             if (cutsSurvived >= Rules.ShortCuts.Limit || cutMs == shortCutMs)
             {
                 var what = $"of 20 brief partitions ({cutMs} ms) passed without an election";

@@ -184,7 +184,6 @@ public sealed class PersistenceScenarios
                 : random.Between(TimeSpan.Zero, 13.Milliseconds()));
             foreach (var leader in cluster.Servers.Where(server => server.Leads && random.Next(4) > 0))
                 leader.Crash();
-            // If a majority is down, restart one server.
             var down = cluster.Servers.Where(server => !server.IsUp).ToList();
             if (down.Count > 2)
                 down[random.Next(down.Count)].Restart();
@@ -205,7 +204,8 @@ public sealed class PersistenceScenarios
         cluster.Profile = cluster.Unreliable;
         for (var round = 0; round < 12; round++)
         {
-            // Five clients run at once: these four and the one on the next line. Each waits only until one server has applied its command.
+            // Five clients run at once: these four, and a fifth that is awaited directly. Each waits only until one server has applied its
+            // command.
             var clients = Enumerable.Range(0, 4).Select(_ => cluster.AgreeAsync(cluster.Servers, by: 1)).ToList();
             await cluster.AgreeAsync(cluster.Servers, by: 1);
             foreach (var client in clients)
