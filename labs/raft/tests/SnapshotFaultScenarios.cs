@@ -397,7 +397,8 @@ public sealed class SnapshotFaultScenarios
     private static async Task RefuseLateAsync(RaftCluster cluster, int snapshotBytes)
     {
         var (leader, follower) = await cluster.LeaveBehindAsync();
-        // The delay is no whole number of heartbeat intervals. A newer reply that arrived at the same time would repair nextIndex.
+        // The delay avoids multiples of the usual heartbeat interval of 100 ms, because a newer reply that arrived at the same time would
+        // repair nextIndex.
         cluster.Network.SetLatency(follower.Node, leader.Node, 1510.Milliseconds(), 1590.Milliseconds());
         follower.Restart();
         await cluster.PassAsync(150.Milliseconds());

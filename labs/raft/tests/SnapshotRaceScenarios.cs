@@ -40,7 +40,6 @@ public sealed class SnapshotRaceScenarios
             using var story = cluster.World.Announce(missed == Missed.Entries
                 ? "a follower misses commands; it returns with slow replies, while more commands and snapshots follow"
                 : "a follower misses commands and snapshots; it returns while requests arrive twice and more commands follow");
-            // The follower falls about 20 commands behind.
             cluster.Isolate(lagging);
             cluster.SnapshotEvery(missed == Missed.Entries ? 0 : 4);
             var last = await cluster.ProposeAsync(leader, random.Next(18, 24));

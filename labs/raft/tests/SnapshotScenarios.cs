@@ -163,7 +163,7 @@ public sealed class SnapshotScenarios
     [Scenario(Part = "D", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
     public async Task A_restarted_server_passes_its_snapshot_to_the_service(RaftCluster cluster)
     {
-        // In other scenarios, a restarted service that gets no snapshot reads it from the disk. Here, the server must pass it on.
+        // By default, a restarted service that gets no snapshot reads it from the disk. Here, the server must pass it on.
         cluster.DemandRestore();
         cluster.SnapshotEvery(3);
         for (var round = 0; round < 3; round++)
@@ -188,7 +188,7 @@ public sealed class SnapshotScenarios
     [Scenario(Part = "D", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
     public async Task A_call_of_Snapshot_with_an_old_index_changes_nothing(RaftCluster cluster)
     {
-        // In most scenarios, a service drops a snapshot that a newer one has overtaken.
+        // By default, a service drops a snapshot that a newer one has overtaken. Here, it passes that snapshot on.
         cluster.HandOverOldSnapshots();
         cluster.SnapshotEvery(1);
         foreach (var isFromLeader in new[] { false, true })

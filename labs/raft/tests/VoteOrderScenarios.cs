@@ -135,7 +135,7 @@ public sealed class VoteOrderScenarios
                 "all servers restart; two reach only the third, one with late requests, and the other is soon cut off");
             cluster.CrashAll();
             cluster.Separate(late, winner);
-            // Clocks at three times and twice the normal speed make "late" time out first and "winner" second. The voter restarts last.
+            // Clocks at three times and twice the normal speed make "late" time out first and "winner" second.
             (late.ClockDrift, winner.ClockDrift) = (2_000_000, 1_000_000);
             late.Restart();
             winner.Restart();

@@ -38,7 +38,7 @@ internal sealed class Churn(RaftCluster cluster)
 
     private void Strike(Random random)
     {
-        // One target for each of the three actions. They are picked independently, so a server may be picked twice.
+        // The targets are picked independently, so a server may be picked twice.
         var targets = Enumerable.Range(0, 3).Select(_ => cluster.Draw(random, 1)[0]).ToArray();
         if (random.Next(1000) < 200)
             cluster.Isolate(targets[0]);

@@ -2,7 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Final steps for scenarios that a server could otherwise pass by not implementing the feature under test.</summary>
 /// <remarks>For example, a server that never shortens its log never gets a snapshot wrong. So these methods create a situation in which the
-/// rules force the server to use the feature. Most of them do nothing if the trial has already seen it in use. Call them only after all
+/// rules force the server to use the feature. Some of them do nothing if the trial has already seen it in use. Call them only after all
 /// servers have agreed. Their announcements pass <c>line: 0</c>, so that a failure report points to the scenario instead of this
 /// file.</remarks>
 internal static class Demand
@@ -64,8 +64,8 @@ internal static class Demand
     }
 
     /// <summary>Forces the servers to shorten their saved logs, unless a snapshot has already shortened a log.</summary>
-    /// <remarks>This and the next two methods do nothing in a search whose plan has not asked for them
-    /// (<see cref="RaftCluster.DemandsSnapshots"/>).</remarks>
+    /// <remarks>This method, <see cref="RestoreAsync"/> and <see cref="InstallAsync"/> do nothing in a search whose plan has not asked for
+    /// them (<see cref="RaftCluster.DemandsSnapshots"/>).</remarks>
     public static async Task CompactionAsync(RaftCluster cluster)
     {
         if (!cluster.DemandsSnapshots || cluster.Snapshots.HasShortenedLog)

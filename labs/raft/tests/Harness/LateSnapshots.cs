@@ -56,14 +56,15 @@ internal static class LateSnapshots
     /// <summary>Delays entries and a snapshot on their way to a follower, until newer messages and the follower's own snapshot have
     /// overtaken them.</summary>
     /// <remarks>The leader commits the newer entries with this follower alone, and is then cut off. So these entries are lost if the
-    /// delayed messages make the follower drop them. With <paramref name="withRestart"/>, the follower restarts before the delayed messages
-    /// arrive.</remarks>
+    /// delayed messages make the follower drop them. With <paramref name="withRestart"/>, the follower also restarts while delayed messages
+    /// may still be in flight.</remarks>
     public static async Task SendLateAsync(RaftCluster cluster, Random random, bool withRestart)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);
         var (late, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
-        // The follower hears nothing for a while. A clock at half speed (in parts per million) keeps it from starting an election.
+        // The follower hears nothing for a while. A clock at half speed (the drift is in parts per million) keeps it from starting an
+        // election.
         late.ClockDrift = -500_000;
         cluster.Network.SetLatency(leader.Node, late.Node, 600.Milliseconds(), 900.Milliseconds());
         await cluster.ProposeToLeadersAsync([leader], random.Next(8, 12));

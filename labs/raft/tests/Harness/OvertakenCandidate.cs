@@ -48,7 +48,7 @@ internal static class OvertakenCandidate
         cluster.Isolate(candidate);
         var requestArrival = cluster.PassAsync(RequestDelay + Latency);
 
-        // Meanwhile, the two voters' fast clocks make them elect a leader. If they don't manage that in time, the rest is skipped.
+        // Meanwhile, the two voters' fast clocks make them elect a leader.
         await cluster.PassUntilAsync(RequestDelay, () => voters.Any(voter => voter.Leads));
         if (voters.FirstOrDefault(voter => voter.Leads) is { } leader)
         {
