@@ -1,7 +1,7 @@
 namespace Labs.RaftLab.Tests;
 
 /// <content>
-/// <para>Lets the scenarios of the optional part G add and remove members. All of the cluster's servers run all the time, but only the
+/// <para>Lets the scenarios of the optional part G add and remove members. All of the cluster's servers are started, but only the
 /// <i>members</i> vote and count towards a majority.</para>
 /// <para>A server that is not a member may never hear of a command. The cluster's ordinary waits, such as <c>AgreeAsync</c>, count all
 /// servers, so a scenario that changes the members needs the waits in this file.</para>

@@ -113,7 +113,8 @@ public sealed partial class RaftCluster
 
     /// <summary>Tries to provoke a stale read: lets a leader's successor commit a command as early as possible, and then begins a read at
     /// the old leader.</summary>
-    /// <remarks>The old leader lacks that command, so it must not return an index. A solution without part E gets no read.</remarks>
+    /// <remarks>Once that command is committed, any read index that doesn't cover it is stale. A solution without part E gets no
+    /// read.</remarks>
     /// <param name="old">The old leader.</param>
     /// <param name="term">Its term.</param>
     /// <param name="atMost">The time to wait for a successor. If there is none by then, the read begins anyway.</param>

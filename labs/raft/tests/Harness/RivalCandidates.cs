@@ -26,7 +26,7 @@ internal static class RivalCandidates
         var (voter, _, _) = await BeginAsync(cluster);
         using var story = cluster.World.Announce(
             "two paused followers resume together, and requests arrive twice; the third server may crash after a reply");
-        // Plan the crash 1 ms before the near candidate's request arrives, and restart 1 ms before the far candidate's request does.
+        // Plan the crash 1 ms before the near candidate's request arrives, and restart the voter before the far candidate's request does.
         var arrival = withPreVote ? NearDelay + NearDelay : NearDelay;
         await cluster.PassAsync(arrival - 1.Milliseconds());
         voter.CrashAt(EffectKind.Reply, 1, Boundary.After);
@@ -73,7 +73,6 @@ internal static class RivalCandidates
         return (voter, near, far);
     }
 
-    // Lets the far candidate's request take effect, and then ends the faults.
     private static async Task EndAsync(RaftCluster cluster)
     {
         await cluster.PassAsync(FarDelay);

@@ -8,7 +8,6 @@ namespace Labs.RaftLab.Tests;
 /// </remarks>
 internal static class ShownState
 {
-    // Only this many entries at the end of a log are shown.
     private const int EntriesMax = 24;
 
     /// <summary>Reads a server's state, for <see cref="SimulatedNode.Inspect"/>.</summary>

@@ -103,7 +103,6 @@ internal static class SlowFollower
         await cluster.AgreeAsync();
     }
 
-    /// <summary>Proposes commands one at a time, with a short random pause after each.</summary>
     public static async Task ProposeSlowlyAsync(RaftCluster cluster, RaftServer leader, Random random, int commands)
     {
         for (var i = 0; i < commands; i++)

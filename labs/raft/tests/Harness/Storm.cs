@@ -28,9 +28,9 @@ internal static class Storm
             {
                 await cluster.ProposeToLeadersAsync(random.Next(2));
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 250.Milliseconds()));
+                // Each call gets its own random sequence, numbered by round, repetition and server. So neither the number of leaders
+                // nor what the callback draws can change the other random choices.
                 foreach (var leader in cluster.Leaders)
-                    // Each call gets its own random sequence, numbered by round, repetition and server. So neither the number of leaders
-                    // nor what the callback draws can change the other random choices.
                     use(leader, cluster.World.RandomFor("use", (((round * 3) + i) * cluster.Servers.Count) + leader.Id));
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 150.Milliseconds()));
             }

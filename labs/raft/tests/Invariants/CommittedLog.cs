@@ -18,8 +18,7 @@ internal sealed class CommittedLog
     private readonly Dictionary<string, CommandHistory> _histories = new(StringComparer.Ordinal);
     // The command to which each position was promised.
     private readonly Dictionary<(int Index, int Term), string> _promised = [];
-    // The last index that each leader has promised in a term. The incarnation is part of the key, because a leader that restarts may have
-    // lost unsaved entries.
+    // The last index that each leader has promised in a term, recorded separately for each start of its node.
     private readonly Dictionary<(RaftServer Server, int Incarnation, int Term), int> _lastPromised = [];
     // The check that AnswerLater has postponed; null if there is none.
     private (RaftServer Server, int Incarnation, Action Check)? _deferredAnswer;
@@ -123,7 +122,7 @@ internal sealed class CommittedLog
     }
 
     // A leader has every entry that was committed in an earlier term (section 5.4 of the Raft paper), so its proposals must come after
-    // those entries. Entries committed in its own or a later term don't count: a deposed leader may lack them.
+    // those entries. A deposed leader may rightly lack entries that were committed in a later term.
     private void CheckLeaderCompleteness(RaftServer leader, Proposal promise)
     {
         var lastRequired = Count;

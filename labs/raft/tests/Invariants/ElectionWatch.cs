@@ -1,7 +1,7 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Checks that terms never go back, that each term has at most one leader ('election safety' in figure 3 of the Raft paper), and
-/// that each leader can have been elected.</summary>
+/// <summary>Checks that a server's term never goes back while it stays up, that each term has at most one leader ('election safety' in
+/// figure 3 of the Raft paper), and that each leader can have been elected.</summary>
 /// <remarks>It sees only each server's status after every event, and no votes. So it tests conditions that any real election must meet,
 /// such as a majority having reached the leader's term. These conditions must hold for every correct solution, however it is designed. An
 /// <i>incarnation</i> is a node's life from one start to the next crash, numbered from 1.</remarks>
