@@ -1,15 +1,18 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks that a majority of the servers has run between the first proposal and the decision of each instance. Otherwise it
-/// can't have accepted the value.</summary>
+/// <summary>Catches a server that reports a decision before a majority can have accepted the value.</summary>
+/// <remarks>The tests can't see votes, because each student designs their own messages. So this class checks a necessary condition: between
+/// the first proposal of a Paxos instance and the first report of its decision, a majority of the servers must have run some code. It
+/// compares the simulator's counters at these two moments. Unrelated activity counts too, so the check can miss a bug, but it never fails
+/// correct code.</remarks>
 internal sealed class MajorityWatch
 {
     private readonly Dictionary<int, Beginning> _beginnings = [];
 
-    /// <summary>The group.</summary>
+    /// <summary>The servers of the group, indexed by their ids. Set it before the first proposal.</summary>
     public IReadOnlyList<PaxosServer> Servers { get; set; } = [];
 
-    /// <summary>Whether a majority must also have saved something. Otherwise a crash of the right servers would lose the
+    /// <summary>Whether a majority must also have saved something to disk. Without these saves, a crash of the voters could lose the
     /// decision.</summary>
     public bool DemandsSaves { get; set; }
 
@@ -22,12 +25,12 @@ internal sealed class MajorityWatch
     {
         var beginning = _beginnings[sequence];
         if (DemandsSaves)
-            Check(server => server.Node.Saves > beginning.Saves[server.Id], "saved anything");
+            CheckMajority(server => server.Node.Saves > beginning.Saves[server.Id], "saved anything");
 
-        // The proposer may accept the value in the very event in which its service starts the instance.
-        Check(server => server == beginning.Proposer || server.Node.Turns > beginning.Turns[server.Id], "run any code");
+        // The proposer always counts, because it may accept the value in the very event in which it starts the instance.
+        CheckMajority(server => server == beginning.Proposer || server.Node.Turns > beginning.Turns[server.Id], "run any code");
 
-        void Check(Func<PaxosServer, bool> hasTakenPart, string what)
+        void CheckMajority(Func<PaxosServer, bool> hasTakenPart, string what)
         {
             var count = Servers.Count(hasTakenPart);
             Rules.MajorityAccepts.Check(
@@ -36,5 +39,6 @@ internal sealed class MajorityWatch
         }
     }
 
+    // The counters at an instance's first proposal, indexed by server id: how often each server had run code (Turns), and had saved.
     private sealed record Beginning(PaxosServer Proposer, long[] Turns, long[] Saves);
 }

@@ -1,26 +1,30 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks after each event of part B that Max doesn't go back, and names no instance beyond those that were started.</summary>
+/// <summary>Checks a server's <c>Max</c>, the highest Paxos instance that it has heard of, after each event in part B.</summary>
+/// <remarks><c>Max</c> must not decrease unless the server restarts, and must not exceed the highest instance that was started on any
+/// server.</remarks>
 internal sealed class MaxWatch(SequenceCluster cluster)
 {
-    // A renewed group has other servers under the same numbers.
-    private readonly (PaxosServer? Server, int Life, int Max)[] _seen = new (PaxosServer?, int, int)[cluster.Servers.Count];
+    // The last Max of each server, indexed by node id. A scenario can replace the whole group with new servers that have the same ids, so
+    // each entry also says which server it belongs to.
+    private readonly (PaxosServer? Server, int Incarnation, int Max)[] _lastSeen = new (PaxosServer?, int, int)[cluster.Servers.Count];
 
     public void Check(SimulatedNode node)
     {
         var server = cluster.Servers[node.Id];
         if (!node.IsRunning || server.Paxos is null || server.Max is not { } max)
             return;
-        var before = _seen[node.Id];
+        var before = _lastSeen[node.Id];
         if (before == (server, node.Incarnation, max))
             return;
 
-        _seen[node.Id] = (server, node.Incarnation, max);
+        _lastSeen[node.Id] = (server, node.Incarnation, max);
         Rules.Max.Check(
-            before.Server != server || before.Life != node.Incarnation || max > before.Max,
+            // An unchanged Max has returned above, so the Max of the same incarnation must have grown.
+            before.Server != server || before.Incarnation != node.Incarnation || max > before.Max,
             $"Max of {server} went back from {before.Max} to {max} without a restart");
         var begun = cluster.DecisionLog.Begun;
-        var highest = begun.Count == 0 ? -1 : begun.Max;
-        Rules.Max.Check(max <= highest, $"Max of {server} is {max}, but no service has started such a high instance");
+        var highestStarted = begun.Count == 0 ? -1 : begun.Max;
+        Rules.Max.Check(max <= highestStarted, $"Max of {server} is {max}, but no service has started such a high instance");
     }
 }

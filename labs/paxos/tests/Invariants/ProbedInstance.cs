@@ -1,11 +1,19 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The state of an instance that a server's probe shows at one moment.</summary>
-/// <remarks>Solutions write 0 or a negative number for 'no ballot', and their ballots may begin at 0. So only an accepted value can tell
-/// a vote in ballot 0 from no vote.</remarks>
+/// <summary>What a server's probe shows about one Paxos instance at one moment: the ballot that it has promised, and the ballot and value
+/// that it has accepted (its <i>vote</i>).</summary>
+/// <remarks>
+/// <para>The probe is an optional interface through which a student's server shows its state, so that the tests can explain a
+/// failure.</para>
+/// <para>Ballot 0 is ambiguous. Some solutions return 0 for "no ballot", while others return a negative number and use 0 as a real ballot.
+/// Only an accepted value can tell a vote in ballot 0 from no vote, and not always. So the properties claim only what is certain, and
+/// <see cref="HasVote"/> and <see cref="LacksVote"/> can both be false.</para>
+/// </remarks>
 internal readonly record struct ProbedInstance(int Sequence, PaxosStatus Status, long Promised, long Accepted, string? Value)
 {
-    /// <summary>Whether the value is certainly that of a vote. Right code may drop the value, or replace it with the decision.</summary>
+    /// <summary>Whether <see cref="Value"/> is certainly the value for which the server has voted.</summary>
+    /// <remarks>Once the instance is decided, correct code may drop the value or replace it with the decision. An empty value is no proof
+    /// either, because it may stand for "no value".</remarks>
     public bool ShowsVotedValue => this is { Accepted: >= 0, Value.Length: > 0, Status.Fate: Fate.Pending };
 
     /// <summary>Whether the server has certainly voted.</summary>

@@ -1,36 +1,42 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks the limits of parts A and B in new instances of a group whose earlier ones are all decided.</summary>
+/// <summary>Checks the handout's limits on remote calls and on the time for a decision, and the value of <c>Max</c>, in a group that
+/// decides a sequence of Paxos instances.</summary>
+/// <remarks>The checks use new instances, so they work in a fresh group as well as after the random faults of a search. All earlier
+/// instances must be decided by then, because proposers that are still at work would add their calls to the counts.</remarks>
 internal static class SequenceLimits
 {
-    /// <summary>Checks the calls for instances with one proposer, for decided ones, and for those with three proposers.</summary>
+    /// <summary>Counts the remote calls in three situations: a single proposer, <c>Start</c> for instances that are already decided, and
+    /// competing proposers. The limits are meant for three servers.</summary>
     public static async Task CheckCallsAsync(SequenceCluster cluster)
     {
         using var story = cluster.World.Announce("twenty instances follow each other; in each, one server gets ten calls of Start");
         var random = cluster.RandomFor(0);
-        var servers = cluster.Servers.Count;
-        var before = cluster.Network.Calls;
+        var serverCount = cluster.Servers.Count;
+        var callsBefore = cluster.Network.Calls;
         var sequences = cluster.Next(20);
         foreach (var sequence in sequences)
         {
-            // A service may call Start again while it waits, which changes nothing.
-            await cluster.StartAsync(Enumerable.Repeat(cluster.Servers[random.Next(servers)], 10), sequence);
+            // A service may repeat Start while it waits for the decision. The repeats must not cause more calls.
+            await cluster.StartAsync(Enumerable.Repeat(cluster.Servers[random.Next(serverCount)], 10), sequence);
             await cluster.DecidesAsync(cluster.Servers, sequence);
         }
 
+        // Also count the calls that follow the last decision.
         await cluster.PassAsync(100.Milliseconds());
-        Rules.SingleProposerCalls.Times(20 * servers).Check(
-            cluster.World, cluster.Network.Calls - before, "calls for twenty instances in a row, with ten calls of Start for each");
+        Rules.SingleProposerCalls.Times(20 * serverCount).Check(
+            cluster.World, cluster.Network.Calls - callsBefore, "calls for twenty instances in a row, with ten calls of Start for each");
 
         cluster.World.Announce("all servers get a call of Start for twenty instances that are already decided");
-        before = cluster.Network.Calls;
+        callsBefore = cluster.Network.Calls;
         foreach (var decided in sequences)
             await cluster.StartAsync(cluster.Servers, decided);
         await cluster.PassAsync(100.Milliseconds());
-        Rules.FinishedInstanceCalls.Check(cluster.World, cluster.Network.Calls - before, "calls for instances that are already decided");
+        Rules.FinishedInstanceCalls.Check(
+            cluster.World, cluster.Network.Calls - callsBefore, "calls for instances that are already decided");
 
         cluster.World.Announce("ten instances follow each other; in each, all servers propose at the same time");
-        before = cluster.Network.Calls;
+        callsBefore = cluster.Network.Calls;
         for (var i = 0; i < 10; i++)
         {
             var sequence = cluster.Next();
@@ -38,13 +44,16 @@ internal static class SequenceLimits
             await cluster.DecidesAsync(cluster.Servers, sequence);
         }
 
-        Rules.ThreeProposersCalls.Times(10 * servers).Check(
-            cluster.World, cluster.Network.Calls - before, "calls for ten instances with three competing proposers");
+        Rules.ThreeProposersCalls.Times(10 * serverCount).Check(
+            cluster.World, cluster.Network.Calls - callsBefore, "calls for ten instances with three competing proposers");
     }
 
-    /// <summary>Checks that Max counts an instance of which the servers have got only the first request.</summary>
-    /// <remarks>That instance stays open, because its proposer gets no replies. The same server has proposed in the one before, so a design
-    /// with one promise for all instances begins with phase 2, which names the instance.</remarks>
+    /// <summary>Checks that <c>Max</c> counts an undecided instance, of which the other servers have received only the first
+    /// request.</summary>
+    /// <remarks>The proposer first gets an instance decided. Then the links to it are cut, so that its requests for the next instance
+    /// arrive, but the replies don't. The first instance matters for a design with one promise for all instances, as in Multi-Paxos: such a
+    /// proposer then begins with phase 2, whose request names the instance. The links stay cut afterwards.</remarks>
+    /// <param name="unused">The first of the two instances. It must be higher than all instances that were started so far.</param>
     public static async Task CheckMaxAsync(SequenceCluster cluster, PaxosServer proposer, int unused)
     {
         await cluster.StartAsync([proposer], unused);
@@ -54,7 +63,7 @@ internal static class SequenceLimits
         var max = unused + 1;
         await cluster.StartAsync([proposer], max);
         await cluster.PassAsync(100.Milliseconds());
-        // A proposer may begin with a pause, or ask only a majority at first.
+        // A correct proposer may begin with a pause, or ask only a majority at first. So give it more time if necessary.
         await cluster.PassUntilAsync(Rules.Decision.Limit, () => cluster.Servers.All(server => server.Max == max));
         foreach (var server in cluster.Servers)
             Rules.Max.Check(server.Max == max, $"Max of {server} is {server.Max}, but {proposer} proposes in instance {max}");
@@ -64,17 +73,20 @@ internal static class SequenceLimits
     public static async Task CheckTimesAsync(SequenceCluster cluster)
     {
         var random = cluster.RandomFor(1);
-        var quick = cluster.Draw(random, cluster.Majority);
+        var fastMajority = cluster.Draw(random, cluster.Majority);
+        // All links are slow.
         cluster.SlowDown(Durations.SlowLink, Durations.SlowLink);
         await cluster.AgreeAsync(random, cluster.Servers);
         cluster.EndFaults();
-        await cluster.AgreeAsync(random, [quick[0]]);
+        await cluster.AgreeAsync(random, [fastMajority[0]]);
 
-        cluster.SlowDownAllBut(quick);
+        // The messages of a minority take seconds. The majority must not wait for them.
+        cluster.SlowDownAllBut(fastMajority);
         var sequence = cluster.Next();
-        await cluster.StartAsync([quick[0]], sequence);
-        await cluster.DecidesAsync(Rules.SlowMinority, quick, sequence, "a decision while a minority is slow");
+        await cluster.StartAsync([fastMajority[0]], sequence);
+        await cluster.DecidesAsync(Rules.SlowMinority, fastMajority, sequence, "a decision while a minority is slow");
 
+        // The network loses messages, and all servers propose.
         cluster.EndFaults();
         cluster.Profile = cluster.Unreliable;
         await cluster.StartAsync(cluster.Servers, sequence = cluster.Next());

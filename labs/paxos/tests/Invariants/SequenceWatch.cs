@@ -1,79 +1,97 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks Max during a search in part B, and Min and the saved state at its end.</summary>
+/// <summary>Checks, in the search of part B, that servers keep track of Paxos instances and forget those that nobody needs.</summary>
+/// <remarks>
+/// <para>A server's <c>Max</c> is the highest instance that it has heard of. Its <i>service</i>, played here by the test, calls <c>Done</c>
+/// to say that it no longer needs the instances up to some number. Once all services have done so, the servers must raise their <c>Min</c>,
+/// and forget the instances below it.</para>
+/// <para>The checks after each event catch a <c>Max</c> or <c>Min</c> that is too high or that decreases. This class catches values that
+/// stay too low. It knows what to expect only if the search calls <c>Start</c> and <c>Done</c> through it. Servers need no extra messages
+/// to spread their <c>Done</c> values, so before <c>Min</c> is checked, <c>GossipAsync</c> lets each server propose in a new
+/// instance.</para>
+/// </remarks>
 internal sealed class SequenceWatch
 {
     private readonly SequenceCluster _cluster;
-    private readonly Dictionary<PaxosServer, (int Life, int Sequence)> _done = [];
+
+    // Each server's highest call of Done, and the incarnation that got the call. There is no entry before the first call.
+    private readonly Dictionary<PaxosServer, (int Incarnation, int Sequence)> _highestDone = [];
 
     public SequenceWatch(SequenceCluster cluster) => _cluster = cluster;
 
-    /// <summary>Starts an instance, of which the server has heard from then on.</summary>
+    /// <summary>Starts an instance on a server, and checks that the server's <c>Max</c> then includes it.</summary>
     public static async Task StartAsync(PaxosServer server, int sequence, string value)
     {
-        var (life, isNew) = (server.Node.Incarnation, server.Status(sequence) is { Fate: Fate.Pending });
+        var (incarnation, wasPending) = (server.Node.Incarnation, server.Status(sequence) is { Fate: Fate.Pending });
         await server.StartAsync(sequence, value);
-        if (isNew && server.Node.Incarnation == life && sequence >= server.Min)
-            ExpectMax(server, sequence, "its service has started");
+        // Skip the check if Start had nothing to do, or if the server has restarted or forgotten the instance in the meantime.
+        if (wasPending && server.Node.Incarnation == incarnation && sequence >= server.Min)
+            ExpectMaxAtLeast(server, sequence, "its service has started");
     }
 
     /// <summary>Calls Done, and remembers each server's highest call.</summary>
     public Task DoneAsync(PaxosServer server, int sequence)
     {
-        if (!_done.TryGetValue(server, out var done) || sequence > done.Sequence)
-            _done[server] = (server.Node.Incarnation, sequence);
+        if (!_highestDone.TryGetValue(server, out var done) || sequence > done.Sequence)
+            _highestDone[server] = (server.Node.Incarnation, sequence);
         return server.DoneAsync(sequence);
     }
 
-    /// <summary>Whether a server's service still needs an instance. If not, the others may already have forgotten it.</summary>
-    public bool Needs(PaxosServer server, int sequence) => !_done.TryGetValue(server, out var done) || sequence > done.Sequence;
+    /// <summary>Whether a server's service has not yet called <c>Done</c> for an instance. After that call, the other servers may have
+    /// forgotten the instance, so the server can't be expected to learn its decision.</summary>
+    public bool Needs(PaxosServer server, int sequence) =>
+        !_highestDone.TryGetValue(server, out var done) || sequence > done.Sequence;
 
-    /// <summary>Lets all services be done with all instances, even with those whose decision they have missed, and checks that the servers
-    /// free them.</summary>
+    /// <summary>Calls <c>Done</c> on all servers for all instances, even for those whose decision a server has missed, and checks that the
+    /// servers remove them from their saved state and no longer work on them.</summary>
     public async Task ForgetAllAsync()
     {
-        var old = _cluster.DecisionLog.Begun.TakeLast(8).ToList();
-        // A service can only be done with instances that its server has heard of, so each server first proposes in a higher one.
+        var recentInstances = _cluster.DecisionLog.Begun.TakeLast(8).ToList();
+        // A service may call Done only for instances that its server has heard of, so each server first proposes in a new, higher one.
         _cluster.SkipBegun();
         await _cluster.GossipAsync();
         await _cluster.PassAsync(Durations.InFlight);
         var last = _cluster.Servers.Min(server => server.Max) ?? -1;
         foreach (var server in _cluster.Servers)
-            _done[server] = (server.Node.Incarnation, last);
+            _highestDone[server] = (server.Node.Incarnation, last);
         await _cluster.ForgetAsync(last, restarts: _cluster.RandomFor(0).Next(2) == 0);
         await _cluster.PassAsync(1.Seconds());
         _cluster.CheckMemory();
 
+        // Once all earlier calls have returned, start some forgotten instances again. That must cause almost no calls.
         await _cluster.PassAsync(Durations.CalmDown);
-        var before = _cluster.Network.Calls;
-        foreach (var sequence in old)
+        var callsBefore = _cluster.Network.Calls;
+        foreach (var sequence in recentInstances)
             await _cluster.StartAsync(_cluster.Servers, sequence);
         await _cluster.PassAsync(100.Milliseconds());
         Rules.FinishedInstanceCalls.Check(
-            _cluster.World, _cluster.Network.Calls - before, "calls for forgotten instances", _cluster.DescribeForgetting());
+            _cluster.World, _cluster.Network.Calls - callsBefore, "calls for forgotten instances", _cluster.DescribeForgetting());
     }
 
-    /// <summary>Waits until all servers know all decisions, and have the Min that the calls of Done demand.</summary>
+    /// <summary>Ends a trial: waits until all servers know all decisions, and then checks their <c>Max</c> and <c>Min</c>.</summary>
     public async Task ConcludeAsync()
     {
-        // A plan without proposals must show a decision, too.
+        // If the trial has proposed nothing, as can happen after shrinking, demand a decision in instance 0.
         if (_cluster.DecisionLog.Begun.Count == 0)
             await _cluster.ConvergeAsync();
         await _cluster.ConvergeAllAsync();
         var last = _cluster.DecisionLog.Begun.Max;
+        // A restart may lower Max, so check only the servers that have never restarted.
         foreach (var server in _cluster.Servers.Where(server => server.Node.Incarnation == 1 && server.HasDecided(last)))
-            ExpectMax(server, last, "it knows the decision of");
-        if (_done.Count < _cluster.Servers.Count)
+            ExpectMaxAtLeast(server, last, "it knows the decision of");
+        // Min can't rise until every service has called Done.
+        if (_highestDone.Count < _cluster.Servers.Count)
             return;
 
-        // A crash may have come before Done was saved, so these services repeat it.
-        foreach (var server in _cluster.Servers.Where(server => _done[server].Life != server.Node.Incarnation))
-            await server.DoneAsync(_done[server].Sequence);
+        // A server that has restarted since its highest Done may have crashed before it saved that call, so repeat the call.
+        foreach (var server in _cluster.Servers.Where(server => _highestDone[server].Incarnation != server.Node.Incarnation))
+            await server.DoneAsync(_highestDone[server].Sequence);
         _cluster.SkipBegun();
         await _cluster.GossipAsync();
-        await _cluster.MinIsAsync(_done.Values.Min(done => done.Sequence) + 1);
+        await _cluster.MinIsAsync(_highestDone.Values.Min(done => done.Sequence) + 1);
     }
 
-    private static void ExpectMax(PaxosServer server, int least, string why) =>
+    // The condition is negated so that it also holds for a server that is down, whose Max is null.
+    private static void ExpectMaxAtLeast(PaxosServer server, int least, string why) =>
         Rules.Max.Check(!(server.Max < least), $"Max of {server} is {server.Max}, but {why} instance {least}");
 }

@@ -1,49 +1,60 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Remembers the instances that a server was asked about, and their state.</summary>
+/// <summary>Remembers which Paxos instances one server has reported as decided or forgotten, so that the checks after each event needn't
+/// query all instances.</summary>
+/// <remarks>A trial can have hundreds of instances, and querying all of them after every event would be slow. Only the pending ones are
+/// expected to change, so <see cref="Look"/> returns all of those, but only a rotating sample of the others. A server that wrongly loses a
+/// decision may therefore be caught some events later. For each check, call <see cref="Live"/>, then <see cref="Look"/>, and then record
+/// what the server has reported.</remarks>
 internal sealed class ServerMemory
 {
-    // These are the instances that a server has begun and this one has not forgotten. In its current incarnation, it doesn't know the
-    // decision of the first ones, and knows that of the others.
-    private readonly SortedSet<int> _open = [];
+    // Each instance that Look has seen is in exactly one of these three collections.
+    private readonly SortedSet<int> _pending = [];
     private readonly List<int> _decided = [];
     private readonly List<int> _forgotten = [];
-    private int _life;
-    private int _begun;
-    private int _rechecked;
 
-    /// <summary>The last incarnation that reported its Min.</summary>
+    private int _incarnation;
+
+    // How many of the begun instances Look has already seen.
+    private int _begunCount;
+
+    private int _roundRobin;
+
+    /// <summary>The incarnation in which the server's <c>Min</c> was last read, so that a failure message can say whether it has restarted
+    /// since.</summary>
     public int MinLife { get; set; } = 1;
 
-    /// <summary>Sets the server's current incarnation.</summary>
+    /// <summary>Notes the server's current incarnation. A restart may lose decisions, so it makes the decided instances pending again.
+    /// Forgotten instances must stay forgotten.</summary>
     public void Live(int life)
     {
-        if (_life == life)
+        if (_incarnation == life)
             return;
-        _life = life;
-        _open.UnionWith(_decided);
+        _incarnation = life;
+        _pending.UnionWith(_decided);
         _decided.Clear();
     }
 
-    /// <summary>Returns the instances to check: all open ones, and in turn one of the decided and one of the forgotten ones.</summary>
-    /// <param name="begun">All instances that any server has begun, in the order in which they were begun.</param>
+    /// <summary>Returns the instances to check: all pending ones, and in round-robin order one decided and one forgotten
+    /// instance.</summary>
+    /// <param name="begun">All instances that any server has begun. Between calls, the list may only grow at its end.</param>
     public List<int> Look(IReadOnlyList<int> begun)
     {
-        for (; _begun < begun.Count; _begun++)
-            _open.Add(begun[_begun]);
-        List<int> looked = [.. _open];
-        _rechecked++;
+        for (; _begunCount < begun.Count; _begunCount++)
+            _pending.Add(begun[_begunCount]);
+        List<int> toCheck = [.. _pending];
+        _roundRobin++;
         if (_decided.Count > 0)
-            looked.Add(_decided[_rechecked % _decided.Count]);
+            toCheck.Add(_decided[_roundRobin % _decided.Count]);
         if (_forgotten.Count > 0)
-            looked.Add(_forgotten[_rechecked % _forgotten.Count]);
-        return looked;
+            toCheck.Add(_forgotten[_roundRobin % _forgotten.Count]);
+        return toCheck;
     }
 
     /// <summary>Records that the server has forgotten the instance.</summary>
     public void Settle(int sequence)
     {
-        if (_open.Remove(sequence) || _decided.Remove(sequence))
+        if (_pending.Remove(sequence) || _decided.Remove(sequence))
             _forgotten.Add(sequence);
     }
 
@@ -51,12 +62,13 @@ internal sealed class ServerMemory
     /// <returns>Whether that is new in the current incarnation.</returns>
     public bool Decide(int sequence)
     {
-        if (!_open.Remove(sequence))
+        if (!_pending.Remove(sequence))
             return false;
         _decided.Add(sequence);
         return true;
     }
 
-    /// <summary>Whether the server has known the decision of an instance in its current incarnation.</summary>
-    public bool HasDecided(int sequence) => !_open.Contains(sequence);
+    /// <summary>Whether the server has reported the decision of an instance since its last restart, or has forgotten the instance. Ask only
+    /// about instances that <see cref="Look"/> has returned.</summary>
+    public bool HasDecided(int sequence) => !_pending.Contains(sequence);
 }

@@ -1,31 +1,41 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks the limits of part C in a service that has no operation under way.</summary>
+/// <summary>Checks the handout's limits on time, remote calls and disk space for the key/value service of part C.</summary>
+/// <remarks>
+/// <para>The checks are shared by staged scenarios and by the search, which runs them after its random faults. So they must not assume a
+/// fresh service: keys may exist, and servers may have restarted or be behind. No operation may be under way when a check begins.</para>
+/// <para>The service orders its operations in Paxos <i>instances</i>. A server saves the instances that are still needed (its <i>saved
+/// state</i>), and a <i>snapshot</i> of its data, which replaces the instances that it has forgotten.</para>
+/// <para>Several checks change the time limit for each operation (<c>PatienceRule</c>) or the servers that a client can reach, and don't
+/// restore them.</para>
+/// </remarks>
 internal static class ServiceLimits
 {
     /// <summary>The number of clients for <see cref="CheckThroughputAsync"/>.</summary>
     public const int BusyClients = 10;
 
-    /// <summary>Checks the time and the calls for the operations of clients that never pause, and returns their workload.</summary>
+    /// <summary>Checks the throughput and the calls per operation with clients that never pause, and returns their workload, which is still
+    /// running.</summary>
     public static async Task<KvWorkload> CheckThroughputAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
     {
         const int operations = 80;
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         var load = new KvWorkload(cluster) { Keys = 3, PauseMax = TimeSpan.Zero };
-        var before = cluster.Network.Calls;
+        var callsBefore = cluster.Network.Calls;
         load.Start(clients);
         await cluster.UntilAsync(Rules.Throughput, "operations to return under continuous load", "10 clients", () =>
         {
+            // If the wait times out, the report should show the oldest open operation. The note expires as time passes, so renew it.
             if (cluster.History.Operations.FirstOrDefault(operation => operation.Returned is null) is { } oldest)
                 cluster.History.NoteLate(oldest);
             return load.Done >= operations;
         });
         Rules.ConcurrentOperationCalls.Times(cluster.Servers.Count).Check(
-            cluster.World, (cluster.Network.Calls - before) / load.Done, "calls per operation under continuous load");
+            cluster.World, (cluster.Network.Calls - callsBefore) / load.Done, "calls per operation under continuous load");
         return load;
     }
 
-    /// <summary>Checks the time for fifty operations, which the clients do in turn.</summary>
+    /// <summary>Checks the total time for fifty operations that run one after the other.</summary>
     public static async Task CheckSpeedAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
     {
         var start = cluster.World.Now;
@@ -38,12 +48,12 @@ internal static class ServiceLimits
             "check what an operation waits for");
     }
 
-    /// <summary>Checks the calls for operations that the clients do in turn, and then those of idle servers.</summary>
+    /// <summary>Counts the remote calls for operations that run one after the other, and then the calls of the idle servers.</summary>
     public static async Task CheckCallsAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
     {
         const int operations = 40;
         using var story = cluster.World.Announce("clients put forty values, one after the other, and the calls are counted");
-        var before = cluster.Network.Calls;
+        var callsBefore = cluster.Network.Calls;
         for (var i = 0; i < operations; i++)
         {
             await clients[i % clients.Count].PutAsync("k", $"{i};");
@@ -51,26 +61,28 @@ internal static class ServiceLimits
         }
 
         Rules.OperationCalls.Times(operations * cluster.Servers.Count).Check(
-            cluster.World, cluster.Network.Calls - before, "calls for 40 operations, one after the other");
+            cluster.World, cluster.Network.Calls - callsBefore, "calls for 40 operations, one after the other");
         cluster.World.Announce("no client asks any more, and the calls of the idle servers are counted");
         await cluster.PassAsync(1.Seconds());
         await CheckIdleCallsAsync(cluster);
     }
 
-    /// <summary>Checks that servers without clients fill the gaps in what they know.</summary>
-    /// <remarks>A server that has restarted may have begun with a snapshot, and so need fewer instances than its Done says.</remarks>
+    /// <summary>Checks that each server learns, without a client's request, all decisions below the highest one that it knows.</summary>
+    /// <remarks>Servers that have restarted are skipped. Such a server may have begun with a snapshot, and so need fewer instances than its
+    /// calls of <c>Done</c> suggest.</remarks>
     public static async Task CheckIdleServersLearnAsync(KvCluster cluster)
     {
         var log = cluster.DecisionLog;
         foreach (var server in cluster.Servers.Where(server => server.Node.Incarnation == 1))
         {
-            var last = log.Begun.Reverse().FirstOrDefault(server.HasDecided);
-            foreach (var missed in log.Begun.Where(sequence => sequence < last && log.Decided(sequence) is not null).ToList())
+            var highestKnown = log.Begun.Reverse().FirstOrDefault(server.HasDecided);
+            foreach (var missed in log.Begun.Where(sequence => sequence < highestKnown && log.Decided(sequence) is not null).ToList())
                 await LearnsAsync(cluster, server, missed);
         }
     }
 
-    /// <summary>Waits until a server without clients knows a decision that it has missed.</summary>
+    /// <summary>Waits until a server without clients knows a decision that it has missed, or has called <c>Done</c> for that
+    /// instance.</summary>
     public static Task LearnsAsync(KvCluster cluster, PaxosServer server, int missed) => cluster.UntilAsync(
         Rules.IdleServersLearn,
         "an idle server to learn a decision that it missed",
@@ -80,60 +92,64 @@ internal static class ServiceLimits
     /// <summary>Checks the calls of servers that have had no client for some time.</summary>
     public static async Task CheckIdleCallsAsync(KvCluster cluster)
     {
-        var before = cluster.Network.Calls;
+        var callsBefore = cluster.Network.Calls;
         await cluster.PassAsync(1.Seconds());
-        Rules.IdleCalls.Check(cluster.World, cluster.Network.Calls - before, "calls in a second without a client");
+        Rules.IdleCalls.Check(cluster.World, cluster.Network.Calls - callsBefore, "calls in a second without a client");
     }
 
     /// <summary>Checks that the servers free executed instances, and that operations which add no data don't enlarge a snapshot.</summary>
     public static async Task CheckMemoryAsync(KvCluster cluster, KvClient client)
     {
         cluster.PatienceRule = Rules.AnswerAfterFaults;
-        // The saved state can't hold these values, so each server takes a snapshot that has all earlier data. Only one has a client.
+        // Measure a baseline. These values add up to more than the saved state may hold, so each server must take a snapshot, which then
+        // has all earlier data. Only one server gets the requests, and the others must follow on their own.
         var asked = cluster.Draw(cluster.RandomFor(0), 1);
         client.ReachOnly(asked);
         for (var i = 0; i < 24; i++)
             await client.PutAsync("short", $"{i}".PadRight(2000, '.'));
         await SettleAsync(cluster, client, asked);
         await SettleAsync(cluster, client, cluster.Servers);
-        // A snapshot that is a little old may still have one long value.
-        var data = cluster.Servers.Max(server => server.Node.SnapshotSize) + 2000;
-        // A plan can use any key.
-        var missing = "missing".PadRight(8000, '.');
-        while (cluster.History.Keys.Contains(missing))
-            missing += '.';
-        // Gets change nothing, but they fill instances, too.
+        // A snapshot may lag a little behind, so allow for one long value that has since been overwritten.
+        var snapshotBaseline = cluster.Servers.Max(server => server.Node.SnapshotSize) + 2000;
+        // The key is long, so that a server which keeps it exceeds the limit. It must be unused, and a hand-written plan can use any key.
+        var missingKey = "missing".PadRight(8000, '.');
+        while (cluster.History.Keys.Contains(missingKey))
+            missingKey += '.';
+        // Gets add no data, although they take up Paxos instances. So the snapshots must not grow much beyond the baseline.
         for (var i = 0; i < 3; i++)
-            await client.GetsAsync(missing, "");
+            await client.GetsAsync(missingKey, "");
         await SettleAsync(cluster, client, cluster.Servers, isReading: true);
         foreach (var server in cluster.Servers)
         {
             Rules.SnapshotSize.CheckDisk(
                 server.Node,
-                (_, snapshot) => Math.Max(0, snapshot - data),
+                (_, snapshot) => Math.Max(0, snapshot - snapshotBaseline),
                 "extra bytes in a snapshot after operations that add no data",
                 cluster.AdviceOnDisk(server));
         }
     }
 
-    /// <summary>Checks the operations of a client while the last servers are cut off or slow, and while no server reaches
-    /// another.</summary>
+    /// <summary>Checks that operations return in time while a minority of the servers is cut off or slow, and that they don't return while
+    /// no server can reach another.</summary>
     public static async Task CheckMinorityAsync(KvCluster cluster, KvClient client)
     {
         List<PaxosServer> majority = [.. cluster.Servers.Take(cluster.Majority)];
+        // The minority is cut off from the other servers. The client can still ask it, and must then move on to another server.
         cluster.ConnectOnly(majority);
         cluster.PatienceRule = Rules.OtherServer;
         await client.AppendAsync("k", "cut off;");
 
+        // The minority is slow, and the client reaches only the fast servers.
         cluster.EndFaults();
         cluster.SlowDownAllBut(majority);
         client.ReachOnly(majority);
-        // A clerk may have to change to another server first.
+        // The first operation gets extra time, because the client may have to find a fast server first.
         cluster.PatienceRule = Rules.OperationWithSlowMinority.Plus(Durations.CalmDown);
         await client.GetAsync("k");
         cluster.PatienceRule = Rules.OperationWithSlowMinority;
         await client.AppendAsync("k", "slow;");
 
+        // All servers are cut off from each other. Once the slow messages have arrived, even a get must block until the faults end.
         cluster.ConnectOnly();
         await cluster.PassAsync(Durations.LateMessages);
         cluster.Patience = null;
@@ -145,33 +161,38 @@ internal static class ServiceLimits
         await cluster.ReturnAsync(get);
     }
 
-    /// <summary>Puts values that have 48,000 letters together.</summary>
+    /// <summary>Puts <paramref name="count"/> long values, which add up to more than a server's saved state may hold.</summary>
+    /// <param name="round">A number that makes the values differ from those of other calls.</param>
     public static async Task PutLongAsync(KvClient client, int count, int round)
     {
         for (var i = 0; i < count; i++)
             await client.PutAsync($"long {i % 3}", $"{round}.{i}".PadRight(48_000 / count, '.'));
     }
 
-    /// <summary>Lets a client put values until each server has forgotten an instance, and so needs its snapshot after a restart, or
-    /// until a saved state is too large.</summary>
+    /// <summary>Lets a client put values until each server has forgotten an instance, and so needs its snapshot after a restart.</summary>
+    /// <remarks>If a server never forgets, its saved state grows until <see cref="SettleAsync"/> fails the trial, which ends the
+    /// loop.</remarks>
     public static async Task ForceSnapshotsAsync(KvCluster cluster, KvClient client)
     {
         while (cluster.Servers.Any(server => server.Min == 0))
             await SettleAsync(cluster, client, cluster.Servers);
     }
 
-    /// <summary>Lets each of these servers answer ten short operations, and then checks its saved state.</summary>
-    /// <remarks>A server that proposes learns from the replies how far the others are.</remarks>
+    /// <summary>Lets each of the given servers answer ten short operations, and then checks that their saved states are small.</summary>
+    /// <remarks>A server may forget an instance only when it knows that all servers are done with it. That knowledge travels on Paxos
+    /// requests and replies, so the operations give each server the chance to learn how far the others are.</remarks>
+    /// <param name="isReading">Whether the operations are gets rather than puts.</param>
     public static async Task SettleAsync(
         KvCluster cluster, KvClient client, IReadOnlyList<PaxosServer> asked, bool isReading = false)
     {
-        // If a server may still have been catching up when the operations began, they can be repeated.
-        var caughtUp = cluster.World.Now + cluster.CatchUpTime;
+        // No server can forget the instances that a lagging server still has to learn. So if the operations began before the time for
+        // catching up was over, and a saved state is still too large, repeat them.
+        var caughtUpAt = cluster.World.Now + cluster.CatchUpTime;
         bool mayRepeat;
         do
         {
-            mayRepeat = cluster.World.Now < caughtUp;
-            // The other servers may look for new operations only once a second.
+            mayRepeat = cluster.World.Now < caughtUpAt;
+            // Spread the operations over seconds, because servers without a client may look for new decisions only once a second.
             for (var i = 0; i < 10; i++)
             {
                 foreach (var server in asked)
@@ -185,10 +206,10 @@ internal static class ServiceLimits
                 }
             }
 
-            // As in part B, a server may remove forgotten instances a second later.
-            await cluster.PassUntilAsync(1.Seconds(), AreSmall);
+            // As in part B, a server has one more second to remove forgotten instances from its disk.
+            await cluster.PassUntilAsync(1.Seconds(), AreSavedStatesSmall);
         }
-        while (mayRepeat && !AreSmall());
+        while (mayRepeat && !AreSavedStatesSmall());
 
         foreach (var server in asked)
         {
@@ -199,6 +220,6 @@ internal static class ServiceLimits
                 cluster.AdviceOnDisk(server));
         }
 
-        bool AreSmall() => asked.All(server => server.Node.PersistedSize <= Rules.ServiceState.Limit);
+        bool AreSavedStatesSmall() => asked.All(server => server.Node.PersistedSize <= Rules.ServiceState.Limit);
     }
 }

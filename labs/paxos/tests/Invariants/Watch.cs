@@ -1,7 +1,15 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks a server of a group after each event in which its code ran.</summary>
-/// <remarks>Only what a service can observe decides a trial. The state that a probe shows explains a failure.</remarks>
+/// <summary>Checks the safety rules of one Paxos group, by reading a server's <c>Status</c> and <c>Min</c> after each event in which its
+/// code ran.</summary>
+/// <remarks>
+/// <para>The <see cref="DecisionLog"/> compares the decisions of different servers. This class adds the rules for a single server: it keeps
+/// a decision until it restarts, it reports exactly the instances below its <c>Min</c> as forgotten, and <c>Min</c> neither decreases nor
+/// passes an instance that is still needed. A <see cref="ServerMemory"/> remembers the server's earlier reports, and selects the instances
+/// to query.</para>
+/// <para>Only what is visible through <see cref="IPaxos"/> may fail a trial. <see cref="AcceptorWatch"/> reads promises and votes through
+/// an optional probe, so it is registered only as an explanation, which adds a cause to a failure that another check has found.</para>
+/// </remarks>
 internal sealed class Watch
 {
     private readonly IReadOnlyList<PaxosServer> _servers;
@@ -9,10 +17,9 @@ internal sealed class Watch
     private readonly ServerMemory[] _memory;
     private readonly bool _isSequence;
 
-    /// <param name="world">The world of the servers.</param>
-    /// <param name="servers">The group.</param>
-    /// <param name="decisions">The group's proposals and decisions.</param>
-    /// <param name="isSequence">Whether the student has already written Min, in part B and later.</param>
+    /// <summary>Registers the checks with the world, which runs them for the rest of the trial.</summary>
+    /// <param name="isSequence">Whether to read and check <c>Min</c>, which students write only in part B. Otherwise it counts as
+    /// 0.</param>
     public Watch(World world, IReadOnlyList<PaxosServer> servers, DecisionLog decisions, bool isSequence)
     {
         (_servers, _decisions, _isSequence) = (servers, decisions, isSequence);
@@ -22,7 +29,8 @@ internal sealed class Watch
         world.AddExplanation(node => CheckIfUp(node, acceptors.Check));
     }
 
-    // The node may belong to a client or to another group.
+    // The world calls this for every node. Ids are unique only within a group, so a client or a server of another group can have the id of
+    // one of these servers.
     private void CheckIfUp(SimulatedNode node, Action<PaxosServer> check)
     {
         if (node.IsRunning && node.Id < _servers.Count && _servers[node.Id] is { Paxos: not null } server && server.Node == node)
@@ -34,28 +42,29 @@ internal sealed class Watch
         var memory = _memory[server.Id];
         memory.Live(server.Node.Incarnation);
         var sequences = memory.Look(_decisions.ByBeginning);
-        var (min, views) = server.Look(paxos => (
+        var (min, statuses) = server.Look(paxos => (
             _isSequence ? paxos.Min : 0, sequences.Select(sequence => (Sequence: sequence, Status: paxos.Status(sequence))).ToList()));
-        if (views is null)
+        // Look returns the default value if the server is down or not constructed yet.
+        if (statuses is null)
             return;
 
         if (_isSequence)
             CheckMin(server, memory, min);
-        foreach (var (sequence, status) in views)
+        foreach (var (sequence, status) in statuses)
             Check(server, memory, sequence, status, min);
     }
 
     private void CheckMin(PaxosServer server, ServerMemory memory, int min)
     {
-        var life = server.Node.Incarnation;
+        var incarnation = server.Node.Incarnation;
         Rules.Min.Check(
             min >= server.LastMin,
-            $"Min of {server} went back from {server.LastMin} to {min}{(memory.MinLife < life ? " after a restart" : "")}");
-        var most = _decisions.MinMax(_servers.Count);
+            $"Min of {server} went back from {server.LastMin} to {min}{(memory.MinLife < incarnation ? " after a restart" : "")}");
+        var highestAllowed = _decisions.MinMax(_servers.Count);
         Rules.Min.Check(
-            min <= most || server.Node.World.IsFaultSuppressed,
-            $"Min of {server} is {min}, but the servers' Done calls allow at most {most}");
-        (server.LastMin, memory.MinLife) = (min, life);
+            min <= highestAllowed || server.Node.World.IsFaultSuppressed,
+            $"Min of {server} is {min}, but the servers' Done calls allow at most {highestAllowed}");
+        (server.LastMin, memory.MinLife) = (min, incarnation);
     }
 
     private void Check(PaxosServer server, ServerMemory memory, int sequence, PaxosStatus? status, int min)

@@ -1,88 +1,107 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The probabilities with which <see cref="PaxosSearch"/> draws, in percent unless the name says otherwise.</summary>
-/// <remarks>An object has those that each round draws anew. A zero in a list switches a move off in some rounds.</remarks>
+/// <summary>The probabilities and sizes with which <see cref="PaxosSearch"/> generates its random tests. Probabilities are in percent
+/// unless the name says otherwise.</summary>
+/// <remarks>
+/// <para>A trial consists of <i>rounds</i>. In each round, servers compete to decide one Paxos instance, and then a <i>rival</i>, a server
+/// that doesn't know the decision, tries to get another value decided. A <i>move</i> is one action of a proposer, such as the delivery of
+/// one phase's requests. An <i>ending</i> is an extra check of progress at the end of a trial.</para>
+/// <para>The static members are the same for all trials, and most of their comments name the bugs that they are meant to find. An object
+/// holds the probabilities that are chosen anew for each round, as in swarm testing. Changing a number changes the trials that the seeds
+/// generate, so it needs a release mark (<c>ChangedIn</c>) on the scenarios.</para>
+/// </remarks>
 internal sealed class PaxosOdds
 {
-    // Proposers that give up, and servers that keep what they should forget. Only long values show the second bug.
+    // Finds proposers that give up, and servers that keep instances which they should forget. The second bug exceeds the limit on the saved
+    // state only with long values.
     public const int QuietEnding = 25;
     public const int LongValues = 30;
 
-    // Proposers that need an answer from a server that stays away.
+    // Finds proposers that wait for a reply from a server that stays unreachable.
     public const int EndingWithoutMinority = 35;
     public const int SequenceEndingWithoutMinority = 20;
     public const int EndingOverBadLinks = 6;
 
-    // Pauses that never shrink, messages that are repeated forever, and timeouts that are too short.
+    // Finds backoff that is never reset, messages that are resent forever, and timeouts that are too short.
     public const int HealthyEnding = 6;
     public const int EndingWithTimeLimits = 6;
 
-    // Votes that expire, tables with a fixed size, and values that are cut.
+    // The share of large trials, and the fewest instances in one that is large by repetition. Finds votes that expire, tables with a fixed
+    // size, and values that are truncated.
     public const int Large = 6;
     public const int ManyInstancesMin = 6;
 
-    // Servers that catch up in batches.
+    // An ordinary trial in which a minority misses a medium number of instances. Finds bugs in servers that catch up in batches.
     public const int MiddlingSequence = 1;
     public const int MiddlingInstancesMin = 60;
     public const int MiddlingInstancesMax = 110;
     public const int AbsentServerReturns = 70;
 
-    // Servers that take their own vote for the decided value.
+    // A server without the decision gets some of the latest requests that it has missed. Finds servers that mistake their own vote for the
+    // decided value.
     public const int LosersHearTheWinner = 15;
     public const int MissedRequestsMax = 4;
     public const int MissedRequestArrives = 65;
 
-    // Votes that are counted for another instance.
+    // One server proposes in two instances at once. Finds votes that are counted for the wrong instance.
     public const int TwoInstancesAtOnce = 15;
     public const int OldestMessageFirst = 50;
 
-    // Late replies need a ballot that is left half done, and a long round ends most of those.
+    // Late replies need a ballot that is left unfinished. A long round finishes most ballots, so some rounds that want late replies are
+    // short. WaitForReplies is the chance that a proposer with held replies waits instead of retrying; LateReplies is subtracted from it.
     public const int ShortRound = 50;
     public const int WaitForReplies = 70;
     public const int RepliesArrive = 40;
     public const int StopAfterLatePromises = 50;
 
-    // A first phase that fails changes little, so it rarely does.
+    // The chance that a first phase reaches no majority. It is low, because such a failure changes little.
     public const int FirstPhaseReachesFew = 5;
 
-    // Servers that begin a second proposer, or that use the time of day for ballots and pauses.
+    // Finds servers that begin a second proposer when Start is repeated, or that use the time of day for ballots and pauses. ClockJumps is
+    // the share of the crashes that are replaced by a jump of the clock.
     public const int StartAgain = 3;
     public const int ClockJumps = 5;
 
-    // A rival finds a decision that can be undone. In a sequence, some decisions get none, so that servers miss them.
+    // A rival finds decisions that can be undone. In part B, some rounds have no rival, so that some servers never hear of the decision.
+    // RivalFirst is the chance that the rival runs before the unfinished ballots resume.
     public const int RivalInSequence = 70;
     public const int RivalFirst = 25;
     public const int TriesOfRival = 3;
     public const int OldMessagesBeforeRivalMax = 3;
 
-    // Servers that treat a peer differently after a long silence.
+    // Finds servers that treat a peer differently after a long silence.
     public const int SleepBeforeRival = 8;
     public static readonly TimeSpan SleepMax = 3600.Seconds();
 
-    // Servers that forget too early, or that take part in a forgotten instance.
+    // The chances that Done names the current instance rather than any used one, and that a used instance is started again. Finds servers
+    // that forget too early, or that take part in a forgotten instance.
     public const int DoneWithLatest = 75;
     public const int StartOldInstance = 30;
 
-    // The other instances follow a gap, or are earlier ones. They find lists and rings in place of a table.
+    // The chance that the next round uses the next instance number. Otherwise an offset is added to the highest number so far. Finds
+    // servers that keep their instances in a list or a ring buffer instead of a dictionary.
     public const int NextInstance = 75;
     public static readonly int[] InstanceOffsets = [2, 1000, 1024, -1];
 
-    // Part A has one round. A round also ends at its first decision.
+    // The number of rounds in part B (part A has one), and of moves per round. The moves also stop at the round's first decision.
     public static readonly int[] RoundsInSequence = [2, 3];
     public static readonly (int Min, int Max) Moves = (6, 45);
     public static readonly (int Min, int Max) MovesInSequence = (6, 20);
     public static readonly (int Min, int Max) MovesOfShortRound = (2, 6);
 
-    // The messages to and from each other server that arrive. Two instances have eight, so at least one stays open.
+    // How many messages are delivered per peer when a server proposes in two instances at once. Deciding both takes eight (two instances,
+    // two phases, request and reply), so at least one instance stays undecided.
     public static readonly int[] MessagesOfTwoInstances = [4, 5, 6, 7];
 
+    // The chance that a server is told Done after a round. Each round picks one of these values.
     public static readonly int[] ServicesDone = [0, 70, 100, 100];
     public static readonly int[] JumpSeconds = [-3600, 3600];
 
-    // The number of latest messages from which an old one is drawn.
+    // How far back, counted in messages, the search looks for an old message to deliver.
     public static readonly int[] OldMessageAges = [6, 20, 100];
 
-    /// <summary>Draws the probabilities of a round.</summary>
+    /// <summary>Chooses the probabilities of a round.</summary>
+    /// <remarks>A value that is listed several times is more likely, and a zero switches the behavior off for the round.</remarks>
     public PaxosOdds(Dice dice)
     {
         (FaultsPerMille, FaultCount) = (dice.OneOf(0, 0, 0, 15, 60), dice.OneOf(3, 8));
@@ -98,10 +117,11 @@ internal sealed class PaxosOdds
         ReplyToCopy = dice.OneOf(0, 0, 0, 30);
     }
 
-    /// <summary>The chance of one of the framework's faults at a point, in thousandths.</summary>
+    /// <summary>The chance, in thousandths, that <see cref="RandomFaults"/> injects a fault at a given message or effect within a
+    /// step.</summary>
     public int FaultsPerMille { get; }
 
-    /// <summary>The largest number of these faults.</summary>
+    /// <summary>The largest number of faults that <see cref="RandomFaults"/> injects in the round.</summary>
     public int FaultCount { get; }
 
     /// <summary>The chance that a second phase reaches no majority, which leaves votes for different values.</summary>
@@ -113,7 +133,7 @@ internal sealed class PaxosOdds
     /// <summary>The chance that the replies of a phase are held, so that a value is chosen without its proposer's knowledge.</summary>
     public int RepliesHeld { get; }
 
-    /// <summary>The chance that another server goes on after a phase.</summary>
+    /// <summary>The chance that the next move goes to a random server, although the current proposer could continue.</summary>
     public int OtherProposer { get; }
 
     /// <summary>The chance of a late or repeated message, which finds acceptors that go back to an older ballot.</summary>
@@ -122,15 +142,18 @@ internal sealed class PaxosOdds
     /// <summary>The chance of a restart between two phases, which finds state that isn't saved.</summary>
     public int Crash { get; }
 
-    /// <summary>The chance of a restart or an old message in the middle of a step, which finds replies before saves.</summary>
+    /// <summary>The chance of a restart or an old message in the middle of a step, which finds servers that reply before they
+    /// save.</summary>
     public int FaultAtPoint { get; set; }
 
-    /// <summary>The equal, empty or unusual values to propose; none if all values are plain and different.</summary>
+    /// <summary>A few values from which all proposals are picked, so that they can be equal, empty or unusual. If the list is empty, each
+    /// proposal gets a plain, unique value.</summary>
     public IReadOnlyList<string> Values { get; }
 
     /// <summary>The chance that replies outlive their ballot, which finds proposers that count them for the next one.</summary>
     public int LateReplies { get; }
 
-    /// <summary>The chance that a proposer gets the reply to a copy of its request, which an acceptor may have refused.</summary>
+    /// <summary>The chance that a request is duplicated, and the proposer gets the reply to the duplicate, which the acceptor may have
+    /// refused.</summary>
     public int ReplyToCopy { get; set; }
 }

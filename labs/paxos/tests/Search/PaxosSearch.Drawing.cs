@@ -1,74 +1,86 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <content>Draws plans. Proposers take turns, phase by phase, each time with other servers. As soon as one server knows a decision, the
-/// others try to decide something else.
-/// <para>A step runs as soon as it is drawn, so each choice sees the state that the earlier steps have left. The order of the calls to
-/// <c>Dice</c> decides the trials, so a change of it needs a release mark.</para>
-/// <para>Messages are held until a step delivers them. The steps are defined in PaxosSearch.cs. <c>_tell</c> delivers a server's latest
-/// requests to some others, and <c>_ask</c> also delivers their replies. <c>_propose</c> and <c>_timeOut</c> let a server begin or retry,
-/// and reach some others. <c>_sequence</c> is null if the servers decide only one instance.</para></content>
+/// <content>Chooses the random steps with which the search tries to make a Paxos group decide two values for one instance.
+/// <para>Uniformly random deliveries would rarely get that far, so a trial follows a strategy, in <i>rounds</i> of one instance each.
+/// Proposers alternate phase by phase, and each phase reaches different servers, which leaves unfinished ballots and conflicting votes. As
+/// soon as one server knows a decision, a <i>rival</i> that doesn't know it proposes, and must not get another value decided.</para>
+/// <para>The clocks are stopped, and messages are held until a step delivers them. The steps are defined in PaxosSearch.cs.
+/// <c>_deliverRequestsStep</c> delivers a server's latest requests to the given servers, and <c>_roundTripStep</c> also delivers their
+/// replies. <c>_proposeStep</c> and <c>_timeOutStep</c> let a server begin or retry, and exchange messages with the given servers; with an
+/// empty list, its requests are just held. <c>_sequenceWatch</c> is null in part A, which has only one instance.</para>
+/// <para>To <i>draw</i> a step is to choose it at random and run it at once, so each choice sees the state that earlier steps have left. A
+/// replay runs only the recorded steps, so this file must change the world only through steps. Adding, removing or reordering a use of
+/// <c>Dice</c> changes the trial of each seed, and needs a release mark (<c>ChangedIn</c>) on the scenarios.</para></content>
 internal sealed partial class PaxosSearch
 {
-    private readonly HashSet<(PaxosServer Server, int Life, int Instance)> _started = [];
+    // The proposals that were begun. A restart ends a proposal, so each entry includes the server's incarnation.
+    private readonly HashSet<(PaxosServer Server, int Incarnation, int Instance)> _started = [];
 
-    // How many requests each server had sent when its last phase was delivered. If it has sent more, it has a new phase.
+    // How many requests each server had sent when its last phase was delivered. If it has sent more since, it has begun a new phase.
     private readonly Dictionary<PaxosServer, long> _callsAtLastPhase = [];
+
+    // The instances of the rounds so far, including the current one.
     private readonly List<int> _instances = [0];
 
     // The current instance. The moves and choices below are about it, unless they name another.
     private int _instance;
     private int _lastValueNumber;
 
-    // A server that has missed many instances, and whose service still needs them. Otherwise they would mostly be forgotten before it
-    // has to learn them.
+    // A server that has missed many instances, or null. It is never told Done, because the group would then forget most of these instances
+    // before the server has to learn them.
     private PaxosServer? _lagging;
 
-    // Draw sets them before the first step.
+    // The probabilities of the current round. Draw sets them before the first step.
     private PaxosOdds _odds = null!;
 
-    private List<PaxosServer> Undecided => [.. _all.Where(server => IsOpen(server, _instance))];
+    private List<PaxosServer> Undecided => [.. _servers.Where(server => IsPending(server, _instance))];
 
     protected override void Draw()
     {
         DrawStyle();
-        if (_sequence is not null && Dice.Chance(PaxosOdds.LongValues) && Scale.Drawn == Dimensions.None)
-            _lengthenValues();
-        if (_sequence is not null && Scale.Drawn == Dimensions.Repetitions)
+        // Some trials of part B begin with long values or many instances. Scale.Drawn says in which way, if any, the framework has chosen
+        // to make this trial large.
+        if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.LongValues) && Scale.Drawn == Dimensions.None)
+            _lengthenValuesStep();
+        if (_sequenceWatch is not null && Scale.Drawn == Dimensions.Repetitions)
             DrawManyInstances(Dice.Magnitude(PaxosOdds.ManyInstancesMin, ManyInstancesMax));
-        else if (_sequence is not null && Scale.Drawn == Dimensions.None && !_hasLongValues && Dice.Chance(PaxosOdds.MiddlingSequence))
+        else if (_sequenceWatch is not null && Scale.Drawn == Dimensions.None && !_hasLongValues && Dice.Chance(PaxosOdds.MiddlingSequence))
             DrawManyInstances(Dice.Between(PaxosOdds.MiddlingInstancesMin, PaxosOdds.MiddlingInstancesMax));
-        for (var rounds = _sequence is null ? 1 : Dice.Pick(PaxosOdds.RoundsInSequence); rounds > 0; rounds--)
+        for (var rounds = _sequenceWatch is null ? 1 : Dice.Pick(PaxosOdds.RoundsInSequence); rounds > 0; rounds--)
         {
             DrawStyle();
-            var server = Dice.Pick(_all);
-            if (_sequence is not null && _all.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesAtOnce))
-                ProposeTwice(server);
-            // Proposers take turns until the instance is decided, or until the round's moves are used up.
+            var server = Dice.Pick(_servers);
+            if (_sequenceWatch is not null && _servers.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesAtOnce))
+                ProposeInTwoInstances(server);
+            // Proposers alternate until the instance is decided, or until the round's moves are used up.
             var isShort = _odds.LateReplies > 0 && Dice.Chance(PaxosOdds.ShortRound);
-            var (min, max) = isShort ? PaxosOdds.MovesOfShortRound : _sequence is null ? PaxosOdds.Moves : PaxosOdds.MovesInSequence;
+            var (min, max) = isShort ? PaxosOdds.MovesOfShortRound
+                : _sequenceWatch is null ? PaxosOdds.Moves : PaxosOdds.MovesInSequence;
             for (var left = Dice.Between(min, max); left > 0 && _cluster.Decided(_instance) is null; left--)
             {
-                if (!Advance(server) || Dice.Chance(_odds.OtherProposer))
-                    server = Dice.Pick(_all);
+                if (!AdvanceProposer(server) || Dice.Chance(_odds.OtherProposer))
+                    server = Dice.Pick(_servers);
             }
 
-            if (_sequence is null || Dice.Chance(PaxosOdds.RivalInSequence))
+            if (_sequenceWatch is null || Dice.Chance(PaxosOdds.RivalInSequence))
                 TryToUndoDecision();
-            if (_sequence is not null)
+            if (_sequenceWatch is not null)
                 FinishInstance();
         }
 
-        // A server that has missed an earlier decision may still try to get one.
+        // A server that has missed an earlier decision may still propose there, after the others have moved on. The last two entries are
+        // the instance of the last round, and the next one that FinishInstance has chosen.
         foreach (var instance in _instances.SkipLast(2))
         {
             _instance = instance;
             RunRival();
         }
 
-        if (_sequence is not null && Dice.Chance(PaxosOdds.EndingWithTimeLimits))
-            _checkTimesAtEnd();
+        if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.EndingWithTimeLimits))
+            _checkTimesAtEndStep();
     }
 
+    // Injects faults in the middle of a step: just before a message arrives, or (if Message is null) just after an effect such as a save.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -77,11 +89,12 @@ internal sealed partial class PaxosSearch
         if (!Dice.Chance(_odds.FaultAtPoint))
             return;
         if (point.Message is null)
-            CrashOrJumpClock(_all[point.Node.Id]);
+            CrashOrJumpClock(_servers[point.Node.Id]);
         else
-            DeliverOld(_all[point.Node.Id]);
+            DeliverOldMessage(_servers[point.Node.Id]);
     }
 
+    // Chooses new probabilities, both for this class and for the framework's generic faults.
     private void DrawStyle()
     {
         RandomFaults.DrawStyle();
@@ -91,20 +104,23 @@ internal sealed partial class PaxosSearch
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
 
-    // Lets a server take its next step as a proposer, and returns whether it should take another one.
-    private bool Advance(PaxosServer server)
+    // Makes one move for a proposer: delivers its current phase, lets it wait for its replies, or lets it begin a new ballot. Returns
+    // whether the same server should make the next move too.
+    private bool AdvanceProposer(PaxosServer server)
     {
         if (Dice.Chance(_odds.OldMessage))
-            DeliverOld(Dice.Pick(_all));
+            DeliverOldMessage(Dice.Pick(_servers));
         if (Dice.Chance(_odds.Crash))
-            CrashOrJumpClock(Dice.Pick(_all));
+            CrashOrJumpClock(Dice.Pick(_servers));
         DeliverOutdatedReplies(server);
 
-        var waiting = Dice.Shuffled(_cluster.Except(server)).Where(other => LatestRequest(server, other) is { IsAwaited: true }).ToList();
+        // The peers that have not received the server's latest request, and whose reply it still awaits.
+        var unreached = Dice.Shuffled(_cluster.Except(server))
+            .Where(other => HeldLatestRequest(server, other) is { IsAwaited: true }).ToList();
         var hasSentSinceLastPhase = server.Node.Calls > _callsAtLastPhase.GetValueOrDefault(server);
-        if (waiting.Count > 0 && HasStarted(server) && hasSentSinceLastPhase)
-            return DeliverPhase(server, waiting);
-        // The more a style favors late replies, the less often a proposer waits for its held ones.
+        if (unreached.Count > 0 && HasStarted(server) && hasSentSinceLastPhase)
+            return DeliverPhase(server, unreached);
+        // In a round that favors late replies, the proposer retries instead of waiting, so that its held replies become outdated.
         if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.WaitForReplies - _odds.LateReplies))
         {
             // If the replies stay held, the proposer may learn much later that its value was chosen.
@@ -117,7 +133,8 @@ internal sealed partial class PaxosSearch
         return true;
     }
 
-    // A server waits for replies of some type, and gets only those to an earlier request of that type. Returns whether this has happened.
+    // Sometimes delivers a server's held replies, if one of them answers an earlier request of the same type as its latest one, such as the
+    // Prepare of an earlier ballot. This finds proposers that count old replies for a new ballot. Returns whether it has delivered them.
     private bool DeliverOutdatedReplies(PaxosServer server)
     {
         var latest = Messages.All.LastOrDefault(message => !message.IsReply && message.From == server.Node);
@@ -128,59 +145,61 @@ internal sealed partial class PaxosSearch
         }
 
         Messages.DeliverReplies(server.Node);
-        _timeOut(server, []);
+        _timeOutStep(server, []);
         return true;
     }
 
     // Delivers the requests of a proposer's current phase to less than a majority, to a bare majority, or to all. Their replies arrive or
     // are held. Returns whether the proposer should go on.
-    private bool DeliverPhase(PaxosServer server, List<PaxosServer> waiting)
+    private bool DeliverPhase(PaxosServer server, List<PaxosServer> unreached)
     {
-        // The first message of a run is a request of the first phase.
-        var isFirstPhase = LatestRequest(server, waiting[0])!.Type == Messages.All[0].Type;
+        // The student names the message types, but the first message of a run must be a request of the first phase.
+        var isFirstPhase = HeldLatestRequest(server, unreached[0])!.Type == Messages.All[0].Type;
         var reachesNoMajority = Dice.Chance(isFirstPhase ? PaxosOdds.FirstPhaseReachesFew : _odds.ReachesFew);
         // The proposer itself counts towards the majority.
         var count = reachesNoMajority ? Dice.Between(0, _cluster.Majority - 2)
-            : Dice.Chance(_odds.ReachesAll) ? waiting.Count
+            : Dice.Chance(_odds.ReachesAll) ? unreached.Count
             : _cluster.Majority - 1;
         var getsReplies = !Dice.Chance(isFirstPhase ? _odds.RepliesHeld / 2 : _odds.RepliesHeld);
         _callsAtLastPhase[server] = server.Node.Calls;
-        // A majority is enough, so the replies of the others can outlive their ballot.
-        var hasLatePromises = isFirstPhase && count < waiting.Count && Dice.Chance(_odds.LateReplies);
+        // The proposer needs only a majority. So the other servers can get the request too, and their promises can stay held until a later
+        // ballot.
+        var hasLatePromises = isFirstPhase && count < unreached.Count && Dice.Chance(_odds.LateReplies);
         if (hasLatePromises)
-            _tell(server, [.. waiting.Skip(count)]);
+            _deliverRequestsStep(server, [.. unreached.Skip(count)]);
         else if (!isFirstPhase && !reachesNoMajority && Dice.Chance(_odds.LateReplies))
-            count = waiting.Count;
+            count = unreached.Count;
         if (count > 0)
-            (getsReplies ? DrawAnswers : _tell)(server, [.. waiting.Take(count)]);
+            (getsReplies ? DrawRoundTrip : _deliverRequestsStep)(server, [.. unreached.Take(count)]);
         return getsReplies && !reachesNoMajority && !(hasLatePromises && Dice.Chance(PaxosOdds.StopAfterLatePromises));
     }
 
-    // The step of a whole phase has no points, so a reply to a copy needs its own steps.
-    private void DrawAnswers(PaxosServer server, IReadOnlyList<PaxosServer> others)
+    // Delivers a server's latest requests and their replies. Sometimes it delivers each request twice, and only the replies to the
+    // duplicates. DrawAt can't add that fault here, because it isn't called for the messages of _roundTripStep.
+    private void DrawRoundTrip(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
         if (!Dice.Chance(_odds.ReplyToCopy))
         {
-            _ask(server, others);
+            _roundTripStep(server, others);
             return;
         }
 
-        List<SearchMessage> requests = [.. others.Select(other => LatestRequest(server, other)).OfType<SearchMessage>()];
-        _tell(server, others);
+        List<SearchMessage> requests = [.. others.Select(other => HeldLatestRequest(server, other)).OfType<SearchMessage>()];
+        _deliverRequestsStep(server, others);
         var first = Messages.All.Count;
         requests.ForEach(Messages.Deliver);
         DeliverRepliesSince(first, server);
     }
 
-    // A majority decides many instances, and the other servers miss them all.
+    // A bare majority decides the instances from 0 to count - 1, without random faults, and the other servers miss them all.
     private void DrawManyInstances(int count)
     {
-        var order = Dice.Shuffled(_all);
+        var order = Dice.Shuffled(_servers);
         (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
         _odds.ReplyToCopy = 0;
-        _proposeMany(order[0], count, 0, order[1.._cluster.Majority]);
+        _proposeManyStep(order[0], count, 0, order[1.._cluster.Majority]);
         _instances.Add(_instance = count);
-        // In a large trial, catching up costs too much to demand it each time.
+        // In a large trial, catching up on every instance would cost too much to demand it each time.
         if (Scale.Drawn == Dimensions.None)
             _lagging = order[^1];
         Scale.DrawTransferFaults();
@@ -188,8 +207,9 @@ internal sealed partial class PaxosSearch
             Messages.DeliverAmong(Nodes(order[0], [order[^1]]));
     }
 
-    // One server proposes in two instances at once, and their messages arrive in any order.
-    private void ProposeTwice(PaxosServer server)
+    // One server proposes in two instances at once, and only some of the messages arrive, in random order. A rival then tests the earlier
+    // instance, and the round goes on with the later one.
+    private void ProposeInTwoInstances(PaxosServer server)
     {
         var (firstMessage, group) =
             (Messages.All.Count, Nodes(server, [.. Dice.Shuffled(_cluster.Except(server)).Take(_cluster.Majority - 1)]));
@@ -199,7 +219,7 @@ internal sealed partial class PaxosSearch
         ProposeOrRetry(server, []);
         for (var left = Dice.Pick(PaxosOdds.MessagesOfTwoInstances) * (group.Length - 1); left > 0 && Held() is { Count: > 0 } held; left--)
             Messages.Deliver(Dice.Chance(PaxosOdds.OldestMessageFirst) ? held[0] : Dice.Pick(held));
-        _timeOut(server, []);
+        _timeOutStep(server, []);
         var later = _instance;
         _instance = earlier;
         RunRival();
@@ -209,20 +229,23 @@ internal sealed partial class PaxosSearch
             [.. Messages.All.Skip(firstMessage).Where(one => one.IsHeld && group.Contains(one.From) && group.Contains(one.To))];
     }
 
+    // Calls Start if this incarnation has not started the instance, and occasionally even if it has. Otherwise lets the server time out.
     private void ProposeOrRetry(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
         if (_started.Add((server, server.Node.Incarnation, _instance)) || Dice.Chance(PaxosOdds.StartAgain))
-            _propose(server, _odds.Values.Count > 0 ? Dice.Pick(_odds.Values) : $"v{++_lastValueNumber}", _instance, others);
+            _proposeStep(server, _odds.Values.Count > 0 ? Dice.Pick(_odds.Values) : $"v{++_lastValueNumber}", _instance, others);
         else
-            _timeOut(server, others);
+            _timeOutStep(server, others);
     }
 
-    private void DeliverOld(PaxosServer server)
+    // Delivers a late or duplicated message to a server, if there is one.
+    private void DeliverOldMessage(PaxosServer server)
     {
         if (RandomFaults.OldMessage(server.Node, Dice.Pick(PaxosOdds.OldMessageAges)) is { } old)
             Messages.Deliver(old);
     }
 
+    // A crashed server restarts at once.
     private void CrashOrJumpClock(PaxosServer server)
     {
         if (Dice.Chance(PaxosOdds.ClockJumps))
@@ -236,10 +259,11 @@ internal sealed partial class PaxosSearch
     // Disturbs the servers that don't know the decision, and then lets them propose. They must not decide another value.
     private void TryToUndoDecision()
     {
+        // Stop the random faults within steps. If the round has no decision yet, try to get one first.
         (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
         if (_cluster.Decided(_instance) is null)
             RunRival();
-        // A vote that has expired by now lets the rival choose another value.
+        // Sometimes let a long time pass. If a server's votes wrongly expire, the rival can then choose another value.
         if (Scale.Drawn == Dimensions.Durations)
             Scale.DrawNow();
         else if (Dice.Chance(PaxosOdds.SleepBeforeRival))
@@ -249,12 +273,12 @@ internal sealed partial class PaxosSearch
         foreach (var server in Undecided)
         {
             for (var left = PaxosOdds.OldMessagesBeforeRivalMax; left > 0 && Dice.Chance(_odds.OldMessage); left--)
-                DeliverOld(server);
+                DeliverOldMessage(server);
             if (Dice.Chance(_odds.Crash))
                 CrashOrJumpClock(server);
         }
 
-        // Ballots that were left half done go on, and a new one begins.
+        // The unfinished ballots resume, and a rival begins a new one, in either order.
         var isRivalFirst = Dice.Chance(PaxosOdds.RivalFirst);
         if (isRivalFirst)
             RunRival();
@@ -264,7 +288,8 @@ internal sealed partial class PaxosSearch
             RunRival();
     }
 
-    // A server that has voted for a loser gets some phases of the winner's ballot, and misses others.
+    // A server that may have voted for a losing value gets some requests of the winning ballot, and misses others. For example, it may hear
+    // of the decision without having received the winning Accept.
     private void DeliverSomeMissedRequests(PaxosServer server)
     {
         var missed = Messages.Held.Where(held => !held.IsReply && held.To == server.Node).TakeLast(PaxosOdds.MissedRequestsMax);
@@ -275,43 +300,46 @@ internal sealed partial class PaxosSearch
         }
     }
 
-    // A proposer that was left half done goes through its two phases. A patient one gets its held replies only when they are outdated.
+    // Lets an unfinished proposer go through up to two phases. Usually it first gets its held replies. With delaysReplies, it gets them
+    // only once they are outdated.
     private void Resume(PaxosServer server)
     {
-        var isPatient = Dice.Chance(_odds.LateReplies);
-        if (HasHeldReplies(server) && !isPatient)
+        var delaysReplies = Dice.Chance(_odds.LateReplies);
+        if (HasHeldReplies(server) && !delaysReplies)
             Messages.DeliverReplies(server.Node);
-        for (var phases = 2; phases > 0 && IsOpen(server, _instance); phases--)
+        for (var phases = 2; phases > 0 && IsPending(server, _instance); phases--)
         {
-            var count = !DeliverOutdatedReplies(server) && isPatient ? _all.Count : _cluster.Majority - 1;
+            var count = !DeliverOutdatedReplies(server) && delaysReplies ? _servers.Count : _cluster.Majority - 1;
             List<PaxosServer> others =
-                [.. AllUndecidedFirst().Where(other => LatestRequest(server, other) is { IsAwaited: true }).Take(count)];
+                [.. AllUndecidedFirst().Where(other => HeldLatestRequest(server, other) is { IsAwaited: true }).Take(count)];
             if (others.Count > 0)
-                DrawAnswers(server, others);
+                DrawRoundTrip(server, others);
         }
     }
 
-    // A server that doesn't know the decision proposes, and reaches a majority that prefers other such servers.
+    // A server that doesn't know the decision proposes, and reaches a bare majority with as many other such servers as possible. It gets
+    // several tries, because its first ballots may be too low.
     private void RunRival()
     {
         var rivals = AllUndecidedFirst().Take(_cluster.Majority).ToList();
-        for (var tries = 0; tries < PaxosOdds.TriesOfRival && IsOpen(rivals[0], _instance); tries++)
+        for (var tries = 0; tries < PaxosOdds.TriesOfRival && IsPending(rivals[0], _instance); tries++)
             ProposeOrRetry(rivals[0], rivals[1..]);
     }
 
-    // Services say what they are done with, and the next instance follows: the next number, one after a gap, or an earlier one.
+    // Ends a round of part B. Some servers are told Done, so that instances can be forgotten, and an old instance may be started again.
+    // Then it chooses the next instance: the next number, one after a gap, or an earlier one.
     private void FinishInstance()
     {
         var percent = Dice.Pick(PaxosOdds.ServicesDone);
-        foreach (var server in Dice.Shuffled(_all).Where(server => Dice.Chance(percent) && server.Max >= 0 && server != _lagging))
+        foreach (var server in Dice.Shuffled(_servers).Where(server => Dice.Chance(percent) && server.Max >= 0 && server != _lagging))
         {
-            _done(server, Math.Min(server.Max ?? 0, Dice.Chance(PaxosOdds.DoneWithLatest) ? _instance : Dice.Pick(_instances)));
+            _doneStep(server, Math.Min(server.Max ?? 0, Dice.Chance(PaxosOdds.DoneWithLatest) ? _instance : Dice.Pick(_instances)));
             if (Dice.Chance(_odds.Crash))
                 CrashOrJumpClock(server);
         }
 
         if (Dice.Chance(PaxosOdds.StartOldInstance))
-            _propose(Dice.Pick(_all), $"v{++_lastValueNumber}", Dice.Pick(_instances), [Dice.Pick(_all)]);
+            _proposeStep(Dice.Pick(_servers), $"v{++_lastValueNumber}", Dice.Pick(_instances), [Dice.Pick(_servers)]);
         var last = _instances.Max();
         _instance = Dice.Chance(PaxosOdds.NextInstance) ? last + 1 : Math.Max(0, last + Dice.Pick(PaxosOdds.InstanceOffsets));
         _instances.Add(_instance);
@@ -319,8 +347,8 @@ internal sealed partial class PaxosSearch
 
     // ---- Choices -------------------------------------------------------------------------------------------------------------
 
-    // Servers that know the decision would only tell it, so they come last.
-    private IEnumerable<PaxosServer> AllUndecidedFirst() => Dice.Shuffled(_all).OrderBy(server => !IsOpen(server, _instance));
+    // Shuffles the servers, but puts those that know the decision last, because they could simply pass it on to a proposer.
+    private IEnumerable<PaxosServer> AllUndecidedFirst() => Dice.Shuffled(_servers).OrderBy(server => !IsPending(server, _instance));
 
     private bool HasStarted(PaxosServer server) => _started.Contains((server, server.Node.Incarnation, _instance));
 

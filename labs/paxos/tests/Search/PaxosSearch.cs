@@ -1,195 +1,230 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The steps of the search in parts A and B. All clocks stand still and all messages are held, until a step moves them.</summary>
-/// <remarks>It sees only what a service sees, and the types of messages. Progress is demanded only at the end, when the clocks run
-/// again.</remarks>
+/// <summary>The search of parts A and B: a randomized test that controls the order of all messages and timeouts, to make a Paxos group
+/// break a rule.</summary>
+/// <remarks>
+/// <para>Paxos must be safe under any timing, but its bugs need rare orders of events. So the search stops all clocks and holds all
+/// messages, and nothing happens until a <i>step</i> fires a timer or delivers a message. The cluster checks safety after every event.
+/// Progress is demanded only at the end, when the clocks run again. The search must work with any student's protocol, so it sees only
+/// <see cref="IPaxos"/> and the types of messages.</para>
+/// <para>This file defines the steps and the end of a trial, and PaxosSearch.Drawing.cs chooses the steps. They are recorded as sentences
+/// in a <i>plan</i>, which can be saved, shrunk and replayed. So a step must be safe to run in any state, and must make no random choices.
+/// Keep its sentence and its effect as they are, or saved plans will break.</para>
+/// </remarks>
 internal sealed partial class PaxosSearch : PlanSearch
 {
     private const int InstanceMax = 100_000;
     private const int ManyInstancesMax = 300;
 
-    // One value of this length is larger than the saved state may be.
-    private const int LongValueLetters = 2000;
+    // A single value of this length exceeds the limit on the saved state, so a server that fails to forget it is caught.
+    private const int LongValueLength = 2000;
 
     private readonly PaxosCluster _cluster;
-    private readonly IReadOnlyList<PaxosServer> _all;
-    private readonly SequenceWatch? _sequence;
-    private readonly Action<PaxosServer, string, int, IReadOnlyList<PaxosServer>> _propose;
-    private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _timeOut;
-    private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _ask;
-    private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _tell;
-    private readonly Action<PaxosServer, int> _done = (_, _) => { };
-    private readonly Action<PaxosServer, int, int, IReadOnlyList<PaxosServer>> _proposeMany = (_, _, _, _) => { };
-    private readonly Action _lengthenValues = () => { };
-    private readonly Action _checkTimesAtEnd = () => { };
+    private readonly IReadOnlyList<PaxosServer> _servers;
+
+    // Null in part A, which has only instance 0. The code also uses it to tell the two parts apart.
+    private readonly SequenceWatch? _sequenceWatch;
+
+    // Calling one of these records the step in the plan, and then runs it. The constructor's sentences explain the arguments. A server that
+    // "reaches" some others exchanges messages only with them, and all other messages stay held.
+    private readonly Action<PaxosServer, string, int, IReadOnlyList<PaxosServer>> _proposeStep;
+    private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _timeOutStep;
+    private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _roundTripStep;
+    private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _deliverRequestsStep;
+
+    // These steps exist only in part B, and do nothing in part A.
+    private readonly Action<PaxosServer, int> _doneStep = (_, _) => { };
+    private readonly Action<PaxosServer, int, int, IReadOnlyList<PaxosServer>> _proposeManyStep = (_, _, _, _) => { };
+    private readonly Action _lengthenValuesStep = () => { };
+    private readonly Action _checkTimesAtEndStep = () => { };
+
     private readonly PaxosEndings _endings;
-    private IReadOnlyList<PaxosServer> _absent = [];
+
+    // Settings that steps make. They are not set directly, so that a replay of the plan has them too.
+    private IReadOnlyList<PaxosServer> _absentAtEnd = [];
     private bool _hasLongValues;
     private bool _checksTimes;
 
     public PaxosSearch(PaxosCluster cluster)
         : base(cluster)
     {
-        (_cluster, _all) = (cluster, cluster.Servers);
+        (_cluster, _servers) = (cluster, cluster.Servers);
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 500.Microseconds()) };
         StopClocks();
-        Faults.Allow(Harm.Messages | Harm.Crash | Harm.Jump, _all);
+        Faults.Allow(Harm.Messages | Harm.Crash | Harm.Jump, _servers);
         cluster.DemandSaves();
 
-        var (server, group, instance) = (StepWord.OneOf(_all), StepWord.ListOf(StepWord.OneOf(_all)), StepWord.Number(0, InstanceMax));
-        _timeOut = Steps.Define("{} times out, and reaches {}", server, group, (one, others) => Meet(one, others, () => TimeOut(one)));
-        _tell = Steps.Define("the latest requests of {} arrive at {}", server, group, Tell);
-        _ask = Steps.Define("the latest requests of {} are answered by {}", server, group, Ask);
+        var (server, group, instance) =
+            (StepWord.OneOf(_servers), StepWord.ListOf(StepWord.OneOf(_servers)), StepWord.Number(0, InstanceMax));
+        _timeOutStep = Steps.Define(
+            "{} times out, and reaches {}", server, group, (one, others) => ExchangeUntilDecision(one, others, () => TimeOut(one)));
+        _deliverRequestsStep = Steps.Define("the latest requests of {} arrive at {}", server, group, Tell);
+        _roundTripStep = Steps.Define("the latest requests of {} are answered by {}", server, group, Ask);
         if (cluster is SequenceCluster sequence)
         {
-            _sequence = new SequenceWatch(sequence);
-            _propose = Steps.Define("{} proposes {} in instance {}, and reaches {}", server, StepWord.Text, instance, group, Propose);
-            _done = Steps.Define("{} is done with instance {}", server, instance, Done);
-            _proposeMany = Steps.Define(
+            _sequenceWatch = new SequenceWatch(sequence);
+            _proposeStep = Steps.Define("{} proposes {} in instance {}, and reaches {}", server, StepWord.Text, instance, group, Propose);
+            _doneStep = Steps.Define("{} is done with instance {}", server, instance, Done);
+            _proposeManyStep = Steps.Define(
                 "{} proposes in {} instances from {} on, and reaches {}",
                 server,
                 StepWord.Number(1, ManyInstancesMax),
                 instance,
                 group,
                 ProposeMany);
-            _lengthenValues = Steps.Passive.Define("from now on, proposed values are long", () => _hasLongValues = true);
-            _checkTimesAtEnd = Steps.Passive.Define("at the end, the limits for slow and lossy links must hold", () => _checksTimes = true);
+            _lengthenValuesStep = Steps.Passive.Define("from now on, proposed values are long", () => _hasLongValues = true);
+            _checkTimesAtEndStep = Steps.Passive.Define(
+                "at the end, the limits for slow and lossy links must hold", () => _checksTimes = true);
         }
         else
         {
             var propose = Steps.Define(
                 "{} proposes {}, and reaches {}", server, StepWord.Text, group, (one, value, others) => Propose(one, value, 0, others));
-            _propose = (one, value, _, others) => propose(one, value, others);
-            // Saved plans have this step. New ones have the ending without a minority.
-            _ = Steps.Passive.Define("after the repair, the others must first decide without {}", group, absent => _absent = absent);
+            _proposeStep = (one, value, _, others) => propose(one, value, others);
+            // This step is never drawn, because PaxosEndings has an ending without a minority. It is defined so that saved plans which
+            // contain it still run.
+            _ = Steps.Passive.Define("after the repair, the others must first decide without {}", group, absent => _absentAtEnd = absent);
         }
 
         DefineStarts();
-        NameSituations();
-        _endings = new PaxosEndings(cluster, _sequence);
+        DefineCoverageGoals();
+        _endings = new PaxosEndings(cluster, _sequenceWatch);
         _endings.Define(Endings);
         Scale.Allow(Dimensions.All, PaxosOdds.Large);
     }
 
+    // Ends all faults, and demands that every server learns the decisions that it lacks.
     protected override async Task FinishAsync()
     {
         Repair();
-        if (_absent.Count > 0 && _cluster.Except(_absent) is var rest && rest.Count >= _cluster.Majority)
+        if (_absentAtEnd.Count > 0 && _cluster.Except(_absentAtEnd) is var rest && rest.Count >= _cluster.Majority)
         {
-            _cluster.Isolate(_absent);
+            _cluster.Isolate(_absentAtEnd);
             await _cluster.PassAsync(Durations.InFlight);
             await _cluster.StartAsync(rest.Where(server => !server.HasDecided(0)));
             await _cluster.DecidesAsync(Rules.DecisionAfterFaults, rest, 0, "a decision of the connected majority");
         }
 
-        await (_sequence?.ConcludeAsync() ?? _cluster.ConvergeAsync());
-        if (_checksTimes && _all.Count >= 3)
+        await (_sequenceWatch?.ConcludeAsync() ?? _cluster.ConvergeAsync());
+        if (_checksTimes && _servers.Count >= 3)
             await _endings.CheckTimesAsync();
     }
 
     private static SimulatedNode[] Nodes(PaxosServer one, IReadOnlyList<PaxosServer> others) =>
         [one.Node, .. others.Select(other => other.Node)];
 
-    private static bool IsOpen(PaxosServer server, int instance) => server.Status(instance) is { Fate: Fate.Pending };
+    private static bool IsPending(PaxosServer server, int instance) => server.Status(instance) is { Fate: Fate.Pending };
 
-    // The step ends as soon as one server knows a new decision, so no other server knows it yet.
-    private void Meet(PaxosServer server, IReadOnlyList<PaxosServer> others, Action begin)
+    // Runs "begin", and delivers the resulting messages among these servers. It stops as soon as one server knows a new decision, so that
+    // the others don't hear of it and can still try to decide something else.
+    private void ExchangeUntilDecision(PaxosServer server, IReadOnlyList<PaxosServer> others, Action begin)
     {
         var decided = _cluster.DecisionLog.DecidedCount;
         Messages.Exchange(Nodes(server, others), begin, () => _cluster.DecisionLog.DecidedCount > decided);
     }
 
-    private SearchMessage? LatestRequest(PaxosServer from, PaxosServer to) =>
+    // Returns the latest request from one server to another, or null if there is none or it is no longer held.
+    private SearchMessage? HeldLatestRequest(PaxosServer from, PaxosServer to) =>
         Messages.All.LastOrDefault(message => !message.IsReply && message.From == from.Node && message.To == to.Node)
             is { IsHeld: true } latest ? latest : null;
 
+    // Delivers a server's latest requests to the given servers. Their replies stay held.
     private void Tell(PaxosServer server, IReadOnlyList<PaxosServer> others) =>
-        others.Select(other => LatestRequest(server, other)).OfType<SearchMessage>().ToList().ForEach(Messages.Deliver);
+        others.Select(other => HeldLatestRequest(server, other)).OfType<SearchMessage>().ToList().ForEach(Messages.Deliver);
 
-    // This is one phase of a ballot. The requests of the next one are held.
+    // Runs one phase of a ballot: delivers a server's latest requests, and then their replies. The requests of the next phase stay held.
     private void Ask(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
-        var first = Messages.All.Count;
+        var firstIndex = Messages.All.Count;
         Tell(server, others);
-        DeliverRepliesSince(first, server);
+        DeliverRepliesSince(firstIndex, server);
     }
 
-    private void DeliverRepliesSince(int first, PaxosServer server) =>
-        Messages.All.Skip(first).Where(message => message.IsReply && message.To == server.Node).ToList().ForEach(Messages.Deliver);
+    private void DeliverRepliesSince(int firstIndex, PaxosServer server) =>
+        Messages.All.Skip(firstIndex).Where(message => message.IsReply && message.To == server.Node).ToList().ForEach(Messages.Deliver);
 
+    // Fires the server's timers until it sends a request, for at most the time that the handout allows for a decision.
     private void TimeOut(PaxosServer server) => Time.TimeOut(server.Node, Rules.DecisionAfterFaults.Limit);
 
-    private void Propose(PaxosServer server, string value, int instance, IReadOnlyList<PaxosServer> others) => Meet(server, others, () =>
-    {
-        var (calls, text) = (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLetters, '.') : value);
-        _endings.NoteStart(server, instance);
-        World.Tester.Start(() => _sequence is null ? server.StartAsync(instance, text) : SequenceWatch.StartAsync(server, instance, text));
-        Time.Settle();
-        // In some designs, a proposer begins with a pause.
-        if (server.Node.Calls == calls && IsOpen(server, instance))
-            TimeOut(server);
-    });
+    private void Propose(PaxosServer server, string value, int instance, IReadOnlyList<PaxosServer> others) =>
+        ExchangeUntilDecision(server, others, () =>
+        {
+            var (calls, text) = (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLength, '.') : value);
+            _endings.NoteStart(server, instance);
+            World.Tester.Start(() =>
+                _sequenceWatch is null ? server.StartAsync(instance, text) : SequenceWatch.StartAsync(server, instance, text));
+            Time.Settle();
+            // Some proposers begin with a pause. If no request has been sent, end that pause, because the clocks are stopped.
+            if (server.Node.Calls == calls && IsPending(server, instance))
+                TimeOut(server);
+        });
 
     private void ProposeMany(PaxosServer server, int count, int first, IReadOnlyList<PaxosServer> others)
     {
+        // Extend the time limits at the end, because a server may have to catch up on all these instances.
         Scale.Grow(count);
         for (var instance = first; instance < first + count; instance++)
             Propose(server, $"m{instance}", instance, others);
     }
 
-    // A service knows only of instances that its server has heard of.
+    // Done may name only instances that the server has heard of. The negated comparison also skips a server that is down, whose Max is
+    // null.
     private void Done(PaxosServer server, int instance)
     {
         if (!(instance <= server.Max))
             return;
-        World.Tester.Start(() => _sequence!.DoneAsync(server, instance));
+        World.Tester.Start(() => _sequenceWatch!.DoneAsync(server, instance));
         Time.Settle();
     }
 
+    // Defines small, fixed situations. An exhaustive search replays them, and tries faults at each of their messages and effects.
     private void DefineStarts()
     {
-        if (_all.Count < 3)
+        if (_servers.Count < 3)
             return;
-        var (first, second, rest) = (_all[0], _all[1], _all.Skip(2).Take(_cluster.Majority - 1).ToList());
+        var (first, second, rest) = (_servers[0], _servers[1], _servers.Skip(2).Take(_cluster.Majority - 1).ToList());
         DefineStart("two servers propose, one after the other", () =>
         {
-            _propose(first, "a", 0, rest);
-            _propose(second, "b", 0, rest);
-            _timeOut(second, rest);
+            _proposeStep(first, "a", 0, rest);
+            _proposeStep(second, "b", 0, rest);
+            _timeOutStep(second, rest);
             Messages.DeliverAmong(World.Nodes);
         });
         DefineStart("two servers propose at the same time", () =>
         {
-            _propose(first, "a", 0, []);
-            _propose(second, "b", 0, []);
+            _proposeStep(first, "a", 0, []);
+            _proposeStep(second, "b", 0, []);
             Messages.DeliverAmong(World.Nodes);
         });
-        if (_sequence is null)
+        if (_sequenceWatch is null)
             return;
         DefineStart("an instance is forgotten while a server still proposes in it", () =>
         {
-            _propose(second, "b", 0, []);
-            _propose(first, "a", 0, rest);
-            _all.ToList().ForEach(server => _done(server, 0));
-            _propose(first, "c", 1, _cluster.Except(first));
-            _timeOut(second, rest);
+            _proposeStep(second, "b", 0, []);
+            _proposeStep(first, "a", 0, rest);
+            _servers.ToList().ForEach(server => _doneStep(server, 0));
+            _proposeStep(first, "c", 1, _cluster.Except(first));
+            _timeOutStep(second, rest);
         });
     }
 
-    private void NameSituations()
+    // Names situations that some trials should reach, to measure how good the search is. They never affect a verdict. A condition is
+    // evaluated at each message or effect within a step (a "point"), and with null after each step.
+    private void DefineCoverageGoals()
     {
         Sometimes("a majority doesn't know a decision that a server has reported", _ => _cluster.DecisionLog.Begun.Any(
-            instance => _cluster.Decided(instance) is not null && _all.Count(server => IsOpen(server, instance)) >= _cluster.Majority));
-        Sometimes("two servers have accepted different values", _ => _cluster.DecisionLog.Begun.Any(instance => _all
+            instance => _cluster.Decided(instance) is not null
+                && _servers.Count(server => IsPending(server, instance)) >= _cluster.Majority));
+        Sometimes("two servers have accepted different values", _ => _cluster.DecisionLog.Begun.Any(instance => _servers
             .Select(server => server.Look(paxos => (paxos as IPaxosProbe)?.AcceptedValue(instance)))
             .OfType<string>().Distinct().Count() > 1));
         Sometimes("a request waits for a server that has restarted", _ =>
             Messages.Held.Any(message => message is { IsReply: false, To.Incarnation: > 1 }));
-        if (_sequence is null)
+        if (_sequenceWatch is null)
             return;
         Sometimes("a request reaches a server that has forgotten more than its sender", point =>
-            point?.Message is { IsReply: false } message && _all[message.To.Id].Min > _all[message.From.Id].Min);
+            point?.Message is { IsReply: false } message && _servers[message.To.Id].Min > _servers[message.From.Id].Min);
         Sometimes("a server that has restarted has forgotten an instance", point =>
-            point is null && _all.Any(server => server is { Min: > 0, Node.Incarnation: > 1 }));
+            point is null && _servers.Any(server => server is { Min: > 0, Node.Incarnation: > 1 }));
     }
 }
