@@ -1,7 +1,14 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Part B: messages that arrive twice, late or slowly, clients that crash, nodes that pause, and all of it together.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
+/// <summary>Part B: tests the server and the clerk (its client library) with duplicated, late and slow messages, client crashes and pauses,
+/// first separately and then all together.</summary>
+/// <remarks>
+/// <para>Most scenarios run a <see cref="KvWorkload"/> in the background, whose clients get and put a few shared keys, and inject faults
+/// meanwhile. <c>PassAsync</c> lets virtual time pass. <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never
+/// fails.</para>
+/// <para>Each result is checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are
+/// linearizable.</para>
+/// </remarks>
 public sealed class FaultScenarios
 {
     /// <summary>The server executes a put only once, even if its request arrives twice, seconds apart.</summary>
@@ -35,6 +42,7 @@ public sealed class FaultScenarios
         await cluster.PassAsync(120.Seconds());
         cluster.EndFaults();
         await load.FinishAsync();
+        // Let the last delayed requests arrive, and then read, so that the history shows any damage they have done.
         await cluster.PassAsync(30.Seconds());
         foreach (var client in clients)
             await client.GetAsync("a");
@@ -42,12 +50,14 @@ public sealed class FaultScenarios
         cluster.CheckHistory();
     }
 
-    /// <summary>A clerk gets its answers over a slow link, on which a reply can take four seconds, and doesn't believe a refusal too
-    /// soon.</summary>
-    /// <remarks>A clerk may send again while it still waits for its first request. Then the second request can overtake the first, which
-    /// finds another version, although the put was executed. Usual bugs: the call's timeout is shorter than the round trip, perhaps only
-    /// for resends, so the clerk sends again forever and ignores every reply; a refusal of the first request counts as certain, even if the
-    /// clerk has sent another.</remarks>
+    /// <summary>A clerk gets its answers over a slow link, on which a reply can take four seconds, and doesn't trust a refusal that its own
+    /// resend may have caused.</summary>
+    /// <remarks>
+    /// <para>A clerk may resend a put while it still waits for the first reply. The second request can then overtake the first, so the
+    /// first request is refused although the put was executed.</para>
+    /// <para>Usual bugs: the call's timeout is shorter than the round trip, perhaps only for resends, so the clerk resends forever and
+    /// ignores every reply; a refusal of the first request counts as certain, even if the clerk has sent another.</para>
+    /// </remarks>
     [Scenario(Part = "B")]
     public async Task A_clerk_waits_for_slow_replies(KvCluster cluster)
     {
@@ -58,15 +68,17 @@ public sealed class FaultScenarios
         clients[1].SlowDown(100.Milliseconds(), 2000.Milliseconds());
         var load = new KvWorkload(cluster, "a") { PauseMax = 100.Milliseconds(), GetsInTen = 5 };
         load.Start(clients);
-        var alone = Task.WhenAll(Enumerable.Range(0, 10).Select(key => PutAloneAsync(clients[1], $"alone {key}")));
-        // A hundred calls at the same time take no longer than one.
-        var together = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => clients[1].GetAsync("greeting")));
+        // The delays of client 1 vary widely, so its requests can overtake each other.
+        var soleWriterPuts = Task.WhenAll(Enumerable.Range(0, 10).Select(key => PutAsSoleWriterAsync(clients[1], $"alone {key}")));
+        // Each of these gets has the usual time limit, so a clerk must not make them wait for each other.
+        var simultaneousGets = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => clients[1].GetAsync("greeting")));
         await cluster.PassAsync(60.Seconds());
         await load.FinishAsync();
-        await alone;
-        await together;
+        await soleWriterPuts;
+        await simultaneousGets;
 
         cluster.World.Announce("a slow link loses the first requests of a get and a put, and stays slow");
+        // These two operations have no time limit of their own. FinishAsync limits them once the link is back.
         cluster.Patience = null;
         clients[0].CutRequests();
         var get = clients[0].GetAsync("greeting");
@@ -88,6 +100,7 @@ public sealed class FaultScenarios
         cluster.Profile = cluster.Unreliable;
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 20.Milliseconds(), GetsInTen = 1 };
         load.Start(clients);
+        // Each round crashes a client, either at once or just before or after one of its next sends, and later restarts some clients.
         for (var round = 0; round < 30; round++)
         {
             var random = cluster.RandomFor(round);
@@ -118,6 +131,8 @@ public sealed class FaultScenarios
         cluster.ExpectFaults();
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 150.Milliseconds() };
         load.Start(clients);
+        // Each round lets the clients' clocks drift by up to 10 % (the unit is parts per million), and pauses one node. Some pauses outlast
+        // the timeout of a call.
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
@@ -164,7 +179,8 @@ public sealed class FaultScenarios
         cluster.CheckHistory();
     }
 
-    private static async Task PutAloneAsync(KvClient client, string key)
+    // Nobody else writes this key, and each put has the current version. So every put is executed, and none may be reported as refused.
+    private static async Task PutAsSoleWriterAsync(KvClient client, string key)
     {
         for (var version = 0; version < 10; version++)
         {

@@ -1,8 +1,13 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Part C: the lock while links fail in one direction and clients crash.</summary>
-/// <remarks>Every scenario also checks that a lock has only one holder at a time, from the moment when Acquire returns until Release is
-/// called.</remarks>
+/// <summary>Part C: tests the lock while links fail in one direction and clients crash.</summary>
+/// <remarks>
+/// <para>A <i>holder</i> is one object of the student's lock class; a client can have several. The cluster fails the trial as soon as two
+/// holders have the same lock, counted from the return of Acquire until the call of Release. So a scenario checks that a client has to wait
+/// simply by starting its Acquire and letting time pass.</para>
+/// <para><see cref="LockUsers"/> runs clients that acquire and release a lock in a loop, and its <c>Sections</c> counts their critical
+/// sections. Maybe is the result of a put that may or may not have been executed.</para>
+/// </remarks>
 public sealed class LockFaultScenarios
 {
     /// <summary>A client that is cut off in one direction while it acquires or releases the lock finds out whether it succeeded.</summary>
@@ -19,6 +24,8 @@ public sealed class LockFaultScenarios
         cluster.World.Announce("four clients take turns with a lock while their links keep failing in one direction");
         var users = new LockUsers(cluster, "l") { StayMax = 60.Milliseconds() };
         users.Start(clients);
+        // Each round briefly cuts some links in one direction. Most cuts hit the replies, because a put that is executed but not answered
+        // ends in Maybe.
         for (var round = 0; round < 60; round++)
         {
             var random = cluster.RandomFor(round);
@@ -40,9 +47,10 @@ public sealed class LockFaultScenarios
         cluster.EndFaults();
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 5);
         await users.FinishAsync();
+        // Two scripted cases of a disturbed release follow. The empty text ends the previous phase in the failure report.
         cluster.World.Announce("");
         await ReleaseWhileCutOffAsync(cluster, clients[0], clients[1]);
-        // A release may read the key before its put.
+        // The loss should hit the reply to the release's put. A release may read the key first, so try both its first and its second reply.
         await AcquireAfterLostReplyAsync(cluster, clients[2], clients[3], repliesBeforeLoss: 0);
         await AcquireAfterLostReplyAsync(cluster, clients[2], clients[3], repliesBeforeLoss: 1);
 
@@ -69,7 +77,7 @@ public sealed class LockFaultScenarios
         await cluster.PassAsync(random.Between(0.Milliseconds(), 500.Milliseconds()));
         holder.Restart();
         _ = cluster.RunAsync(() => holder.AcquireAsync("l"));
-        // A lease of some minutes is wrong, too. On slow links, waiting for them costs few requests.
+        // Wait for minutes, because even a long lease is wrong. Slow links keep the number of requests in that time small.
         foreach (var client in clients)
             client.SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         await cluster.PassAsync(300.Seconds());
@@ -90,29 +98,32 @@ public sealed class LockFaultScenarios
             var random = cluster.RandomFor(round);
             var order = clients.ToArray();
             random.Shuffle(order);
-            var (holder, dead, alive) = (order[0], order[1..3], order[3..]);
+            var (holder, victims, survivors) = (order[0], order[1..3], order[3..]);
             var name = $"lock {round}";
             await cluster.GetsLockAsync(holder, name);
+            // The four other clients begin to wait, one after the other. Two of them will crash while they wait.
             var waiting = new List<Task>();
             foreach (var client in order[1..])
             {
-                if (dead.Contains(client))
-                    _ = cluster.RunAsync(() => WaitAndDieAsync(client, name));
+                if (victims.Contains(client))
+                    _ = cluster.RunAsync(() => WaitUntilCrashedAsync(client, name));
                 else
                     waiting.Add(cluster.RunAsync(() => TakeOneTurnAsync(client, name)));
                 await cluster.PassAsync(random.Between(0.Milliseconds(), 20.Milliseconds()));
             }
 
             await cluster.PassAsync(random.Between(0.Milliseconds(), 300.Milliseconds()));
-            foreach (var client in dead)
+            foreach (var client in victims)
                 client.Node.Crash();
             await cluster.PassAsync(random.Between(20.Milliseconds(), 100.Milliseconds()));
-            dead[0].Restart();
+            // One victim is back before the release, without asking for the lock again. The other stays down until the round ends.
+            victims[0].Restart();
+            // Check once, with a longer wait, that the crashes have not freed the lock.
             if (round == 0)
                 await cluster.KeepWaitingAsync();
             await holder.ReleaseAsync(name);
             await cluster.WithinAsync(Rules.EverybodysTurn, "every client to get the lock", $"\"{name}\"", Task.WhenAll(waiting));
-            dead[1].Restart();
+            victims[1].Restart();
         }
     }
 
@@ -125,6 +136,7 @@ public sealed class LockFaultScenarios
         cluster.ExpectFaults();
         var faults = cluster.Faults();
         cluster.World.Announce("five clients take turns with locks while random faults come and go");
+        // A holder that crashes keeps its lock forever. So each epoch uses a new lock, and doesn't wait for its users to finish.
         for (var epoch = 0; epoch < 6; epoch++)
         {
             var users = new LockUsers(cluster, $"lock {epoch}") { StayMax = 300.Milliseconds(), IsGuarding = false };
@@ -136,16 +148,17 @@ public sealed class LockFaultScenarios
 
         cluster.World.Announce("all faults end, and later five clients take turns with a new lock");
         cluster.EndFaults();
-        // Waits for the operations under way, and for the clients that still hold a lock or wait for one.
+        // Leave time for the operations under way, and for the clients that still hold an earlier lock or wait for one.
         await cluster.PassAsync(Rules.AfterFaults.Limit);
-        var last = new LockUsers(cluster, "last lock");
-        last.Start(clients);
+        var finalUsers = new LockUsers(cluster, "last lock");
+        finalUsers.Start(clients);
         await cluster.PassAsync(1.Seconds());
-        await last.FinishAsync();
+        await finalUsers.FinishAsync();
 
         cluster.CheckHistory();
     }
 
+    // A release must not return while its requests can't reach the server, and must free the lock once they can.
     private static async Task ReleaseWhileCutOffAsync(KvCluster cluster, KvClient holder, KvClient other)
     {
         await cluster.GetsLockAsync(holder, "kept");
@@ -172,8 +185,9 @@ public sealed class LockFaultScenarios
         await client.ReleaseAsync(name);
     }
 
-    // A shrunk run may leave out the crash. The client then takes its turn like the others.
-    private static async Task WaitAndDieAsync(KvClient client, string name)
+    // Waits for the lock on a client that is going to crash. Shrinking a failed trial may leave out the crash, and the client must then
+    // release the lock like the others.
+    private static async Task WaitUntilCrashedAsync(KvClient client, string name)
     {
         try
         {
@@ -185,25 +199,29 @@ public sealed class LockFaultScenarios
         }
     }
 
-    // A release loses a reply, and its client acquires the lock again. What remains of the release must not free the lock.
+    // A release loses a reply, and the same holder then acquires the lock again. A leftover of the first release, such as a retry in the
+    // background, must not free the lock this time. repliesBeforeLoss is the number of replies that the release gets before the loss.
     private static async Task AcquireAfterLostReplyAsync(KvCluster cluster, KvClient holder, KvClient rival, int repliesBeforeLoss)
     {
         const string name = "again";
         await cluster.GetsLockAsync(holder, name);
         using var story = cluster.World.Announce("a client releases a lock, and the replies to it are lost for a moment");
+        // With a fixed delay, there is time to cut the link after one reply has arrived, and before the server sends the next.
         holder.SlowDown(5.Milliseconds(), 5.Milliseconds());
-        long answered = holder.Node.CallsAnswered + repliesBeforeLoss;
+        long repliesAtCut = holder.Node.CallsAnswered + repliesBeforeLoss;
         var release = cluster.RunAsync(() => holder.ReleaseAsync(name));
-        await cluster.PassUntilAsync(Limits.FreeLock, () => release.IsCompleted || holder.Node.CallsAnswered >= answered);
+        await cluster.PassUntilAsync(Limits.FreeLock, () => release.IsCompleted || holder.Node.CallsAnswered >= repliesAtCut);
         holder.CutReplies();
+        // Let the current request go out, and keep the link cut until the holder sends another, which shows that it has missed a reply.
         await cluster.PassAsync(1.Milliseconds());
-        long calls = holder.Node.Calls;
-        await cluster.PassUntilAsync(Limits.Operation, () => release.IsCompleted || holder.Node.Calls > calls);
+        long callsBefore = holder.Node.Calls;
+        await cluster.PassUntilAsync(Limits.Operation, () => release.IsCompleted || holder.Node.Calls > callsBefore);
         cluster.EndFaults();
         await cluster.FinishAsync([release]);
 
         cluster.World.Announce("after a release on a failing link, the client acquires the lock again; then a rival wants it");
         await cluster.GetsLockAsync(holder, name);
+        // Give any leftover time to free the lock, and then give the rival time to take it, which would fail the trial.
         await cluster.PassAsync(Limits.FreeLock);
         var waiting = cluster.RunAsync(() => rival.AcquireAsync(name));
         await cluster.PassAsync(Limits.Operation);

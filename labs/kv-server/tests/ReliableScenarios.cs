@@ -1,17 +1,23 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Part A: server and clerk on a network that loses no messages.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
+/// <summary>Part A: tests the server and the clerk (its client library) on a network that loses no messages.</summary>
+/// <remarks>
+/// <para><c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result that their last arguments give. <c>PassAsync</c>
+/// lets virtual time pass. <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never fails.</para>
+/// <para>Each result is checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are
+/// linearizable.</para>
+/// </remarks>
 public sealed class ReliableScenarios
 {
-    // The lower 32 bits of this version are 0.
-    private const long FarAhead = 1L << 32;
+    // Code that cuts a version to 32 bits mistakes this version for 0.
+    private const long VersionBeyond32Bits = 1L << 32;
 
+    // Values that break homemade message formats: separators, quotes, control characters, non-ASCII text and JSON.
     private static readonly string[] OddValues =
         ["second", " a|b,c:d;e/f\\g\"h'i=j&k%l#m\t", "\r\n\0", "null", "Größe \u00e9 \ud83d\ude00", "{\"value\":1}"];
 
-    // These keys are similar, but all different.
-    private static readonly string[] LikeKeys = ["key", "Key", " key", "key ", "key\t", "ke", "keyy", "kéy"];
+    // Different keys that collide if a solution trims, shortens or normalizes them, or ignores case.
+    private static readonly string[] SimilarKeys = ["key", "Key", " key", "key ", "key\t", "ke", "keyy", "kéy"];
 
     /// <summary>The server executes a put only if its version equals the key's. Version 0 creates the key, and each executed put adds
     /// 1.</summary>
@@ -28,20 +34,23 @@ public sealed class ReliableScenarios
             var key = $"key {random.Next()}";
             var ahead = random.NextInt64(2, 1000);
 
+            // While the key is missing, a put with any version but 0 is refused, and creates nothing.
             await one.FindsNoKeyAsync(key);
             await one.PutsAsync(key, "too early", 1, PutResult.NoKey);
             await one.PutsAsync(key, "too early", ahead, PutResult.NoKey);
-            await other.PutsAsync(key, "far too early", FarAhead, PutResult.NoKey);
+            await other.PutsAsync(key, "far too early", VersionBeyond32Bits, PutResult.NoKey);
             await other.FindsNoKeyAsync(key);
 
+            // Version 0 creates the key. After that, both older and newer versions are refused, and change nothing.
             await one.PutsAsync(key, "first", 0, PutResult.Ok);
             await other.GetsAsync(key, "first", 1);
             await one.PutsAsync(key, "first", 0, PutResult.VersionMismatch);
             await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
             await other.PutsAsync(key, "ahead", ahead, PutResult.VersionMismatch);
-            await one.PutsAsync(key, "far ahead", FarAhead + 1, PutResult.VersionMismatch);
+            await one.PutsAsync(key, "far ahead", VersionBeyond32Bits + 1, PutResult.VersionMismatch);
             await one.GetsAsync(key, "first", 1);
 
+            // Each put with the current version adds 1, even if it writes the same value again.
             await other.PutsAsync(key, "second", 1, PutResult.Ok);
             await one.GetsAsync(key, "second", 2);
             await one.PutsAsync(key, "behind", 1, PutResult.VersionMismatch);
@@ -69,13 +78,14 @@ public sealed class ReliableScenarios
         {
             var key = random.Next(versions.Length);
             await cluster.Draw(random).PutsAsync($"key {key}", $"{key}.{step}", versions[key]++, PutResult.Ok);
-            var asked = random.Next(versions.Length);
-            var reply = await cluster.Draw(random).GetAsync($"key {asked}");
+            var keyToRead = random.Next(versions.Length);
+            var reply = await cluster.Draw(random).GetAsync($"key {keyToRead}");
             Rules.RightAnswer.Check(
-                reply.Version == versions[asked],
-                $"\"key {asked}\" was put {versions[asked]} times, but its version is {reply.Version}");
+                reply.Version == versions[keyToRead],
+                $"\"key {keyToRead}\" was put {versions[keyToRead]} times, but its version is {reply.Version}");
         }
 
+        // The key that StartAsync created was never put again, so it must still have version 1.
         foreach (var client in clients)
             await client.GetsAsync("greeting", (await clients[0].GetAsync("greeting")).Value, 1);
 
@@ -91,7 +101,7 @@ public sealed class ReliableScenarios
     {
         var clients = await cluster.StartAsync(2);
         var (one, other) = (clients[0], clients[1]);
-        foreach (var key in LikeKeys.Append("").Append("Schlüssel \u00e9\n"))
+        foreach (var key in SimilarKeys.Append("").Append("Schlüssel \u00e9\n"))
         {
             await one.FindsNoKeyAsync(key);
             var version = 0;
@@ -99,6 +109,7 @@ public sealed class ReliableScenarios
             {
                 await one.PutsAsync(key, value, version, PutResult.Ok);
                 version++;
+                // The key exists even if its value is empty, so it can't be created again.
                 await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
                 await other.GetsAsync(key, value, version);
             }
@@ -115,14 +126,15 @@ public sealed class ReliableScenarios
     public async Task Only_one_put_with_the_same_version_succeeds(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(10);
+        // All clients keep reading one key and putting with the version they read, so many puts compete for each version.
         var load = new KvWorkload(cluster, "k") { GetsInTen = 0 };
         load.Start(clients);
         await cluster.PassAsync(1.Seconds());
         await cluster.PassUntilAsync(Limits.SlowWork, () => load.Oks >= 100);
         await load.FinishAsync();
 
-        var end = await clients[0].GetAsync("k");
-        Rules.RefusalIsFinal.Check(end.Version == load.Oks, $"{load.Oks} puts returned Ok, but the key has version {end.Version}");
+        var final = await clients[0].GetAsync("k");
+        Rules.RefusalIsFinal.Check(final.Version == load.Oks, $"{load.Oks} puts returned Ok, but the key has version {final.Version}");
 
         cluster.CheckHistory();
     }
@@ -138,6 +150,7 @@ public sealed class ReliableScenarios
         cluster.ExpectFaultsWithin(Rules.SlowOperation);
         foreach (var client in clients)
         {
+            // Each client's link gets its own speed, so fast clients change the keys while replies to slow clients are under way.
             var random = cluster.RandomFor(client.Id);
             var slow = random.Between(1.Milliseconds(), 400.Milliseconds());
             client.SlowDown(slow, slow * 2);
@@ -186,20 +199,22 @@ public sealed class ReliableScenarios
     [Scenario(Part = "A")]
     public async Task A_thousand_clerks_cost_a_thousand_requests(KvCluster cluster)
     {
-        const int Each = 50;
+        const int PutsPerClient = 50;
         var clients = await cluster.StartAsync(20);
         var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
+        // Each put appends 8 characters that make its value unique.
         var value = new string('v', 1000 - 8);
         cluster.World.Announce("1,000 new clerks each put a value of 1,000 bytes");
-        await Task.WhenAll(clients.SelectMany(client => Enumerable.Range(0, Each).Select(async number =>
+        await Task.WhenAll(clients.SelectMany(client => Enumerable.Range(0, PutsPerClient).Select(async number =>
         {
             var result = await client.PutByNewClerkAsync($"{client.Id}.{number}", $"{value}{client.Id:00}.{number:00000}", 0);
             Rules.RightAnswer.Check(result == PutResult.Ok, $"{client} created a key, but was told {result} instead of Ok");
         })));
-        // A clerk may have forgotten to stop a timer that sends again.
+        // Wait before counting, to include requests from a resend timer that a clerk forgot to stop.
         await cluster.PassAsync(15.Seconds());
-        Rules.OneRequest.Times(clients.Count * Each).Check(cluster.World, cluster.Network.Calls - calls, "requests for 1,000 puts");
-        Rules.PutBytes.Times(clients.Count * Each).Check(
+        Rules.OneRequest.Times(clients.Count * PutsPerClient).Check(
+            cluster.World, cluster.Network.Calls - calls, "requests for 1,000 puts");
+        Rules.PutBytes.Times(clients.Count * PutsPerClient).Check(
             cluster.World, cluster.Network.Bytes - bytes, "bytes for 1,000 puts of 1,000 bytes");
 
         cluster.World.Announce("20 clients each put a value of 1,000 bytes with an old version");
@@ -228,7 +243,7 @@ public sealed class ReliableScenarios
     {
         Task<PutResult>[] puts = [client.PutAsync(key, "equal", 0), client.PutAsync(key, "equal", 0)];
         await Task.WhenAny(puts);
-        // One put has returned. Even if it was refused, the key has the value now.
+        // One put has returned. If it was refused, the other put must already have been executed, so the key has the value either way.
         await client.GetsAsync(key, "equal", 1);
         var results = await Task.WhenAll(puts);
         Rules.RefusalIsFinal.Check(
@@ -236,13 +251,14 @@ public sealed class ReliableScenarios
             $"{client} put \"equal\" in \"{key}\" with version 0 twice at the same time, and was told {results[0]} and {results[1]}");
     }
 
-    // When the other client puts, the server has mostly answered the first get, and the reply is still under way.
-    private static async Task GetBeforeAndAfterAPutAsync(KvCluster cluster, string key, TimeSpan between)
+    // Client 0, whose link is slow, begins a get. Client 1 then puts, usually while the reply with the old value is still under way. A
+    // second get of client 0 must see the new value, so it can't share the reply to the first get.
+    private static async Task GetBeforeAndAfterAPutAsync(KvCluster cluster, string key, TimeSpan delayBeforePut)
     {
-        var early = cluster.Clients[0].GetAsync(key);
-        await cluster.PassAsync(between);
+        var earlyGet = cluster.Clients[0].GetAsync(key);
+        await cluster.PassAsync(delayBeforePut);
         await cluster.Clients[1].PutsAsync(key, "newer", 1, PutResult.Ok);
         await cluster.Clients[0].GetsAsync(key, "newer", 2);
-        await early;
+        await earlyGet;
     }
 }

@@ -1,19 +1,28 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Part B: requests and replies are lost, and the clerk sends again.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
+/// <summary>Part B: requests and replies are lost, so the clerk (the client library) must resend, and must report honestly what it knows
+/// about a put. The result Maybe means that the put may or may not have been executed.</summary>
+/// <remarks>
+/// <para>The cluster's <c>PatienceRule</c> is the time limit for operations that begin afterwards. A scenario sets <c>Patience</c> to null
+/// before it begins an operation that can't get a reply, and limits that operation with <c>FinishAsync</c> once the link works
+/// again.</para>
+/// <para><c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result that their last arguments give. Each result is
+/// checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are linearizable.</para>
+/// </remarks>
 public sealed class RetryScenarios
 {
-    private static readonly (NetworkProfile Network, TimeSpan Time)[] NothingGetsThrough =
+    // The networks on which a client is cut off, and for how long at least. They differ in how the clerk learns that a call has failed:
+    // after a short delay, only by its timeout, or immediately.
+    private static readonly (NetworkProfile Network, TimeSpan Time)[] Outages =
         [(NetworkProfile.Labrpc, 240.Seconds()), (NetworkProfile.LabrpcSilent, 240.Seconds()), (Networks.Prompt, 10.Seconds())];
 
-    // The clerk sends about one put in five again, so this many in a row can't happen by chance.
+    // On the lossy network, a clerk resends about one put in five. So a correct clerk practically never returns Maybe this often in a row.
     private const int MaybesInARow = 30;
 
-    /// <summary>A put returns Maybe if its reply was lost and the next request finds another version, because the clerk can't tell its own
-    /// put from that of another client.</summary>
+    /// <summary>A put returns Maybe if its reply was lost and the resend finds another version, because the clerk can't tell whether its
+    /// own put or that of another client changed the version.</summary>
     /// <remarks>Usual bugs: the clerk returns VersionMismatch although the put was executed; it guesses, and returns Ok; it gives up before
-    /// it has an answer; after one repeated request, it returns Maybe for all later puts.</remarks>
+    /// it has an answer; after one resend, it returns Maybe for all later puts.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task A_put_whose_reply_was_lost_returns_maybe(KvCluster cluster)
     {
@@ -22,32 +31,36 @@ public sealed class RetryScenarios
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
-            var (blind, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
+            var (cutOff, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
             var key = $"key {round}";
             await other.PutsAsync(key, "before", 0, PutResult.Ok);
 
             using var story = cluster.World.Announce("the replies to a client's put are lost for a while, and another client uses the key");
-            blind.CutReplies();
+            // Requests still reach the server, so the put is executed. The other client polls the key until it sees that.
+            cutOff.CutReplies();
             cluster.Patience = null;
-            var put = blind.PutAsync(key, "blind", 1);
-            var arrival = ArrivesAsync(cluster, other, key);
+            var put = cutOff.PutAsync(key, "blind", 1);
+            var arrival = WaitForVersion2Async(cluster, other, key);
+            // If the wait below times out, this makes the report show the put's messages.
             cluster.World.NotePromise(arrival, put);
-            // The put, a get that just misses it, and the next get.
+            // Allow time for three operations: the put, a get that just misses it, and the next get.
             var threeOperations = Rules.Operation.Plus(2 * Rules.Operation.Limit);
-            await cluster.WithinAsync(threeOperations, "the put to arrive", $"{blind}, round {round}", arrival);
+            await cluster.WithinAsync(threeOperations, "the put to arrive", $"{cutOff}, round {round}", arrival);
             cluster.PatienceRule = Rules.Operation;
+            // Sometimes the value is overwritten, so that not even reading the key would tell the clerk what became of its put.
             if (random.Next(2) == 0)
                 await other.PutsAsync(key, "over it", 2, PutResult.Ok);
-            await StaysOpenAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), blind);
+            await CheckStaysPendingAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), cutOff);
 
-            blind.Reconnect();
+            // The next resend gets a reply: the key no longer has the put's version.
+            cutOff.Reconnect();
             await cluster.FinishAsync(put);
             var result = await put;
             Rules.Maybe.Check(
                 result == PutResult.Maybe,
-                $"{blind} returned {result} instead of Maybe, although its first reply was lost and its retry found another version");
+                $"{cutOff} returned {result} instead of Maybe, although its first reply was lost and its retry found another version");
             cluster.World.Announce("after a put whose reply was lost, the client puts with an old version, without faults");
-            await blind.PutsAsync(key, "stale", 0, PutResult.VersionMismatch);
+            await cutOff.PutsAsync(key, "stale", 0, PutResult.VersionMismatch);
         }
 
         cluster.CheckHistory();
@@ -65,32 +78,35 @@ public sealed class RetryScenarios
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
-            var (blind, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
-            var (key, isOvertaken, isThere) = ($"key {round}", random.Next(2) == 0, random.Next(3) > 0);
-            if (isThere)
+            var (cutOff, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
+            var (key, isOvertaken, keyExists) = ($"key {round}", random.Next(2) == 0, random.Next(3) > 0);
+            if (keyExists)
                 await other.PutsAsync(key, "before", 0, PutResult.Ok);
-            var version = isThere ? 1 : 0;
+            var version = keyExists ? 1 : 0;
 
             using var story = cluster.World.Announce(isOvertaken
                 ? "the requests of two puts are lost for a while, and another client puts one of the keys first"
                 : "the requests of two puts are lost for a while, and no other client puts their keys");
-            blind.CutRequests();
+            // Neither put reaches the server for now. The second put names a key that never exists, so its answer is certain.
+            cutOff.CutRequests();
             cluster.Patience = null;
-            var put = blind.PutAsync(key, "blind", version);
-            var missing = blind.PutAsync($"no {key}", "blind", 1);
+            var put = cutOff.PutAsync(key, "blind", version);
+            var putOfMissingKey = cutOff.PutAsync($"no {key}", "blind", 1);
             cluster.PatienceRule = Rules.Operation;
-            await StaysOpenAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), blind);
+            await CheckStaysPendingAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), cutOff);
             if (isOvertaken)
                 await other.PutsAsync(key, "faster", version, PutResult.Ok);
-            await StaysOpenAsync(cluster, put, random.Between(0.Seconds(), 1.Seconds()), blind);
+            await CheckStaysPendingAsync(cluster, put, random.Between(0.Seconds(), 1.Seconds()), cutOff);
 
-            blind.Reconnect();
-            await cluster.FinishAsync(put, missing);
-            // A clerk may also read the key. It finds another value with the next version, which proves that its put was not executed.
+            cutOff.Reconnect();
+            await cluster.FinishAsync(put, putOfMissingKey);
+            // An overtaken put normally returns Maybe. VersionMismatch is accepted too, because a clerk that reads the key finds another
+            // value at the next version, which proves that its own put was not executed.
             var result = await put;
             if (!isOvertaken || result != PutResult.VersionMismatch)
-                Resent(result, isOvertaken ? PutResult.Maybe : PutResult.Ok, isOvertaken ? "found another version" : "was executed", blind);
-            Resent(await missing, PutResult.NoKey, "found no such key, so none of them was executed", blind);
+                CheckResentPut(
+                    result, isOvertaken ? PutResult.Maybe : PutResult.Ok, isOvertaken ? "found another version" : "was executed", cutOff);
+            CheckResentPut(await putOfMissingKey, PutResult.NoKey, "found no such key, so none of them was executed", cutOff);
             await other.GetsAsync(key, isOvertaken ? "faster" : "blind", version + 1);
         }
 
@@ -109,10 +125,11 @@ public sealed class RetryScenarios
         cluster.Profile = cluster.Unreliable;
         string[] keys = ["a", "b", "c", "d"];
         cluster.World.Announce("one clerk puts a key with right and old versions while messages are lost");
-        await PutsAlwaysOnceAsync(cluster, "first", 20, cluster.RandomFor(keys.Length));
+        await CheckPutsExecuteOnceAsync(cluster, "first", 20, cluster.RandomFor(keys.Length));
+        // The baseline for the check at the end, that finished puts leave no timers running.
         var idle = await cluster.CountIdleTurnsAsync();
         cluster.World.Announce("one clerk puts four keys at once, with right and old versions, while messages are lost");
-        await Task.WhenAll(keys.Select((key, i) => PutsAlwaysOnceAsync(cluster, key, 200 / keys.Length, cluster.RandomFor(i))));
+        await Task.WhenAll(keys.Select((key, i) => CheckPutsExecuteOnceAsync(cluster, key, 200 / keys.Length, cluster.RandomFor(i))));
         await cluster.StaysIdleAsync(idle);
 
         cluster.CheckHistory();
@@ -129,7 +146,7 @@ public sealed class RetryScenarios
         var clients = await cluster.StartAsync(2);
         cluster.ExpectFaultsWithin(Rules.Operation);
         var random = cluster.RandomFor(0);
-        foreach (var (round, (network, time)) in NothingGetsThrough.Index())
+        foreach (var (round, (network, time)) in Outages.Index())
         {
             await clients[1].PutsAsync($"key {round}", "before", 0, PutResult.Ok);
             // From now on, the clerk knows a value, but must not return it again without a new reply.
@@ -143,26 +160,27 @@ public sealed class RetryScenarios
             var calls = clients[0].Node.Calls;
             var get = clients[0].GetAsync($"key {round}");
             var put = clients[0].PutAsync($"key {round}", "after", 1);
-            var lasting = random.Between(time, time + (time / 4));
-            await StaysOpenAsync(cluster, Task.WhenAny(get, put), lasting, clients[0]);
-            // The limit is for half a minute, or for ten seconds if each call returns immediately.
-            var period = Math.Min(time.Ticks, 30.Seconds().Ticks);
-            var more = Rules.RequestsWhileCutOff.Limit * (lasting.Ticks - period) / period;
-            Rules.RequestsWhileCutOff.Plus(more).Check(
+            var outageLength = random.Between(time, time + (time / 4));
+            await CheckStaysPendingAsync(cluster, Task.WhenAny(get, put), outageLength, clients[0]);
+            // The rule's limit is for half a minute, or for ten seconds if each call fails immediately. The outage lasts longer, so raise
+            // the limit in proportion.
+            var limitPeriodTicks = Math.Min(time.Ticks, 30.Seconds().Ticks);
+            var extraRequests = Rules.RequestsWhileCutOff.Limit * (outageLength.Ticks - limitPeriodTicks) / limitPeriodTicks;
+            Rules.RequestsWhileCutOff.Plus(extraRequests).Check(
                 cluster.World, clients[0].Node.Calls - calls, "requests for two unanswered operations");
 
             cluster.World.Announce("a client that was cut off is connected again, with its clock set back, and makes more calls");
             cluster.Profile = cluster.Reliable;
-            // This changes the time of day, but not how long the clerk has waited.
+            // Setting the time of day back an hour must not delay the next resend.
             clients[0].Node.JumpClock(-3600.Seconds());
             clients[0].Reconnect();
-            // The two operations may still wait for lost replies. New ones must not wait for them.
+            // The two old operations may still be waiting for a timeout. New operations must not queue behind them.
             cluster.PatienceRule = Rules.Operation;
             await clients[0].PutsAsync($"key {round}", "outdated", 0, PutResult.VersionMismatch);
             await clients[0].GetAsync($"key {round}");
             await cluster.FinishAsync(get, put);
             cluster.PatienceRule = Rules.Operation;
-            Resent(await put, PutResult.Ok, "was done", clients[0]);
+            CheckResentPut(await put, PutResult.Ok, "was done", clients[0]);
             await clients[1].GetsAsync($"key {round}", "after", 2);
         }
 
@@ -190,6 +208,7 @@ public sealed class RetryScenarios
         await load.FinishAsync();
 
         cluster.Profile = cluster.Reliable;
+        // Each Ok added exactly 1 to the version, and each Maybe added 0 or 1.
         var end = await clients[0].GetAsync("k");
         Rules.RefusalIsFinal.Check(
             end.Version >= load.Oks && end.Version <= load.Oks + load.Maybes,
@@ -215,22 +234,23 @@ public sealed class RetryScenarios
         cluster.CheckHistory();
     }
 
-    /// <summary>Puts new values to a key that no other client writes, and checks that each put is executed even if it returns
-    /// Maybe.</summary>
-    private static async Task PutsAlwaysOnceAsync(KvCluster cluster, string key, int puts, Random random)
+    /// <summary>Has client 0 put a series of values in a key that nobody else writes, and checks that each put is executed exactly once,
+    /// even if it returns Maybe.</summary>
+    private static async Task CheckPutsExecuteOnceAsync(KvCluster cluster, string key, int puts, Random random)
     {
         var clients = cluster.Clients;
         for (var version = 0; version < puts; version++)
         {
-            // Whatever the clerk learns about this put, it must not believe it about the next one, which runs at the same time.
+            // A put with an outdated version overlaps the real put. The clerk must not apply what it learns about one of them to the other.
             var pause = random.Between(0.Milliseconds(), 60.Milliseconds());
-            var outdated = version == 0 ? Task.CompletedTask : IsRefusedAsync(version - 1, pause);
+            var outdatedPut = version == 0 ? Task.CompletedTask : PutOutdatedAsync(version - 1, pause);
             var result = await clients[0].PutAsync(key, $"{version}", version);
             for (var maybes = 1; result == PutResult.Maybe; maybes++)
             {
                 Rules.Maybe.Check(maybes < MaybesInARow, $"{MaybesInARow} puts in a row returned Maybe");
 
-                // No other client puts, so the put was executed, and another one with the same version must fail.
+                // Nobody else writes this key, so the put was executed, and a second put with the same version must fail. If that put
+                // returns Maybe too, try again. A definite VersionMismatch confirms the original put, which then counts as Ok.
                 result = await clients[0].PutAsync(key, $"{version} again", version);
                 Rules.RightAnswer.Check(
                     result is PutResult.VersionMismatch or PutResult.Maybe,
@@ -242,10 +262,10 @@ public sealed class RetryScenarios
                 result == PutResult.Ok,
                 $"a put with the current version {version} returned {result}, but only {clients[0]} writes");
             await clients[version % 2].GetsAsync(key, $"{version}", version + 1);
-            await outdated;
+            await outdatedPut;
         }
 
-        async Task IsRefusedAsync(long version, TimeSpan pause)
+        async Task PutOutdatedAsync(long version, TimeSpan pause)
         {
             await cluster.PassAsync(pause);
             var result = await clients[0].PutAsync(key, "outdated", version);
@@ -255,18 +275,19 @@ public sealed class RetryScenarios
         }
     }
 
-    private static void Resent(PutResult result, PutResult right, string why, KvClient client) => Rules.Maybe.Check(
-        result == right,
-        $"the first requests of {client} were lost and a later one {why}, but the clerk returned {result} instead of {right}");
+    // Checks the result of a put whose first requests were lost. "why" says what happened to the resend, for the failure's message.
+    private static void CheckResentPut(PutResult result, PutResult expected, string why, KvClient client) => Rules.Maybe.Check(
+        result == expected,
+        $"the first requests of {client} were lost and a later one {why}, but the clerk returned {result} instead of {expected}");
 
-    private static async Task ArrivesAsync(KvCluster cluster, KvClient watcher, string key)
+    private static async Task WaitForVersion2Async(KvCluster cluster, KvClient watcher, string key)
     {
         while ((await watcher.GetAsync(key)).Version < 2)
             await cluster.PassAsync(5.Milliseconds());
     }
 
-    /// <summary>Checks for some time that an operation doesn't return, because no reply can reach its client.</summary>
-    private static async Task StaysOpenAsync(KvCluster cluster, Task operation, TimeSpan time, KvClient client)
+    /// <summary>Lets time pass, and fails the trial if the operation has returned, although no reply could reach its client.</summary>
+    private static async Task CheckStaysPendingAsync(KvCluster cluster, Task operation, TimeSpan time, KvClient client)
     {
         await cluster.PassAsync(time);
         Rules.NeedsReply.Check(

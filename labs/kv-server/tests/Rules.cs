@@ -1,7 +1,14 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The demands of the handout. A comment gives the reference's worst value in 60 trials of each staged scenario ('soak kv-server
-/// --trials 60').</summary>
+/// <summary>Everything that this lab's tests demand of a solution. Each check belongs to one rule, which its failure report
+/// quotes.</summary>
+/// <remarks>
+/// <para>A rule's arguments are its id, the README table that lists it (a part, or "all"), its sentence, its limit if it has one, and the
+/// section of FAILURES.md with its hints (by default, the id). The limit replaces <c>{}</c> in the sentence. The README's tables are
+/// generated from these fields, so run <c>labs rules --write</c> after a change.</para>
+/// <para>A comment "Reference" shows how much room a limit leaves. It gives the reference solution's worst value in 60 trials of each
+/// scenario other than the searches (<c>labs soak kv-server --trials 60</c>).</para>
+/// </remarks>
 internal static class Rules
 {
     public static readonly Rule RightAnswer = Rule.Safety(
@@ -31,7 +38,7 @@ internal static class Rules
         "All clients see one order: each operation takes effect at one instant between its call and its return.",
         "not-linearizable");
 
-    // 0.10 s
+    // Reference: 0.10 s.
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "A",
@@ -40,7 +47,7 @@ internal static class Rules
         1.Seconds(),
         "no-answer");
 
-    // 3.99 s
+    // Reference: 3.99 s.
     public static readonly TimeRule SlowOperation = Rule.Within(
         "slow-operation", "A", "If a message takes up to 2 s each way, an operation takes at most {}.", 15.Seconds(), "no-answer");
 
@@ -67,7 +74,7 @@ internal static class Rules
         "Suppose that the clerk resends a put, and is told that the key has a different version. If the clerk then can't know whether "
         + "the put was executed, it returns `Maybe`. No other put may return `Maybe`.");
 
-    // 0.47 s
+    // Reference: 0.47 s.
     public static readonly TimeRule UnreliableOperation = Rule.Within(
         "lossy-operation",
         "B",
@@ -76,7 +83,7 @@ internal static class Rules
         30.Seconds(),
         "no-answer");
 
-    // 10.4 s
+    // Reference: 10.4 s.
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
@@ -85,7 +92,7 @@ internal static class Rules
         35.Seconds(),
         "no-answer");
 
-    // In six trials: 760 in 30 s, and 483 in 10 s in which each call returns immediately.
+    // Reference, in only six trials: 760 requests in 30 s, and 483 in 10 s if each call fails immediately.
     public static readonly AmountRule RequestsWhileCutOff = Rule.AtMost(
         "few-resends",
         "B",
@@ -103,7 +110,7 @@ internal static class Rules
         0,
         "budget");
 
-    // 0
+    // Reference: 0. A "turn" here is one run of a node's code, as when a timer fires.
     public static readonly AmountRule IdleTurns = Rule.AtMost(
         "idle-work",
         "B",
@@ -129,7 +136,7 @@ internal static class Rules
     public static readonly Rule Released = Rule.Safety(
         "released", "C", "`ReleaseAsync` returns only after the server has executed the release.", "no-lock");
 
-    // 0.002 s for a free lock
+    // Reference: 0.002 s for a free lock. LoosenedIn names the last release that relaxed the check, for verifying older grades.
     public static readonly TimeRule FreeLock = Rule.Within(
         "fast-lock",
         "C",
@@ -141,7 +148,8 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // 2.95 s. Ten turns have about 85 operations, each of which may take a second, and another second after each loss.
+    // Reference: 2.95 s. The limit is far higher because ten clients need about 85 operations to hold the lock once each. A correct
+    // solution may take a second for each operation, and another second after each loss.
     public static readonly TimeRule EverybodysTurn = Rule.Within(
         "every-turn",
         "C",
@@ -153,7 +161,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // About 675
+    // Reference: about 675.
     public static readonly AmountRule RequestsWhileWaiting = Rule.AtMost(
         "few-reads",
         "C",
@@ -161,7 +169,8 @@ internal static class Rules
         3000,
         "budget");
 
-    /// <summary>Returns the rule that a check of the history belongs to.</summary>
+    /// <summary>Maps the name of a check in the framework's <see cref="VersionedHistory"/> to the rule that a failure of that check
+    /// reports.</summary>
     public static Rule OfHistory(string check) => check switch
     {
         "lost-keys" => KeysStay,

@@ -1,9 +1,12 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Searches for bugs that no other scenario was written for. <see cref="ClientSearch"/> has their faults.</summary>
+/// <summary>The <i>searches</i>: scenarios that choose their operations and faults at random, to find bugs that no scripted scenario was
+/// written for.</summary>
+/// <remarks><see cref="ClientSearch"/> generates the faults, and its subclasses generate the operations and the final checks.</remarks>
 public sealed class SearchScenarios
 {
-    /// <summary>All answers are linearizable, whatever the keys and values are, and however operations overlap.</summary>
+    /// <summary>All results are linearizable, whatever the keys and values are, and however operations overlap. Messages can be slow, but
+    /// none is lost.</summary>
     [Scenario(Part = "A", AddedIn = "1.2.0")]
     public async Task Search_in_gets_and_puts(KvCluster cluster)
     {
@@ -11,8 +14,8 @@ public sealed class SearchScenarios
         await new ClerkSearch(cluster, isReliable: true).RunAsync();
     }
 
-    /// <summary>A clerk claims neither more nor less than it can know, whichever messages are lost or late, and whenever clients
-    /// crash.</summary>
+    /// <summary>The result of a put claims neither more nor less than the clerk (the client library) can know, whichever messages are lost
+    /// or late, and whenever clients crash.</summary>
     [Scenario(Part = "B", LimitSeconds = 1200, AddedIn = "1.2.0")]
     public async Task Search_in_resends(KvCluster cluster)
     {
@@ -20,7 +23,8 @@ public sealed class SearchScenarios
         await new ClerkSearch(cluster, isReliable: false).RunAsync();
     }
 
-    /// <summary>Under the same faults, a lock has only one holder at a time, and every client gets its turn.</summary>
+    /// <summary>Under the faults of part B, a lock has only one holder at a time. Once the faults end, every waiting client gets its lock,
+    /// unless a client may have crashed while holding it.</summary>
     [Scenario(Part = "C", LimitSeconds = 1200, AddedIn = "1.2.0")]
     public async Task Search_in_locks(KvCluster cluster)
     {

@@ -1,6 +1,9 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The program on a client's node, which owns the student's clerks and locks there.</summary>
+/// <summary>The program that runs on a client's node: it creates and owns the student's clerks (client libraries) and lock
+/// objects.</summary>
+/// <remarks>A restart of the node creates a new program, so these objects lose their state in a crash. Scenarios reach them only through
+/// <see cref="KvClient"/>.</remarks>
 internal sealed class ClientProgram
 {
     private readonly INode _node;
@@ -14,15 +17,15 @@ internal sealed class ClientProgram
         Clerk = NewClerk();
     }
 
-    /// <summary>The client's usual clerk.</summary>
+    /// <summary>The clerk that the client's operations use by default, and that all of its locks share.</summary>
     public IClerk Clerk { get; }
 
-    /// <summary>Creates another clerk.</summary>
+    /// <summary>Creates a further instance of the student's clerk.</summary>
     public IClerk NewClerk() => _subject.Create<IClerk>(_node, _server);
 
-    /// <summary>Returns the object of a lock's holder, and creates it at the first call.</summary>
-    /// <param name="name">The lock's name.</param>
-    /// <param name="holder">The holder's number on this node.</param>
+    /// <summary>Returns the student's lock object for a lock name and a holder number, and creates it on first use.</summary>
+    /// <remarks>Each object competes for the lock on its own, so different holder numbers let one client have several rivals for the same
+    /// lock.</remarks>
     public ILock Lock(string name, int holder)
     {
         if (!_locks.TryGetValue((name, holder), out var found))

@@ -1,61 +1,72 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>A client, as a scenario uses it. It never exposes the student's object.</summary>
+/// <summary>A scenario's handle on one client: it calls the student's clerk (client library) and locks on the client's node, and injects
+/// faults into the client's link to the server.</summary>
+/// <remarks>The handle never exposes the student's objects, so every call is recorded and checked: gets and puts by the base class, and
+/// lock calls by <see cref="LockWatch"/>. The handle outlives crashes of its node.</remarks>
 public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
     private readonly KvCluster _cluster = cluster;
 
-    // The lock objects that are between the call of AcquireAsync and the return of ReleaseAsync.
-    private readonly HashSet<(string Name, int Holder, int Life)> _locksInUse = [];
+    // The lock objects that are between the call of AcquireAsync and the return of ReleaseAsync. The key includes the node's incarnation
+    // (its number of starts), because a restarted client has new objects, which are not in use.
+    private readonly HashSet<(string Name, int Holder, int Incarnation)> _locksInUse = [];
 
     public override Task<GetReply> GetAsync(string key) => GetAsync(key, (ClientProgram client) => client.Clerk.GetAsync(key));
 
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
         PutAsync(key, value, version, (ClientProgram client) => client.Clerk.PutAsync(key, value, version));
 
-    /// <summary>Puts a value through a new clerk.</summary>
+    /// <summary>Puts a value through a clerk that is created for this one call.</summary>
     public Task<PutResult> PutByNewClerkAsync(string key, string value, long version) =>
         PutAsync(key, value, version, (ClientProgram client) => client.NewClerk().PutAsync(key, value, version));
 
-    // Where this lab's tests deliver a request twice, the reply to the copy never overtakes the first reply: see Networks.Twice.
+    // By default, duplicated requests make a VersionMismatch uncertain, because it may be the reply to the put's own duplicate. In this
+    // lab, that reply never overtakes the first one (see Networks.Twice), so a VersionMismatch always means "not executed".
     protected override bool IsMismatchSure => true;
 
     // ---- Locks ---------------------------------------------------------------------------------------------------------------
 
-    /// <summary>Waits until a holder on this client has the lock.</summary>
-    /// <remarks>If that holder is in use, the call first waits until its release has returned, as the contract promises.</remarks>
+    /// <summary>Acquires a lock, and fails the trial if another holder has it at the moment when the student's call returns.</summary>
+    /// <remarks><see cref="ILock"/> promises that the tests never acquire through an object that is still in use. If the object is in use,
+    /// this method therefore first waits until its release has returned.</remarks>
+    /// <param name="name">The lock's name.</param>
+    /// <param name="holder">Selects one of this client's lock objects for that name. Each object is a separate rival for the lock.</param>
     /// <exception cref="NodeDownException">The client crashed before it got the lock.</exception>
     public async Task AcquireAsync(string name, int holder = 0)
     {
-        int life = Node.Incarnation;
-        while (IsUp && _locksInUse.Contains((name, holder, life)))
+        int incarnation = Node.Incarnation;
+        while (IsUp && _locksInUse.Contains((name, holder, incarnation)))
         {
+            // If the trial fails meanwhile, its report says that the tests were holding this call back.
             using var waiting = NoteWaitingCall();
             await _cluster.PassAsync(10.Milliseconds());
-            if (Node.Incarnation != life)
+            if (Node.Incarnation != incarnation)
                 throw new NodeDownException(Node.Address);
         }
 
         if (IsUp)
-            _locksInUse.Add((name, holder, life));
+            _locksInUse.Add((name, holder, incarnation));
         var call = _cluster.Locks.Acquires(name, this, holder);
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).AcquireAsync());
         _cluster.Locks.Acquired(call);
     }
 
-    /// <summary>Releases the lock.</summary>
+    /// <summary>Releases a lock that this holder has, and fails the trial if the student's call returns too early.</summary>
     /// <exception cref="NodeDownException">The client crashed before the release returned.</exception>
     public async Task ReleaseAsync(string name, int holder = 0)
     {
         var call = _cluster.Locks.Releases(name, this, holder);
-        int life = Node.Incarnation;
-        long answered = Node.CallsAnswered;
+        int incarnation = Node.Incarnation;
+        long repliesBefore = Node.CallsAnswered;
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).ReleaseAsync());
-        _locksInUse.Remove((name, holder, life));
+        _locksInUse.Remove((name, holder, incarnation));
         _cluster.Locks.Released(call);
+        // Without any reply, the client can't know that the server has executed the release. Real processes are exempt from this check. The
+        // message is built only if the check fails, so only then does MarkRelease mark the call in the report.
         Rules.Released.Check(
-            Node.CallsAnswered > answered || _cluster.IsReal,
+            Node.CallsAnswered > repliesBefore || _cluster.IsReal,
             $"the release of \"{name}\" returned at {_cluster.Locks.MarkRelease(call, "no reply has come")}, before any reply had reached {this}");
     }
 
@@ -67,13 +78,13 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     /// <summary>Cuts the link from the server to this client.</summary>
     public void CutReplies() => _cluster.Network.Cut(_cluster.Server, Node);
 
-    /// <summary>Sets the range of delays for messages between this client and the server.</summary>
+    /// <summary>Sets the range of one-way delays between this client and the server, for both directions.</summary>
     public void SlowDown(TimeSpan least, TimeSpan most)
     {
         _cluster.Network.SetLatency(Node, _cluster.Server, least, most);
         _cluster.Network.SetLatency(_cluster.Server, Node, least, most);
     }
 
-    /// <summary>Reconnects this client with the server, in both directions.</summary>
+    /// <summary>Reconnects this client with the server, in both directions. Delays from <see cref="SlowDown"/> stay.</summary>
     public void Reconnect() => _cluster.Network.Reconnect(Node);
 }

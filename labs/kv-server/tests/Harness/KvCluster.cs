@@ -1,9 +1,14 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>A key/value server and its clients, with the faults that a scenario can inject and the conditions that it can wait
-/// for.</summary>
-/// <remarks>The <see cref="History"/> records every operation of a client, and checks it when it returns. <see cref="CheckHistory"/> checks
-/// all operations together.</remarks>
+/// <summary>The system that this lab's scenarios test: the student's key/value server and its clients, with methods to inject faults and to
+/// wait for progress.</summary>
+/// <remarks>
+/// <para>Two checks run throughout every scenario. <see cref="History"/> records each get and put, and checks the result as soon as it
+/// returns. <see cref="Locks"/> checks that no lock has two holders. <see cref="CheckHistory"/> checks all gets and puts together.</para>
+/// <para>A new cluster is strict: each operation must keep the time limit of a fast link, and no put may return Maybe ("it may or may not
+/// have been executed"). Call <see cref="ExpectFaults"/> or <see cref="ExpectFaultsWithin"/> before you disturb the network, or correct
+/// solutions will fail.</para>
+/// </remarks>
 public sealed class KvCluster : Cluster
 {
     private readonly List<KvClient> _clients = [];
@@ -13,6 +18,8 @@ public sealed class KvCluster : Cluster
         : base(trial)
     {
         Server = World.AddGroup("server", 1, (node, _) => Subject.Create<IKeyValueServer>(node))[0];
+        // IsCalm forbids Maybe. ChecksClerks compares each result with the client's messages: an answer needs a reply, and Maybe needs a
+        // resend.
         History = new VersionedHistory(World, Rules.OfHistory) { IsCalm = true, ChecksClerks = !IsReal };
         Locks = new LockWatch(World);
         PatienceRule = Rules.Operation;
@@ -28,7 +35,8 @@ public sealed class KvCluster : Cluster
 
     internal LockWatch Locks { get; }
 
-    /// <summary>Starts clients, and checks that they use the same server: the last client gets the value that the first one puts.</summary>
+    /// <summary>Starts the clients, and checks the basics: the last client must get the value that the first client puts.</summary>
+    /// <remarks>This leaves the key "greeting" at version 1, which some scenarios read later.</remarks>
     public async Task<IReadOnlyList<KvClient>> StartAsync(int clients)
     {
         var nodes = World.AddClients("client", clients, (node, _) => new ClientProgram(node, Subject, Server.Address));
@@ -43,11 +51,12 @@ public sealed class KvCluster : Cluster
     public async Task<IReadOnlyList<KvClient>> StartWithLocksAsync(int clients)
     {
         await StartAsync(clients);
+        // With line 0, a failure report points to the calling scenario instead of this helper.
         using var story = World.Announce("at the start, two clients acquire and release a lock, one after the other", line: 0);
         var (first, last) = (_clients[0], _clients[^1]);
         await GetsLockAsync(first, "greeting lock");
         var waiting = RunAsync(() => last.AcquireAsync("greeting lock"));
-        // Locks fails the trial if that call returns in this time.
+        // LockWatch fails the trial if the last client gets the lock during this time.
         await PassAsync(100.Milliseconds());
         await first.ReleaseAsync("greeting lock");
         await WithinAsync(Rules.EverybodysTurn, "a free lock", $"{last}, \"greeting lock\"", waiting);
@@ -57,17 +66,19 @@ public sealed class KvCluster : Cluster
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
-    /// <summary>Draws a random client.</summary>
+    /// <summary>Picks a client at random.</summary>
     public KvClient Draw(Random random) => _clients[random.Next(_clients.Count)];
 
-    /// <summary>Allows clerks to return Maybe, because messages can now be lost or slow.</summary>
-    /// <param name="patience">The time limit of an operation; <see langword="null"/> if only the end of the faults sets a limit.</param>
+    /// <summary>Allows puts to return Maybe from now on, because messages may be lost or slow. It injects no fault itself.</summary>
+    /// <param name="patience">The time limit of each later operation. With <see langword="null"/>, there is none, and the scenario limits
+    /// the wait after the faults have ended, as with <see cref="FinishAsync"/>.</param>
     public void ExpectFaults(TimeSpan? patience = null) => (History.IsCalm, Patience) = (false, patience);
 
-    /// <summary>Allows clerks to return Maybe, and limits each operation by a rule.</summary>
+    /// <summary>Like <see cref="ExpectFaults"/>, but each later operation must return within the limit of a rule.</summary>
     public void ExpectFaultsWithin(TimeRule rule) => (History.IsCalm, PatienceRule) = (false, rule);
 
-    /// <summary>Lets the network lose messages. Callers are told of each loss.</summary>
+    /// <summary>Makes the network lose messages, and relaxes the checks to match. A call whose message is lost fails quickly, without
+    /// waiting for its timeout.</summary>
     public void BecomeUnreliable()
     {
         Profile = Unreliable;
@@ -77,14 +88,17 @@ public sealed class KvCluster : Cluster
     /// <summary>Creates a fault injector that mixes faults of all kinds. The server never crashes, because it has no disk.</summary>
     public FaultInjector Faults()
     {
+        // The first list has the repairs, which every trial uses. From the second list, the seed selects some kinds of fault.
         return new FaultInjector(this, RandomFor(0), [_ => Network.Heal(), _ => _clients.ForEach(client => client.Restart())],
         [
             random => Draw(random).CutRequests(),
             random => Draw(random).CutReplies(),
             CutOffSome,
             random => Draw(random).Crash(),
+            // Crashes just before or after one of the client's next effects of any kind, such as a send.
             random => Draw(random).CrashAt(null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After),
             random => (random.Next(3) == 0 ? Server : Draw(random).Node).PauseOrResume(),
+            // The drift is in parts per million, so clocks run up to 10 % fast or slow.
             random => _clients.ForEach(client => client.Node.SetClockDrift(random.Next(-100_000, 100_001))),
             SlowDown,
             ChangeNetwork,
@@ -111,25 +125,29 @@ public sealed class KvCluster : Cluster
         };
     }
 
-    // ---- What must come ------------------------------------------------------------------------------------------------------
+    // ---- Waits and checks ----------------------------------------------------------------------------------------------------
 
-    /// <summary>Waits until all operations that were under way at the end of the faults have returned.</summary>
+    /// <summary>Waits for operations that were under way when the faults ended, and fails the trial if they take too long.</summary>
     public Task FinishAsync(params IReadOnlyList<Task> underWay) => WithinAsync(
         Rules.AfterFaults, "the pending operations", "after the end of all faults", Task.WhenAll(underWay));
 
-    /// <summary>Waits until a client has acquired a lock that no other client holds.</summary>
+    /// <summary>Has a client acquire a free lock, and fails the trial if that takes too long. The link must be fast and reliable.</summary>
     public Task GetsLockAsync(KvClient client, string name) => WithinAsync(
         Rules.FreeLock, "a lock that no other client uses", $"{client}, \"{name}\"", client.AcquireAsync(name));
 
-    /// <summary>Waits until a client has released a lock, on a network without faults.</summary>
+    /// <summary>Has a client release a lock, and fails the trial if that takes too long. The link must be fast and reliable.</summary>
     public Task ReleasesLockAsync(KvClient client, string name) =>
         WithinAsync(Rules.FreeLock, "a release to return", $"{client}", client.ReleaseAsync(name));
 
-    /// <summary>Lets the calls of waiting clients run for longer than a free lock may take. <see cref="Locks"/> fails the run if one of
-    /// them returns.</summary>
+    /// <summary>Gives clients that wait for a held lock enough time to acquire it wrongly, which <see cref="Locks"/> would
+    /// report.</summary>
+    /// <remarks>The wait is longer than a free lock may take, so it also catches a slow solution that believes the lock to be
+    /// free.</remarks>
     internal Task KeepWaitingAsync() => PassAsync(Rules.FreeLock.Limit + 100.Milliseconds());
 
-    /// <summary>Counts the events of the server and its clients in two seconds without operations.</summary>
+    /// <summary>Lets two seconds pass, and counts the <i>turns</i> in them: the times that code runs on the server or on a
+    /// client.</summary>
+    /// <remarks>Call it while no operation is under way, so that the count shows background work, such as timers.</remarks>
     public async Task<long> CountIdleTurnsAsync()
     {
         var before = Turns();
@@ -139,14 +157,16 @@ public sealed class KvCluster : Cluster
         long Turns() => Server.Turns + _clients.Sum(client => client.Node.Turns);
     }
 
-    /// <summary>Checks that operations have left no timers behind.</summary>
-    /// <param name="idle">The result of <see cref="CountIdleTurnsAsync"/> before most of these operations.</param>
+    /// <summary>Checks that finished operations have left no timers running, by comparing the nodes' idle activity with a
+    /// baseline.</summary>
+    /// <param name="idle">The baseline: the result of <see cref="CountIdleTurnsAsync"/> before most of these operations.</param>
     public async Task StaysIdleAsync(long idle)
     {
         using var story = World.Announce("the clients begin no more operations, and the test counts what the idle nodes still do", line: 0);
-        // A call without a reply ends after ten seconds.
+        // Let unanswered calls time out first, which takes up to ten seconds.
         await PassAsync(15.Seconds());
         var turns = await CountIdleTurnsAsync();
+        // A solution may have steady background work. Only the excess over three times the baseline counts against the rule's limit.
         Rules.IdleTurns.Check(
             World,
             Math.Max(0, turns - (3 * idle)),
@@ -156,7 +176,7 @@ public sealed class KvCluster : Cluster
 
     public override string Describe()
     {
-        // With Patience, the message already names the operation.
+        // If operations have a time limit (Patience), the timeout's message already names the late operation.
         string[] parts = [Patience is null ? History.DescribeWaiting() : "", Locks.Describe()];
         return string.Join("; ", parts.Where(part => part.Length > 0));
     }

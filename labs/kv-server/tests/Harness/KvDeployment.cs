@@ -1,16 +1,18 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The key/value server as a real process.</summary>
+/// <summary>Tells <c>labs run</c> how to start the student's server and clients as real processes, outside the simulator.</summary>
 public sealed class KvDeployment : Deployment
 {
     public override SequentialModel Model => SequentialModel.VersionedKv;
 
     public override int ServersMax => 1;
 
+    // The reason that the user is given when a command, such as "kill 0", asks for a fault that this service can't survive.
     public override string Weakness => "its only server keeps all data in memory, so the lab assumes that it never fails";
 
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
+        // The server's constructor registers its request handlers with the node, so the object itself isn't needed here.
         _ = subject.Create<IKeyValueServer>(node);
         return () => new ServerStatus("serves");
     }

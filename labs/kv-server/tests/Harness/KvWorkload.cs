@@ -1,9 +1,12 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>A workload whose clients get and put values until it is stopped.</summary>
+/// <summary>Background load for a scenario: each client repeatedly gets a random key, and usually puts a new value with the version it
+/// read.</summary>
+/// <remarks>The clients share a few keys, so their puts conflict. Every value is unique, so the cluster's history, which checks all
+/// results, can tell which put a get has seen.</remarks>
 internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string> keys) : Workload<KvClient>(cluster)
 {
-    private int _values;
+    private int _lastValueNumber;
 
     /// <summary>The number of puts that returned Ok.</summary>
     public int Oks { get; private set; }
@@ -11,21 +14,22 @@ internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string>
     /// <summary>The number of puts that returned Maybe.</summary>
     public int Maybes { get; private set; }
 
-    /// <summary>The longest pause between two operations of a client.</summary>
+    /// <summary>The longest pause of a client between two steps. A step is a get, and the put that may follow it.</summary>
     public TimeSpan PauseMax { get; init; } = 5.Milliseconds();
 
-    /// <summary>The number of steps in ten that only get a value. The others get a value and then put one.</summary>
+    /// <summary>How many of ten steps, on average, only get a value and put none.</summary>
     public int GetsInTen { get; init; } = 3;
 
     /// <summary>Starts no further operations, and waits for those under way. Call it after the end of all faults.</summary>
     public Task FinishAsync() => cluster.FinishAsync(StopAsync());
 
+    // Started counts the client loops so far, so each loop has its own random sequence, even if a client is started twice.
     protected override Random RandomOf(KvClient client) => cluster.World.RandomFor("workload", (Started * 1000) + client.Id);
 
     protected override Task PauseAsync(Random random) => cluster.PassAsync(random.Between(TimeSpan.Zero, PauseMax));
 
-    // Unlike the shared loop, this one waits for a crashed client in a separate method. That adds an event to each such wait, which keeps
-    // the trials as they were when the limits were measured.
+    // This differs from the base class only in that it waits for a restart in a separate async method. That adds a simulation event to each
+    // such wait. Removing the override would change the trials, on which the limits of the rules were measured.
     protected override async Task LoopAsync(KvClient client, Random random)
     {
         while (!IsOver)
@@ -36,13 +40,13 @@ internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string>
             }
             catch (NodeDownException)
             {
-                await RestartsAsync();
+                await WaitForRestartAsync();
             }
 
             await PauseAsync(random);
         }
 
-        async Task RestartsAsync()
+        async Task WaitForRestartAsync()
         {
             while (!client.IsUp && !IsOver)
                 await cluster.PassAsync(10.Milliseconds());
@@ -53,15 +57,16 @@ internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string>
     {
         var key = keys[random.Next(keys.Count)];
         var (isOnlyGet, isOutdated) = (random.Next(10) < GetsInTen, random.Next(10) == 0);
+        // ShouldInclude is true except while a failed trial is being shrunk, which leaves out operations that the failure doesn't need.
         if (!ShouldInclude(client, $"gets \"{key}\""))
             return;
         var reply = await client.GetAsync(key);
         Done++;
-        var value = $"{client.Id}.{++_values}";
+        var value = $"{client.Id}.{++_lastValueNumber}";
         if (IsOver || isOnlyGet || !ShouldInclude(client, $"puts \"{value}\" in \"{key}\""))
             return;
 
-        // Sometimes with an old version, which the server must refuse.
+        // Some puts use a random version up to the one that was read, so that the server also has outdated puts to refuse.
         var result = await client.PutAsync(key, value, isOutdated ? random.NextInt64(reply.Version + 1) : reply.Version);
         Done++;
         Oks += result == PutResult.Ok ? 1 : 0;

@@ -1,25 +1,29 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Clients that acquire a lock, stay in the critical section for a while, and release the lock, until they are stopped.</summary>
-/// <remarks>In the critical section, each holder also checks that a key which the lock guards is empty, puts its mark there, and removes it
-/// again, as in 6.5840. <see cref="LockWatch"/> ends the trial before a second holder can enter. So a wrong value in that key is a fault of
-/// the server or the clerk, and not of the lock.</remarks>
+/// <summary>Background load for one lock: until they are stopped, clients take <i>turns</i>, in which they acquire the lock, stay in the
+/// critical section for a while, and release the lock.</summary>
+/// <remarks>
+/// <para>Each loop uses its own lock object, a <i>holder</i>. The loop ends for good if its client crashes.</para>
+/// <para>As in MIT's 6.5840, the critical section uses a key that the lock guards: the holder checks that the key is empty, writes a unique
+/// mark, reads it back, and clears it. <see cref="LockWatch"/> ends the trial before a second holder can enter. So a wrong value in that
+/// key is a bug of the server or the clerk (its client library), and not of the lock.</para>
+/// </remarks>
 internal sealed class LockUsers(KvCluster cluster, string name)
 {
     private readonly List<Task> _loops = [];
     private bool _isOver;
 
-    /// <summary>The number of critical sections so far.</summary>
+    /// <summary>The number of critical sections that all holders together have completed.</summary>
     public int Sections { get; private set; }
 
-    /// <summary>The longest time that a holder stays in the critical section.</summary>
+    /// <summary>The longest time that a holder sleeps in the critical section.</summary>
     public TimeSpan StayMax { get; init; } = 10.Milliseconds();
 
-    /// <summary>Whether holders use the key that the lock guards. Set it to <see langword="false"/> if a crash could leave a mark
-    /// there.</summary>
+    /// <summary>Whether holders use the guarded key. Set it to <see langword="false"/> if a crash could leave a mark there.</summary>
     public bool IsGuarding { get; init; } = true;
 
-    /// <summary>Starts a holder on each of these clients.</summary>
+    /// <summary>Starts a loop on each of these clients. To run several holders on one client, call it again with another holder
+    /// number.</summary>
     public void Start(IEnumerable<KvClient> clients, int holder = 0)
     {
         foreach (var client in clients)
@@ -48,14 +52,15 @@ internal sealed class LockUsers(KvCluster cluster, string name)
             try
             {
                 await client.AcquireAsync(name, holder);
-                var life = client.Node.Incarnation;
+                var incarnation = client.Node.Incarnation;
                 if (IsGuarding)
-                    await StayAsync(client, holder, random);
+                    await UseGuardedKeyAsync(client, holder, random);
                 else
                     await cluster.PassAsync(random.Between(TimeSpan.Zero, StayMax));
                 Sections++;
-                // The lock of a crashed holder stays taken. After a restart, the client has a new object, which doesn't hold it.
-                if (!client.IsUp || client.Node.Incarnation != life)
+                // If the client has crashed meanwhile, the lock stays taken. A restarted client has a new lock object, which must not
+                // release it.
+                if (!client.IsUp || client.Node.Incarnation != incarnation)
                     return;
                 await client.ReleaseAsync(name, holder);
             }
@@ -68,12 +73,12 @@ internal sealed class LockUsers(KvCluster cluster, string name)
         }
     }
 
-    private async Task StayAsync(KvClient client, int holder, Random random)
+    private async Task UseGuardedKeyAsync(KvClient client, int holder, Random random)
     {
         var (guarded, mark) = ($"guarded by {name}", $"{client.Id}/{holder}, section {Sections}");
         var found = await client.GetAsync(guarded);
         CheckGuardedValue(client, guarded, found, "");
-        // The result is Ok or Maybe, because only the lock's holder puts here.
+        // Only the lock's holder writes this key, so the put is executed even if it returns Maybe, and its result can be ignored.
         await client.PutAsync(guarded, mark, found.Version);
         await cluster.PassAsync(random.Between(TimeSpan.Zero, StayMax));
         found = await client.GetAsync(guarded);

@@ -1,16 +1,20 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The networks of this lab, in addition to the reliable and the unreliable one of every cluster.</summary>
+/// <summary>This lab's special network profiles, which are variants of the reliable (<c>Labrpc</c>) and the lossy (<c>LabrpcUnreliable</c>)
+/// profile that every cluster has.</summary>
 internal static class Networks
 {
-    /// <summary>The reliable network, except that a caller learns immediately that the server is unreachable.</summary>
+    /// <summary>The reliable network, except that a call to an unreachable server fails immediately, which exposes retry loops without a
+    /// pause.</summary>
     public static readonly NetworkProfile Prompt = NetworkProfile.Labrpc with { NoRouteDelay = new(TimeSpan.Zero, 1.Milliseconds()) };
 
-    /// <summary>The unreliable network, on which requests and replies can also arrive twice.</summary>
-    /// <remarks>The second copy of a request arrives only after the reply to the first, because a server must reply within a second.
-    /// Otherwise, the answer to the second copy could arrive first. A clerk that sent only one request would then get a mismatch although
-    /// its put was executed, and would have to treat every first mismatch as Maybe. For the same reason, a caller is told of each
-    /// message that this network loses, and no message is late.</remarks>
+    /// <summary>The lossy network, on which requests and replies can also arrive twice.</summary>
+    /// <remarks>
+    /// <para>The lab promises that the reply to a duplicate never overtakes the reply to the original. Otherwise, a client that sent its
+    /// put only once could be told VersionMismatch although the put was executed, and would have to treat every mismatch as Maybe.</para>
+    /// <para>To keep that promise, a duplicate is delayed by at least a second, within which the server must have replied. For the same
+    /// reason, this network tells the caller of each loss, and has no late messages.</para>
+    /// </remarks>
     public static readonly NetworkProfile Twice = NetworkProfile.LabrpcUnreliable with
     {
         DuplicateRequestPerMille = 400,
@@ -18,7 +22,8 @@ internal static class Networks
         DuplicateDelay = new(1.Seconds(), 3.Seconds()),
     };
 
-    /// <summary>A network on which some requests and replies arrive long after their call has ended.</summary>
+    /// <summary>The lossy network, on which some requests and replies are also delayed for so long that their call may have timed
+    /// out.</summary>
     public static readonly NetworkProfile Late = NetworkProfile.LabrpcUnreliable with
     {
         LateRequestPerMille = 150,

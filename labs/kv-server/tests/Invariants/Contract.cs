@@ -1,9 +1,11 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The meaning of the clerk's answers, for the history of the clients' operations.</summary>
+/// <summary>Adapts the result types of this lab's API to the framework, whose history checks are shared by several labs.</summary>
 internal static class Contract
 {
-    /// <summary>Translates a clerk's answers into those of a history.</summary>
+    /// <summary>Converts a get's reply to (found, value, version), and a put's result to the framework's enum.</summary>
+    /// <remarks>A faulty solution may return a null reply. That becomes a null value, which the history reports as a wrong
+    /// answer.</remarks>
     public static VersionedAnswers<GetReply, PutResult> Answers { get; } = new(
         reply => (reply?.Status == GetStatus.Ok, reply?.Value, reply?.Version ?? 0),
         result => result switch

@@ -1,66 +1,94 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The search of parts A and B: clients get and put keys, several at a time.</summary>
+/// <summary>The search (randomized scenario) of parts A and B: clients make overlapping gets and puts through their clerks, the student's
+/// client library, while <see cref="ClientSearch"/> injects faults.</summary>
+/// <remarks>
+/// <para>The cluster's history checks the results. This class checks time limits and budgets. An operation that meets no fault must be
+/// fast, even if earlier operations of its clerk are stuck. Once a fault may have affected an operation, it is <i>excused</i> from that
+/// limit, and only has to return after the faults have ended.</para>
+/// <para>The <c>Draw</c> methods choose steps at random, which are recorded as the trial's <i>plan</i>. They don't run when a plan is
+/// replayed, so any state that the final checks read must be set by a step.</para>
+/// </remarks>
 internal sealed class ClerkSearch : ClientSearch
 {
-    // Timers that each put leaves behind must outnumber those of the plan.
-    private const int PutsBeforeIdle = 100;
+    // The idle check looks for a timer leaked by each put. It allows three times its baseline, which includes the timers leaked earlier. So
+    // these puts must far outnumber those of the plan.
+    private const int PutsBeforeIdleCheck = 100;
+
     private const int LossyOperations = 10;
 
-    // A clerk that limits its open calls needs several round trips for this many.
+    // A clerk that limits its concurrent calls needs several round trips for this many, and so exceeds the time limit.
     private const int CallsAtOnce = 300;
 
-    private readonly VersionedSteps<GetReply, PutResult> _clerks;
+    private readonly VersionedSteps<GetReply, PutResult> _operationSteps;
+
+    // The pending operations. Completing Excused lifts an operation's time limit.
     private readonly List<(SimulatedNode Client, TaskCompletionSource Excused)> _underWay = [];
-    private readonly Action<KvClient>? _checkResends;
-    private IReadOnlyList<KvClient> _active = [];
-    private KvClient? _resender;
+
+    // The step that selects a client for CheckResendsAsync; null in part A.
+    private readonly Action<KvClient>? _checkResendsStep;
+
+    // The clients that begin operations in the current round.
+    private IReadOnlyList<KvClient> _activeClients = [];
+
+    // The client for CheckResendsAsync; null if the plan doesn't ask for that check.
+    private KvClient? _resendCheckClient;
 
     public ClerkSearch(KvCluster cluster, bool isReliable)
         : base(cluster, isReliable)
     {
-        _clerks = new(
-            Steps, Faults, Dice, cluster.History, cluster.Clients, (client, run) => Begin(client, () => WatchAsync(client.Node, run)));
+        _operationSteps = new(
+            Steps,
+            Faults,
+            Dice,
+            cluster.History,
+            cluster.Clients,
+            (client, run) => Begin(client, () => RunWithTimeLimitAsync(client.Node, run)));
+        // A new fault excuses the pending operations of its client. A cut, or a fault of the server, excuses those of all clients.
         Faults.Changed += (harm, node, begins) =>
             Excuse(client => begins && (harm == Harm.Cut || node == cluster.Server || node == client));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
         NameSituations();
         if (!isReliable)
         {
-            _checkResends = Steps.Passive.Define(
-                "after the repair, {} loses some messages, and then all", StepWord.OneOf(cluster.Clients), client => _resender = client);
+            _checkResendsStep = Steps.Passive.Define(
+                "after the repair, {} loses some messages, and then all",
+                StepWord.OneOf(cluster.Clients),
+                client => _resendCheckClient = client);
         }
 
-        // The usual end is the quiet one: the pending operations must return, and the clients fall silent, before it begins any more.
+        // Unlike LockSearch, this search needs no Endings.Quiet (progress without new operations): FinishAsync already demands that the
+        // pending operations return and the clients fall silent, before it begins any more.
         DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrial);
     }
 
     protected override IReadOnlyList<int> Timeouts => IsReliable ? Odds.ReliableTimeouts : Odds.ClerkTimeouts;
 
-    // Only a put that succeeds fills the table, or leaves a key that can expire.
+    // Starts with a put that succeeds, for a large trial (a stress test) to repeat, or to follow with a long wait. Only a successful put
+    // fills the server's table, or leaves a key that could wrongly expire.
     protected override void DrawLargeStart()
     {
         if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LargeStart))
             return;
-        _clerks.Put(Dice.Pick(Cluster.Clients), "k", "first");
+        _operationSteps.Put(Dice.Pick(Cluster.Clients), "k", "first");
         Scale.DrawNow();
     }
 
     protected override void DrawStyle()
     {
         base.DrawStyle();
-        _clerks.DrawStyle();
-        _active = Dice.SomeOf(Cluster.Clients);
-        if (!IsReliable && _resender is null && Dice.Chance(Odds.ResendLimits))
-            _checkResends!(Dice.Pick(Cluster.Clients));
+        _operationSteps.DrawStyle();
+        _activeClients = Dice.SomeOf(Cluster.Clients);
+        if (!IsReliable && _resendCheckClient is null && Dice.Chance(Odds.ResendLimits))
+            _checkResendsStep!(Dice.Pick(Cluster.Clients));
     }
 
     protected override void DrawWork(bool isAtPoint)
     {
-        var client = Dice.Pick(_active);
-        if (IsReady(client) && _clerks.Drawn < Odds.OperationsMax
+        var client = Dice.Pick(_activeClients);
+        if (IsReady(client) && _operationSteps.Drawn < Odds.OperationsMax
             && _underWay.Count(operation => operation.Client == client.Node) < Odds.OverlappingMax)
-            _clerks.Draw(client);
+            _operationSteps.Draw(client);
     }
 
     protected override void SlowDown(KvClient client, TimeSpan time)
@@ -73,7 +101,7 @@ internal sealed class ClerkSearch : ClientSearch
     {
         Repair();
         Cluster.Profile = Cluster.Reliable;
-        // A slow link is not a fault, so it stays slow.
+        // A slow link is not a fault, so Repair leaves it slow, and the pending operations get extra time. EndFaults then resets it.
         await (!HasSlowLinks ? Cluster.FinishAsync(Begun) : Cluster.WithinAsync(
             Rules.AfterFaults.Plus(Rules.SlowOperation.Limit),
             "the pending operations on slow links",
@@ -82,9 +110,9 @@ internal sealed class ClerkSearch : ClientSearch
         Cluster.EndFaults();
         await StaysQuietAsync();
         Cluster.PatienceRule = Rules.Operation;
-        await _clerks.ReadAllAsync(Cluster.Clients[^1]);
-        if (_resender is not null)
-            await CheckResendsAsync(_resender);
+        await _operationSteps.ReadAllAsync(Cluster.Clients[^1]);
+        if (_resendCheckClient is not null)
+            await CheckResendsAsync(_resendCheckClient);
         Cluster.CheckHistory();
     }
 
@@ -98,10 +126,12 @@ internal sealed class ClerkSearch : ClientSearch
         await Cluster.WithinAsync(rule, what, $"{client} gets \"{key}\"", client.GetAsync(key));
     }
 
+    // After all the faults, the clerks must be as frugal as at the start: few bytes per put, and one request per operation. Part A then
+    // checks that calls don't queue, and part B that puts leave no timers running.
     protected override async Task CheckBudgetsAsync()
     {
         var (clients, network, value) = (Cluster.Clients, Cluster.Network, new string('v', 1000));
-        string[] keys = [.. clients.Select(client => $"h{client.Id}").Append("second clerk").Select(Unused)];
+        string[] keys = [.. clients.Select(client => $"h{client.Id}").Append("second clerk").Select(UnusedKey)];
         var (calls, bytes) = (network.Calls, network.Bytes);
         foreach (var client in clients)
         {
@@ -112,8 +142,10 @@ internal sealed class ClerkSearch : ClientSearch
         Rules.PutBytes.Times(2 * clients.Count).Check(World, network.Bytes - bytes, "bytes for six puts of 1,000 bytes, three refused");
         foreach (var client in clients)
             await client.GetsAsync(keys[client.Id], value, 1);
+        // Wait before counting, to include requests from a resend timer that a clerk forgot to stop.
         await Cluster.PassAsync(15.Seconds());
         Rules.OneRequest.Times(3 * clients.Count).Check(World, network.Calls - calls, "requests for nine operations without faults");
+        // The client's usual clerk must see what a second clerk on the same node has put.
         await clients[0].PutByNewClerkAsync(keys[^1], "value", 0);
         await clients[0].GetsAsync(keys[^1], "value", 1);
         if (IsReliable)
@@ -123,13 +155,13 @@ internal sealed class ClerkSearch : ClientSearch
         }
 
         long idle = await Cluster.CountIdleTurnsAsync();
-        for (int version = 1; version <= PutsBeforeIdle; version++)
+        for (int version = 1; version <= PutsBeforeIdleCheck; version++)
             await clients[0].PutsAsync(keys[0], $"{version}", version, PutResult.Ok);
         await Cluster.StaysIdleAsync(idle);
     }
 
-    // A plan can use any key.
-    private string Unused(string key) => Cluster.History.Keys.Contains(key) ? Unused($"{key}'") : key;
+    // A hand-written plan may have used any key, so append apostrophes until the key is new.
+    private string UnusedKey(string key) => Cluster.History.Keys.Contains(key) ? UnusedKey($"{key}'") : key;
 
     private async Task CheckCallsAtOnceAsync(KvClient client)
     {
@@ -138,6 +170,8 @@ internal sealed class ClerkSearch : ClientSearch
         await Task.WhenAll(Enumerable.Range(0, CallsAtOnce).Select(number => client.GetAsync($"at once {number}")));
     }
 
+    // Checks the pauses between resends from both sides. On a lossy network, long pauses make a put exceed its time limit. Then the client
+    // is cut off and its calls fail immediately, so that missing pauses exceed the limit on requests.
     private async Task CheckResendsAsync(KvClient client)
     {
         Cluster.BecomeUnreliable();
@@ -156,53 +190,57 @@ internal sealed class ClerkSearch : ClientSearch
         Cluster.PatienceRule = Rules.Operation;
     }
 
-    private void Excuse(Func<SimulatedNode, bool> isHit) =>
-        _underWay.FindAll(operation => isHit(operation.Client)).ForEach(operation => operation.Excused.TrySetResult());
+    private void Excuse(Func<SimulatedNode, bool> isClientAffected) =>
+        _underWay.FindAll(operation => isClientAffected(operation.Client)).ForEach(operation => operation.Excused.TrySetResult());
 
-    // An operation that meets no fault must be fast, even if earlier operations of its clerk still wait.
-    private async Task WatchAsync(SimulatedNode client, Func<Task> run)
+    // Runs one operation. If nothing is in its way when it begins, it must return or be excused within the time limit.
+    private async Task RunWithTimeLimitAsync(SimulatedNode client, Func<Task> run)
     {
         var operation = (Client: client, Excused: new TaskCompletionSource());
-        bool isCalm = !client.IsPaused && !Cluster.Server.IsPaused && Cluster.Network.IsConnected(client, Cluster.Server);
+        bool isUndisturbed = !client.IsPaused && !Cluster.Server.IsPaused && Cluster.Network.IsConnected(client, Cluster.Server);
         _underWay.Add(operation);
         var done = run();
-        if (isCalm)
+        if (isUndisturbed)
         {
             await Cluster.WithinAsync(
                 IsSlow(client) ? Rules.SlowOperation : Rules.Operation,
                 IsSlow(client) ? "an operation on a slow link" : "an operation without faults",
+                // run() has just added this operation to the history.
                 $"{Cluster.History.Operations[^1]}",
                 Task.WhenAny(done, operation.Excused.Task));
         }
 
+        // WhenAny waits without throwing, so the entry is removed even if the client has crashed. The last await then rethrows.
         await Task.WhenAny(done);
         _underWay.Remove(operation);
         await done;
     }
 
+    // Small fixed plans for the exhaustive search, which replays each of them many times, with faults at different moments.
     private void DefineStarts(KvClient one, KvClient other)
     {
         DefineStart("two clients put equal values in one key, and get it", () =>
         {
-            _clerks.Put(one, "k", "x");
-            _clerks.Put(other, "k", "x");
-            _clerks.Get(one, "k");
+            _operationSteps.Put(one, "k", "x");
+            _operationSteps.Put(other, "k", "x");
+            _operationSteps.Get(one, "k");
             Time.Wait(200.Milliseconds());
-            _clerks.Put(other, "k", "");
-            _clerks.Get(other, "k");
+            _operationSteps.Put(other, "k", "");
+            _operationSteps.Get(other, "k");
             Time.Wait(2.Seconds());
         });
         DefineStart("one client puts and gets two keys, and doesn't wait for its answers", () =>
         {
-            _clerks.Put(one, "a", "1");
-            _clerks.Get(one, "a");
-            _clerks.Put(one, "b", "2");
-            _clerks.Put(one, "a", "3");
-            _clerks.Get(one, "a");
+            _operationSteps.Put(one, "a", "1");
+            _operationSteps.Get(one, "a");
+            _operationSteps.Put(one, "b", "2");
+            _operationSteps.Put(one, "a", "3");
+            _operationSteps.Get(one, "a");
             Time.Wait(2.Seconds());
         });
     }
 
+    // Coverage goals: "labs soak" reports how many trials reach each situation. They don't affect a trial's verdict.
     private void NameSituations()
     {
         Sometimes(

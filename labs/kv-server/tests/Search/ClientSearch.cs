@@ -1,23 +1,34 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The faults of this lab's searches. <see cref="ClerkSearch"/> and <see cref="LockSearch"/> add what the clients do.</summary>
+/// <summary>The common part of this lab's searches (randomized scenarios): it decides which faults happen, and when the clients work.
+/// <see cref="ClerkSearch"/> and <see cref="LockSearch"/> supply that work and the final checks.</summary>
+/// <remarks>
+/// <para>A trial has a few rounds. Each round picks a <i>style</i>, its mix of faults and operations, and then <i>draws</i> steps: it
+/// chooses them at random and runs them. The steps are recorded as the trial's <i>plan</i>. Finally, <c>FinishAsync</c> repairs all faults
+/// and demands progress. Some trials add an <i>ending</i>, a further check before or after that.</para>
+/// <para>A failed plan is replayed with steps removed or edited, and the drawing code doesn't run then. So only steps may change the world
+/// or the state that the checks read, and a step must do no harm in any state, even with values that would never be drawn.</para>
+/// </remarks>
 internal abstract class ClientSearch : PlanSearch
 {
-    /// <summary>The longest time of a message on a slow link. In part A, no single message takes longer either.</summary>
+    /// <summary>The longest one-way delay on a slow link. In part A, a single message isn't held back for longer either.</summary>
     protected static readonly TimeSpan SlowMessage = 2.Seconds();
 
-    private static readonly (string Name, NetworkProfile Profile)[] Losses =
+    // The ways in which a caller can learn that its message was lost. The names appear in saved plans.
+    private static readonly (string Name, NetworkProfile Profile)[] LossNotices =
     [
         ("soon", NetworkProfile.Labrpc),
         ("at once", Networks.Prompt),
         ("only by a timeout", NetworkProfile.Labrpc with { IsLossSilent = true }),
     ];
 
-    private readonly Action<(string Name, NetworkProfile Profile)> _noticeLosses;
-    private readonly Action<KvClient, TimeSpan> _slowDown;
-    private readonly List<Task> _begun = [];
-    private readonly HashSet<SimulatedNode> _slow = [];
-    private int _pending;
+    // Calling one of these records the step in the plan and then runs it.
+    private readonly Action<(string Name, NetworkProfile Profile)> _setLossNoticeStep;
+    private readonly Action<KvClient, TimeSpan> _slowDownStep;
+
+    private readonly List<Task> _begunWork = [];
+    private readonly HashSet<SimulatedNode> _slowClients = [];
+    private int _pendingWorkCount;
     private int _overlapPercent;
 
     protected ClientSearch(KvCluster cluster, bool isReliable)
@@ -25,23 +36,26 @@ internal abstract class ClientSearch : PlanSearch
     {
         (Cluster, IsReliable) = (cluster, isReliable);
         cluster.ExpectFaults();
+        // The fault model. In part A, messages can only be delayed (held). Later, clients can suffer every fault, but the server never
+        // crashes. A message fault belongs to the calling client, even if it hits the reply.
         Faults.Allow(isReliable ? Harm.Hold : Harm.All, cluster.Clients);
         Faults.Allow(isReliable ? Harm.None : Harm.Pause | Harm.Drift | Harm.Jump, cluster.Server);
         Faults.Permits = (harm, node, duration) => harm switch
         {
             Harm.Hold => !isReliable || duration <= SlowMessage,
-            // The reply to a copy must not overtake the reply to the original, so a copy arrives only after its call has ended.
+            // The lab promises that the reply to a duplicate never overtakes the reply to the original. So duplicate a request only while
+            // its client awaits no reply at all.
             Harm.Duplicate => !Messages.All.Any(message => message.Caller == node && message.IsAwaited),
             _ => true,
         };
-        _noticeLosses = Steps.Passive.Define(
+        _setLossNoticeStep = Steps.Passive.Define(
             "from now on, callers notice a loss {}",
-            StepWord.Choice("WHEN", Losses, loss => loss.Name),
+            StepWord.Choice("WHEN", LossNotices, loss => loss.Name),
             loss => cluster.Profile = loss.Profile);
-        _slowDown = Steps.Passive.Define(
+        _slowDownStep = Steps.Passive.Define(
             "from now on, messages of {} take up to {} each way", StepWord.OneOf(cluster.Clients), StepWord.Time, SlowDown);
-        // Only saved plans have this step.
-        Steps.Define("all clients sleep for {}", StepWord.Time, Sleep);
+        // This step is never drawn. It is defined so that saved plans that contain it can be replayed.
+        Steps.Define("all clients sleep for {}", StepWord.Time, PauseAllClients);
     }
 
     protected KvCluster Cluster { get; }
@@ -49,16 +63,16 @@ internal abstract class ClientSearch : PlanSearch
     /// <summary>Whether messages can only be slow, as in part A.</summary>
     protected bool IsReliable { get; }
 
-    /// <summary>All work that <see cref="Begin"/> has begun, as one task.</summary>
-    protected Task Begun => Task.WhenAll(_begun);
+    /// <summary>A task that completes when all work that was passed to <see cref="Begin"/> so far has ended.</summary>
+    protected Task Begun => Task.WhenAll(_begunWork);
 
-    /// <summary>The times in milliseconds from which a round draws the usual length of its faults and waits.</summary>
+    /// <summary>The candidates, in milliseconds, for a round's time scale: the typical length of its faults and waits.</summary>
     protected abstract IReadOnlyList<int> Timeouts { get; }
 
-    /// <summary>Whether a step has slowed down the link of any client.</summary>
-    protected bool HasSlowLinks => _slow.Count > 0;
+    /// <summary>Whether <see cref="IsSlow"/> is true for any client.</summary>
+    protected bool HasSlowLinks => _slowClients.Count > 0;
 
-    protected sealed override int PendingOperations => _pending;
+    protected sealed override int PendingOperations => _pendingWorkCount;
 
     protected sealed override void Draw()
     {
@@ -66,9 +80,11 @@ internal abstract class ClientSearch : PlanSearch
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
-            Action[] others = IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), DeliverOld, Recover];
+            Action[] optionalMoves = IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), DeliverOldMessage, Recover];
+            // A move is listed as often as its weight says. Each round uses only a random subset of the optional moves, so that those few
+            // interact more (swarm testing).
             List<Action> moves =
-                [.. Enumerable.Repeat(Work, Odds.WorkWeight), .. Enumerable.Repeat(Wait, Odds.WaitWeight), .. Dice.SomeOf(others)];
+                [.. Enumerable.Repeat(Work, Odds.WorkWeight), .. Enumerable.Repeat(Wait, Odds.WaitWeight), .. Dice.SomeOf(optionalMoves)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
                 Dice.Pick(moves)();
             while (Faults.InForce.Any() && Dice.Chance(Odds.Recovery))
@@ -77,9 +93,11 @@ internal abstract class ClientSearch : PlanSearch
 
         void Work() => DrawWork(isAtPoint: false);
 
-        void Slow() => _slowDown(Dice.Pick(Cluster.Clients), Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
+        void Slow() => _slowDownStep(Dice.Pick(Cluster.Clients), Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
     }
 
+    // A point is a moment inside a step, such as just before a message arrives. Besides faults, new client work can begin there, so that
+    // calls overlap. A point is idle if its message only repeats an earlier one, as in polling.
     protected sealed override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -87,23 +105,26 @@ internal abstract class ClientSearch : PlanSearch
             DrawWork(isAtPoint: true);
     }
 
+    /// <summary>Picks the style of the next round: the kinds, frequency and length of its faults, and how often calls overlap.</summary>
     protected virtual void DrawStyle()
     {
         RandomFaults.DrawStyle();
         (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(Timeouts).Milliseconds(), Dice.Pick(Odds.FaultsPerMille));
         _overlapPercent = Dice.Pick(Odds.Overlaps);
         if (!IsReliable && Dice.Chance(Odds.OtherLossNotice))
-            _noticeLosses(Dice.Pick(Losses));
+            _setLossNoticeStep(Dice.Pick(LossNotices));
     }
 
-    /// <summary>Defines the endings and the large trials. Call it at the end of the constructor.</summary>
+    /// <summary>Defines the endings, and lets some trials be <i>large</i> (stress tests). Call it at the end of the constructor.</summary>
+    /// <param name="dimensions">The ways in which a large trial may grow.</param>
+    /// <param name="largePercent">The share of the trials that are large.</param>
     protected void DefineEndings(Dimensions dimensions, int largePercent)
     {
         SimulatedNode[] clients = [.. Cluster.Clients.Select(client => client.Node)];
-        // Part A has no faults that could stay.
+        // In these two endings, one client stays unavailable, or its link stays bad. Part A has no such lasting faults.
         if (!IsReliable)
         {
-            Endings.WithoutMinority(Odds.ClientStaysAway, clients, away => away.Count == 1, WorkWithoutAsync);
+            Endings.WithoutMinority(Odds.ClientStaysAway, clients, unavailable => unavailable.Count == 1, WorkWithoutClientAsync);
             Endings.OverBadLinks(Odds.LinkStaysBad, clients, SlowMessage, WorkOverBadLinkAsync);
         }
 
@@ -111,36 +132,40 @@ internal abstract class ClientSearch : PlanSearch
         Scale.Allow(dimensions, largePercent);
     }
 
-    /// <summary>Lets a client do some new work, of which each call must keep a time limit.</summary>
+    /// <summary>Has a client do some new work during an ending, and fails the trial if a call exceeds its time limit.</summary>
     /// <param name="client">The client.</param>
-    /// <param name="hasBadLink">Whether the client's link is bad; otherwise it is fast and reliable.</param>
+    /// <param name="hasBadLink">Whether the client's link stays slow or lossy; otherwise it is fast and reliable.</param>
     protected abstract Task WorkAsync(KvClient client, bool hasBadLink);
 
-    /// <summary>Checks the limits that hold without faults. It runs after the usual end.</summary>
+    /// <summary>An ending that runs after <c>FinishAsync</c>: checks that the limits for a healthy system, such as on requests, hold
+    /// again.</summary>
     protected abstract Task CheckBudgetsAsync();
 
-    /// <summary>Whether a step has slowed down the link of a client.</summary>
-    protected bool IsSlow(SimulatedNode client) => _slow.Contains(client);
+    /// <summary>Whether a step has ever set the delay of a client's link, however small that delay is.</summary>
+    protected bool IsSlow(SimulatedNode client) => _slowClients.Contains(client);
 
-    /// <summary>Draws the steps that a large trial should repeat, or after which a long time should pass.</summary>
+    /// <summary>In a large trial, may draw the first steps: those to repeat many times, or after which a long time passes.</summary>
     protected abstract void DrawLargeStart();
 
-    /// <summary>Draws a step of a client.</summary>
-    /// <param name="isAtPoint">Whether the step happens in the middle of another one, where no time can pass.</param>
+    /// <summary>Draws a client's next action, such as a put or the release of a lock.</summary>
+    /// <param name="isAtPoint">Whether this happens in the middle of another step, where no time can pass.</param>
     protected abstract void DrawWork(bool isAtPoint);
 
-    /// <summary>Changes the speed of a client's link, unless the time is too long.</summary>
+    /// <summary>Makes each message on a client's link take from half of the given time up to that time.</summary>
+    /// <remarks>An edited plan may give a time that the lab doesn't allow. The link's delay then stays as it is.</remarks>
     protected virtual void SlowDown(KvClient client, TimeSpan time)
     {
         if (time > TimeSpan.Zero && time <= SlowMessage)
             client.SlowDown(time / 2, time);
-        _slow.Add(client.Node);
+        _slowClients.Add(client.Node);
     }
 
-    /// <summary>Begins work of a client, even if it has other work under way. Call it inside a step.</summary>
+    /// <summary>Starts work of a client in the background, unless the client is down or paused. Call it inside a step.</summary>
+    /// <remarks><c>Operate</c> allows a client only one operation at a time. It is given a completed task, so that the client stays ready
+    /// and its work can overlap.</remarks>
     protected void Begin(NodeHandle client, Func<Task> work) => Operate(client, () =>
     {
-        _begun.Add(Cluster.RunAsync(() => UnlessItCrashesAsync(work)));
+        _begunWork.Add(Cluster.RunAsync(() => RunIgnoringCrashAsync(work)));
         return Task.CompletedTask;
     });
 
@@ -153,10 +178,10 @@ internal abstract class ClientSearch : PlanSearch
         Rules.Quiet.Check(World, Cluster.Network.Calls - before, "requests in 15 s without an operation");
     }
 
-    private async Task WorkWithoutAsync(IReadOnlyList<SimulatedNode> away)
+    private async Task WorkWithoutClientAsync(IReadOnlyList<SimulatedNode> unavailable)
     {
         Cluster.Profile = Cluster.Reliable;
-        foreach (var client in Cluster.Clients.Where(client => !away.Contains(client.Node) && !IsSlow(client.Node)))
+        foreach (var client in Cluster.Clients.Where(client => !unavailable.Contains(client.Node) && !IsSlow(client.Node)))
             await WorkAsync(client, hasBadLink: false);
     }
 
@@ -166,9 +191,9 @@ internal abstract class ClientSearch : PlanSearch
         return WorkAsync(Cluster.Clients.First(client => client.Node == node), hasBadLink: true);
     }
 
-    private async Task UnlessItCrashesAsync(Func<Task> work)
+    private async Task RunIgnoringCrashAsync(Func<Task> work)
     {
-        _pending++;
+        _pendingWorkCount++;
         try
         {
             await work();
@@ -178,11 +203,11 @@ internal abstract class ClientSearch : PlanSearch
             // The work may have had its effect, or not.
         }
 
-        _pending--;
+        _pendingWorkCount--;
     }
 
-    // Much time passes without the cost of requests.
-    private void Sleep(TimeSpan time)
+    // Lets a long time pass cheaply, because paused clients send no requests.
+    private void PauseAllClients(TimeSpan time)
     {
         foreach (var client in Cluster.Clients)
             Faults.Pause(client.Node, time);
@@ -191,7 +216,7 @@ internal abstract class ClientSearch : PlanSearch
 
     private void Wait() => Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(Odds.WaitsMax(RandomFaults.Timeout))));
 
-    private void DeliverOld()
+    private void DeliverOldMessage()
     {
         if (RandomFaults.OldMessage(Cluster.Server) is { } old)
             Messages.Deliver(old);
