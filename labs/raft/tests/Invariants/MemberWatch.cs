@@ -94,7 +94,6 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
             throw Rules.SafeChange.Broken(EarlyChange);
     }
 
-    // Returns the members in effect at a committed index.
     private IReadOnlyList<int> At(int index)
     {
         while (_membersAtIndex.Count <= index)

@@ -3,8 +3,8 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Tests leader leases, with which a leader answers reads without contacting its followers (optional part E).</summary>
 /// <remarks>
 /// <para>A lease is a period in which no other leader can be elected, because a majority has promised not to vote. It is most likely to
-/// last too long if the leader's clock is slow, the followers' clocks are fast, and the next leader commits at once. The scenarios on
-/// safety first check that the solution has a lease at all, then arrange this worst case, and ask the old leader for a read.</para>
+/// last too long if the leader's clock is slow, the followers' clocks are fast, and the next leader commits at once. The scenarios on stale
+/// reads first check that the solution has a lease at all, then arrange this worst case, and ask the old leader for a read.</para>
 /// <para>Most assertions are implicit: <see cref="ReadWatch"/> fails the trial if any read index misses an earlier commit.
 /// <c>OvertakeAsync</c> waits for a successor, lets it commit a command, and begins a read at the old leader. <c>ResumeReadsAsync</c> ends
 /// all faults, and waits until reads work. Numbers such as 6.2 are sections of Ongaro's dissertation, which describes leases in
@@ -37,9 +37,8 @@ public sealed class LeaseScenarios
     }
 
     /// <summary>A lease ends before another leader can be elected, even with the worst clock drift that the lab allows.</summary>
-    /// <remarks>The rounds take the leader away from its followers in four different ways. Usual bugs: the lease allows for the drift of
-    /// only one clock; it begins when the reply arrives; it is measured by the time of day; it is ended by a timer, which fires late after
-    /// a pause; any single reply renews it.</remarks>
+    /// <remarks>Usual bugs: the lease allows for the drift of only one clock; it begins when the reply arrives; it is measured by the time
+    /// of day; it is ended by a timer, which fires late after a pause; any single reply renews it.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), ServersFrom = [3, 3, 5], LimitSeconds = 600, ChangedIn = "1.8.0")]
     public async Task A_lease_ends_before_the_next_leader_commits(RaftCluster cluster)
     {
@@ -66,7 +65,7 @@ public sealed class LeaseScenarios
                     followers.ForEach(follower => cluster.CutOneWay(leader, follower));
                     break;
                 case 2:
-                    // Pause the leader. The read waits, and is the first thing that the leader handles when it resumes.
+                    // The read waits, and is the first thing that the leader handles when it resumes.
                     leader.PauseOrResume();
                     cluster.BeginRead(leader);
                     break;
@@ -117,8 +116,9 @@ public sealed class LeaseScenarios
     }
 
     /// <summary>A leader that reaches only one follower doesn't keep that follower from voting forever (6.2).</summary>
-    /// <remarks>Each heartbeat renews the follower's promise not to vote. One of the five servers is down, so the remaining two need this
-    /// follower for a majority. Usual bug: a leader that gets no replies from a majority keeps sending heartbeats.</remarks>
+    /// <remarks>Each heartbeat renews the follower's promise not to vote. One of the five servers is down, so the two servers that the
+    /// leader can't reach need this follower for a majority. Usual bug: a leader that gets no replies from a majority keeps sending
+    /// heartbeats.</remarks>
     [Scenario(Part = "E", Needs = typeof(IRaftReads), Servers = 5)]
     public async Task A_leader_without_a_majority_lets_its_follower_go(RaftCluster cluster)
     {

@@ -56,8 +56,8 @@ public sealed class MembershipScenarios
         await cluster.MembersAgreeAsync();
         await cluster.AddAsync(newcomer);
 
-        // Leave the leader with non-members only. If the removed newcomer still counted, the two would look like a majority of three. They
-        // must neither commit a command nor win an election.
+        // Leave the leader with non-members only. If the removed newcomer still counted, it and the leader would look like two of three
+        // members. They must neither commit a command nor win an election.
         leader = await cluster.RemoveAsync(newcomer);
         cluster.World.Announce("the leader reaches only servers that are not members; it gets a command, and later restarts");
         cluster.ConnectOnly([leader, .. cluster.Except(members)]);

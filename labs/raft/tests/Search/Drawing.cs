@@ -18,7 +18,7 @@ internal sealed record Drawing(
     private static readonly string[] UnusualCommands =
         [.. UnusualTexts.All.Where(text => text.All(character => character <= byte.MaxValue))];
 
-    // Commands that repeat or are empty. Clear empties the service's state, and so its next snapshot.
+    // Commands that repeat or are empty. Clear empties the service's state, so a snapshot at its index is empty.
     private static readonly string[] EqualCommands = ["x", "x", "", ServiceState.Clear];
 
     private int _commandCount;

@@ -3,7 +3,7 @@ namespace Labs.RaftLab.Tests;
 /// <summary>The liveness and performance checks with which a trial of a randomized Raft search can end.</summary>
 /// <remarks>While a search injects faults, it checks only safety. It then repairs the faults, and requires progress. Merely committing one
 /// more command would hide some damage, such as a follower that catches up only when a new command arrives. So some trials end with one of
-/// these stricter checks. The cluster's waits that take a rule fail the trial when the rule's time limit passes.</remarks>
+/// these stricter checks.</remarks>
 internal static class EndChecks
 {
     private const int IdleSeconds = 5;
