@@ -8,9 +8,9 @@ namespace Labs.PaxosLab.Tests;
 /// remembers. Most assertions are implicit: after every event, the cluster checks that no two different values are decided.
 /// <c>DemandSaves</c> adds the check that a majority has saved something before each decision.</para>
 /// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
-/// decision in time. <c>ConvergeAsync</c> ends all faults and waits until every server knows the decision. <c>Renew</c> replaces the
-/// servers with a fresh group, which gets 10 ms to boot. <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is
-/// shrunk.</para>
+/// decision in time. <c>ConvergeAsync</c> ends all faults, makes each server that lacks the decision propose, and waits until all servers
+/// know the decision. <c>Renew</c> replaces the servers with a fresh group, and the next round first waits 10 ms for that group to boot.
+/// <c>isNeeded: false</c> says that the scenario's checks still hold if shrinking a failed trial drops the proposal.</para>
 /// <para><c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth <i>effect</i> of that kind (such as a
 /// save, a request or a reply), counting from now. The server may never get that far, so a crash that is still pending must be canceled
 /// before it hits a later phase. <see cref="SplitBallot"/> runs a ballot whose phase 1 reaches only the <c>promising</c> servers and whose
@@ -43,7 +43,7 @@ public sealed class DecreeCrashScenarios
                 Kinds[random.Next(2)], random.Next(1, 3), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
             await cluster.StartAsync([servers[0]]);
             await cluster.PassUntilAsync(50.Milliseconds(), () => !servers[1].IsUp || servers[0].HasDecided(0));
-            // Let the acceptor's last replies arrive, because the proposer may count them. Then crash the acceptor if it is still up.
+            // Let the acceptor's last replies arrive, because the proposer may count them.
             await cluster.PassAsync(Durations.InFlight);
             servers[1].Crash();
             servers[1].Restart();

@@ -6,9 +6,9 @@ namespace Labs.PaxosLab.Tests;
 /// typical bug leads to a second value. Most assertions are implicit: after every event, the cluster checks that no two different values
 /// are decided. Numbers such as 2.2 are sections of Lamport's <i>Paxos Made Simple</i>.</para>
 /// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
-/// decision in time. <c>ConvergeAsync</c> ends all faults and waits until every server knows the decision. <c>Renew</c> replaces the
-/// servers with a fresh group, which gets 10 ms to boot. <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is
-/// shrunk.</para>
+/// decision in time. <c>ConvergeAsync</c> ends all faults, makes each server that lacks the decision propose, and waits until all servers
+/// know the decision. <c>Renew</c> replaces the servers with a fresh group, and the next round first waits 10 ms for that group to boot.
+/// <c>isNeeded: false</c> says that the scenario's checks still hold if shrinking a failed trial drops the proposal.</para>
 /// <para><c>CrashAt(Reply, 2, After)</c> crashes an acceptor after its second reply from now, normally its vote, so that it misses the
 /// decision. A crash that has not happened must be canceled. <see cref="SplitBallot"/> runs a ballot whose phase 1 reaches only the
 /// <c>promising</c> servers and whose phase 2 reaches only the <c>voting</c> servers, after the given delay. It then cuts the proposer's
@@ -233,7 +233,6 @@ public sealed class DecreeFaultScenarios
 
             await cluster.StartAsync(deafProposers);
             await cluster.PassAsync(20.Seconds());
-            // The deaf proposers crash, and the late proposer joins the two acceptors.
             foreach (var server in deafProposers)
                 server.Crash();
             cluster.Partition(deafProposers, majority);
@@ -264,7 +263,7 @@ public sealed class DecreeFaultScenarios
             await cluster.PassAsync(random.Between(100.Microseconds(), 1.Milliseconds()));
             foreach (var other in cluster.Except(servers[0]))
                 cluster.Network.SetLatency(servers[0].Node, other.Node, 50.Milliseconds(), 150.Milliseconds());
-            // Keep the decision from the first proposer, which would otherwise ignore votes that it should never have received.
+            // Hide the decision from the first proposer. If it knew the decision, it would ignore any wrong votes for its own value.
             cluster.CutOneWay(servers[1], servers[0]);
             if (random.Next(2) == 0)
             {

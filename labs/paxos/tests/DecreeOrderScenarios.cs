@@ -9,8 +9,9 @@ namespace Labs.PaxosLab.Tests;
 /// and vote (accepted value).</para>
 /// <para>Most assertions are implicit: after every event, the cluster checks that no two different values are decided. <c>DemandSaves</c>
 /// adds the check that a majority has saved something before each decision. <c>StartAsync</c> makes each given server propose a new value,
-/// and <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>ConvergeAsync</c> ends all faults and waits until
-/// every server knows the decision. <c>Renew</c> replaces the servers with a fresh group, which gets 10 ms to boot.</para>
+/// and <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>ConvergeAsync</c> ends all faults, makes each
+/// server that lacks the decision propose, and waits until all servers know the decision. <c>Renew</c> replaces the servers with a fresh
+/// group, and the next round first waits 10 ms for that group to boot.</para>
 /// </remarks>
 public sealed class DecreeOrderScenarios
 {

@@ -4,12 +4,12 @@ namespace Labs.PaxosLab.Tests;
 /// takes.</summary>
 /// <remarks>
 /// <para>Most assertions are implicit. After every event, the cluster checks that at most one value is decided, and that some server
-/// proposed it. If the submission implements <c>IPaxosProbe</c>, promises and accepted values are checked too, to explain a failure. The
-/// limits are in <see cref="Rules"/>. Numbers such as 2.2 are sections of Lamport's <i>Paxos Made Simple</i>.</para>
+/// proposed it. If the submission implements <c>IPaxosProbe</c>, promises and accepted values are checked too, to explain a failure.
+/// Numbers such as 2.2 are sections of Lamport's <i>Paxos Made Simple</i>.</para>
 /// <para>The instance is always 0, and it can be decided only once, so each round needs new servers. The cluster's <c>StartAsync</c> makes
 /// each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the decision in time.
-/// <c>ConvergeAsync</c> ends all faults and waits until every server knows the decision. <c>Renew</c> replaces the servers with a fresh
-/// group, which gets 10 ms to boot.</para>
+/// <c>ConvergeAsync</c> ends all faults, makes each server that lacks the decision propose, and waits until all servers know the decision.
+/// <c>Renew</c> replaces the servers with a fresh group, and the next round first waits 10 ms for that group to boot.</para>
 /// </remarks>
 public sealed class DecreeScenarios
 {

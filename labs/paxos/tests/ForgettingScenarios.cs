@@ -6,11 +6,12 @@ namespace Labs.PaxosLab.Tests;
 /// <para>A service calls <c>Done(n)</c> when it no longer needs the instances up to n. <c>Min</c> is one more than the lowest Done of all
 /// servers, and the instances below it are <i>forgotten</i>. With Done values of 5, 7 and 9, for example, Min is 6. After every event, the
 /// cluster checks that Min never decreases or exceeds that target, and that no instance gets two values.</para>
-/// <para>Done values travel only on ordinary Paxos messages, so a scenario must cause traffic before it expects Min to rise.
+/// <para>Done values may travel only on ordinary Paxos messages, so a scenario must cause traffic before it expects Min to rise.
 /// <c>GossipAsync</c> does so by making each server propose in a new instance. <c>ForgetAsync</c> calls Done everywhere, gossips, and waits
 /// for Min. <c>AgreeAsync</c> gets a new instance decided among the given servers, and returns its number. <c>ConvergeAllAsync</c> ends all
-/// faults and waits until no started instance is pending on any server. <c>CheckMemory</c> checks the size of each server's saved state.
-/// <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is shrunk.</para>
+/// faults, makes each server propose in the started instances that are still pending there, and waits until none is pending.
+/// <c>CheckMemory</c> checks the size of each server's saved state. <c>isNeeded: false</c> says that the scenario's checks still hold if
+/// shrinking a failed trial drops the proposal.</para>
 /// </remarks>
 public sealed class ForgettingScenarios
 {
@@ -192,7 +193,7 @@ public sealed class ForgettingScenarios
             var last = 0;
             for (var i = 0; i < 4; i++)
                 last = await cluster.AgreeAsync(random, cluster.Servers);
-            // Up to two servers will crash just before or after one of their next five saves, while Done is called and spread.
+            // Up to two servers are set to crash just before or after one of their next five saves, while Done is called and spread.
             foreach (var server in cluster.Draw(random, random.Next(0, 3)))
                 server.CrashAt(EffectKind.Save, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             foreach (var server in cluster.Servers)

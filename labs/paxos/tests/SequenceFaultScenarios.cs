@@ -4,14 +4,15 @@ namespace Labs.PaxosLab.Tests;
 /// B).</summary>
 /// <remarks>
 /// <para>Most assertions are implicit: after every event, the cluster checks that no instance gets two values. So a typical scenario starts
-/// instances under faults, and ends with <c>ConvergeAllAsync</c>, which ends all faults and waits until every server knows every decision.
-/// <c>DemandSaves</c> adds the check that a majority has saved something before each decision.</para>
+/// instances under faults, and ends with <c>ConvergeAllAsync</c>, which ends all faults, makes each server propose in the instances whose
+/// decisions it lacks, and waits until every server knows every decision. <c>DemandSaves</c> adds the check that a majority has saved
+/// something before each decision.</para>
 /// <para><c>Next</c> returns unused instance numbers. <c>StartAsync</c> makes each given server propose a new value, and
 /// <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>AgreeAsync</c> gets a new instance decided among the
-/// given servers, and returns its number. <c>isNeeded: false</c> allows a proposal to be dropped when a failed trial is shrunk.
-/// <c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth <i>effect</i> of that kind (such as a save, a
-/// request or a reply), counting from now. The key of <c>RandomFor</c> selects an independent random sequence; negative keys just avoid
-/// those of the rounds.</para>
+/// given servers, and returns its number. <c>isNeeded: false</c> says that the scenario's checks still hold if shrinking a failed trial
+/// drops the proposal. <c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth <i>effect</i> of that kind
+/// (such as a save, a request or a reply), counting from now. The key of <c>RandomFor</c> selects an independent random sequence; negative
+/// keys just avoid those of the rounds.</para>
 /// </remarks>
 public sealed class SequenceFaultScenarios
 {
@@ -204,7 +205,8 @@ public sealed class SequenceFaultScenarios
         {
             await faults.InjectAsync(cluster.RandomFor(fault));
             var random = cluster.RandomFor(-fault);
-            // Every third fault opens a new instance. Otherwise, propose in the next unused instance or in one of the two before it.
+            // After every third fault, take the next instance number. Otherwise, propose in the instance that Next will return next, or in
+            // one of the two before it.
             var sequence = fault % 3 == 0 ? cluster.Next() : Math.Max(0, (fault / 3) - random.Next(3));
             await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence, isNeeded: false);
         }

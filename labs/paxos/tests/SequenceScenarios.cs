@@ -6,8 +6,9 @@ namespace Labs.PaxosLab.Tests;
 /// proposed. It also checks Min, the lowest instance that a server still keeps: Min never decreases, it never passes an instance that a
 /// service still needs, and exactly the instances below it are forgotten.</para>
 /// <para><c>Next</c> returns unused instance numbers. <c>StartAsync</c> makes each given server propose a new value, and
-/// <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>ConvergeAllAsync</c> ends all faults and waits until
-/// no started instance is pending on any server. Each scenario first gives the servers 10 ms to boot.</para>
+/// <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>ConvergeAllAsync</c> ends all faults, makes each
+/// server propose in the started instances that are still pending there, and waits until none is pending. Each scenario first gives the
+/// servers 10 ms to boot.</para>
 /// </remarks>
 public sealed class SequenceScenarios
 {
