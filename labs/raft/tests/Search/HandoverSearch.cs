@@ -182,7 +182,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
     private int Majority(RaftServer server) => (server.Voters(_all).Count / 2) + 1;
 
     // Elects a new leader, mostly without the votes of the old leaders. These then still believe that they lead, and keep the entries that
-    // only they have. Falls back on the current leader if no candidate wins, and returns null if there is no leader at all.
+    // only they have. If no candidate wins, it falls back on the current leader, or else lets each server ask all others for votes. Returns
+    // null if there is still no leader.
     private RaftServer? ElectNextLeader()
     {
         var previousLeader = Leader;

@@ -29,7 +29,7 @@ internal sealed class LeaseSearch : PlanSearch
     private readonly Action<int> _waitForLeaderStep;
     private readonly Action<RaftServer> _readStep;
     private readonly Action<RaftServer> _waitForCallStep;
-    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _setLatencyStep;
+    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _slowDownStep;
     private readonly Action<RaftServer, RaftServer> _transferStep;
 
     // The leader whose requests are being held, so that they can arrive under a later leader; usually null.
@@ -59,8 +59,8 @@ internal sealed class LeaseSearch : PlanSearch
             term => Time.WaitUntil(Rules.Election.Limit, () => _cluster.LastLedTerm > term));
         _readStep = Steps.Define("{} is asked for a read index", server, Read);
         _waitForCallStep = Steps.Passive.Define("wait until {} sends a request", server, WaitForCall);
-        _setLatencyStep = Steps.Passive.Define(
-            "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SetLatency);
+        _slowDownStep = Steps.Passive.Define(
+            "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SlowDown);
         _transferStep = Steps.Define("{} begins a transfer to {}", server, server, Transfer);
         // A coverage goal, which doesn't affect a trial's result.
         Sometimes("a leader has committed while another server still believes that it leads", _ =>
@@ -115,7 +115,7 @@ internal sealed class LeaseSearch : PlanSearch
             foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node && fault.Harm != Harm.Hold)))
                 Faults.Recover(server.Node);
             if (hasSlowReplies)
-                _setLatencyStep(leader, others, 1.Milliseconds());
+                _slowDownStep(leader, others, 1.Milliseconds());
             Wait(LeaseOdds.MillisecondsAfterRoundMax);
         }
     }
@@ -160,7 +160,7 @@ internal sealed class LeaseSearch : PlanSearch
         if (hasSlowReplies)
         {
             int milliseconds = Dice.Pick(isTransfer ? LeaseOdds.ReplyMillisecondsAtTransfer : LeaseOdds.ReplyMilliseconds);
-            _setLatencyStep(leader, others, milliseconds.Milliseconds());
+            _slowDownStep(leader, others, milliseconds.Milliseconds());
             _readStep(leader);
             Wait(LeaseOdds.MillisecondsOfSlowRepliesMax);
         }
@@ -169,10 +169,10 @@ internal sealed class LeaseSearch : PlanSearch
         {
             // Slow down the link only while the transfer begins, so that the order may arrive after the leader has given up.
             var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
-            _setLatencyStep(others[0], [leader], delay);
+            _slowDownStep(others[0], [leader], delay);
             _transferStep(leader, others[0]);
             _transferTargets.Add(others[0]);
-            _setLatencyStep(others[0], [leader], TimeSpan.Zero);
+            _slowDownStep(others[0], [leader], TimeSpan.Zero);
             if (Dice.Chance(LeaseOdds.OrderArrivesFirst))
                 Time.Wait(delay);
         }
@@ -182,7 +182,7 @@ internal sealed class LeaseSearch : PlanSearch
             Faults.Separate([leader.Node], Nodes(others.Take(_all.Count - _cluster.Majority)), SearchFaults.Forever);
             // Delay the rival's vote requests to an old leader, so that the old leader's held requests and their replies can overtake them.
             foreach (var voter in others.Skip(1).Where(HasHeldRequests))
-                _setLatencyStep(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
+                _slowDownStep(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
             _waitForCallStep(others[0]);
         }
 
@@ -190,7 +190,7 @@ internal sealed class LeaseSearch : PlanSearch
     }
 
     // Pauses the leader, partitions it from a majority, or cuts all its links. Then adds faults that a lease must survive: jumps in the
-    // time of day, in seconds, and restarts, which make followers forget their promises.
+    // time of day, in seconds, and restarts, in which a wrong follower forgets its promise.
     private void CutOffOrPause(RaftServer leader, RaftServer[] others)
     {
         var majority = others.Take(_cluster.Majority).ToList();
@@ -253,7 +253,7 @@ internal sealed class LeaseSearch : PlanSearch
         Time.WaitUntil(Rules.Election.Limit, () => server.Node.Calls > calls);
     }
 
-    private void SetLatency(RaftServer receiver, IReadOnlyList<RaftServer> senders, TimeSpan time)
+    private void SlowDown(RaftServer receiver, IReadOnlyList<RaftServer> senders, TimeSpan time)
     {
         foreach (var sender in senders.Where(sender => sender != receiver && time <= LatencyMax))
             _cluster.Network.SetLatency(sender.Node, receiver.Node, time, time + TimeSpan.FromMicroseconds(500));

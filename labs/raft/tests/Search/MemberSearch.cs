@@ -99,7 +99,7 @@ internal sealed class MemberSearch : HandoverSearch
         ElectWithoutCommit(_cluster.Except([leader, .. quorum]));
     }
 
-    // Runs _changeStep. Messages stop arriving as soon as anything is committed, so the followers don't learn of the commit.
+    // Implements _changeStep. Messages stop arriving as soon as anything is committed, so the followers don't learn of the commit.
     private void Change(RaftServer leader, IReadOnlyList<RaftServer> members, IReadOnlyList<RaftServer> reached)
     {
         int committedBefore = _cluster.LastCommitted;

@@ -8,8 +8,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>A trial consists of a few <see cref="Rounds"/>. In most rounds, two sides take <i>turns</i> at leading, and both need one shared
 /// server, the <i>witness</i>, for a majority. All clocks are stopped, and a message is <i>held</i> unless a step lets it <i>reach</i> its
 /// receiver.</para>
-/// <para>Each group says which bugs it helps to find, so lowering a value can let such a bug slip through. Any change also alters the
-/// trials that seeds generate: set <c>ChangedIn</c> on the affected scenarios. The searches of the optional parts share a few of these
+/// <para>Most groups say which bugs they help to find. Lowering a value can let such a bug slip through. Any change also alters the trials
+/// that seeds generate: set <c>ChangedIn</c> on the affected scenarios. The searches of the optional parts share a few of these
 /// values.</para>
 /// </remarks>
 internal static class Odds
@@ -46,7 +46,7 @@ internal static class Odds
     /// <summary>The shares of the trials that have an extra check of progress after their faults.</summary>
     public static class Ending
     {
-        // Progress without any new command, while a minority stays unavailable, and over slow or lossy links.
+        // Three separate checks of progress: without any new command, while a minority stays unavailable, and over slow or lossy links.
         public const int Quiet = 25, WithoutMinority = 18, BadLinks = 4;
 
         // Finds a server that keeps its log for a lagging follower, and so never sends a snapshot.

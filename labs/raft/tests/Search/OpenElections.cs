@@ -3,7 +3,7 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Generates contested elections for a random Raft test, to catch voters and candidates that confuse two rivals, or the loser with
 /// the winner.</summary>
 /// <remarks>
-/// <para>The other kinds of round in <see cref="Rounds"/> split the servers into two sides. These elections are <i>open</i>: several
+/// <para>Most other kinds of round in <see cref="Rounds"/> split the servers into two sides. These elections are <i>open</i>: several
 /// candidates ask all servers for votes in the same term, before any server hears of a winner.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, so this class can
 /// collect the vote requests of all candidates, and then deliver them in any order.</para>

@@ -19,7 +19,6 @@ internal sealed class RaftSearch : StoppedClockSearch
     // The servers that stay cut off during a first check of progress. Only a step of old saved plans sets this.
     private IReadOnlyList<RaftServer> _absent = [];
 
-    // These counters make the text of each command unique.
     private int _longCommandCount;
     private int _batchedCommandCount;
 
@@ -150,7 +149,6 @@ internal sealed class RaftSearch : StoppedClockSearch
             "a leader's snapshot covers entries that conflict with a follower's", point => point?.Message is { IsReply: false } message
             && Probe(message.From, raft => raft.LastIncludedIndex == raft.LastLogIndex) && Conflicts(message.From, message.To));
 
-        // Reads a server's internal state, which the solution exposes for the tests.
         static T Probe<T>(SimulatedNode node, Func<IRaftProbe, T> read) => node.Inspect(read)!;
 
         // Whether the other server's log has an entry of a different term at the leader's last index.

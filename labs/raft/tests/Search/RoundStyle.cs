@@ -2,7 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The probabilities of faults, in percent, during one round of the random plan that <see cref="Rounds"/> generates.</summary>
 /// <remarks>Each round picks new values, and many of them are 0. This is swarm testing: a round with only a few kinds of fault combines
-/// them more often. In a round, two sides take <i>turns</i> at leading, and both depend on one shared server, the <i>witness</i> (see
+/// them more often. In most rounds, two sides take <i>turns</i> at leading, and both depend on one shared server, the <i>witness</i> (see
 /// <see cref="Sides"/>).</remarks>
 /// <param name="CutShort">The chance, at each message, that it and all remaining messages of the current step are held back.</param>
 /// <param name="LateReplies">The chance, at each reply, that it and all remaining replies of the current step are held back.</param>

@@ -36,8 +36,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         {
             Sides.Assign(Dice.Shuffled(All));
             DrawStyle();
-            // Pick the kind of round. A long log or many repeated steps matter most while a follower misses them, so a trial with either
-            // usually ends with a lagging witness.
+            // A long log or many repeated steps matter most while a follower misses them, so a trial with either usually ends with a
+            // lagging witness.
             bool wantsLag = _wantsLongLog || Drawing.Scale.Drawn == Dimensions.Repetitions;
             if (left == 1 && Steps.HasCommands && wantsLag && Dice.Chance(Odds.Round.LargeLag))
                 LaggingWitness(isLastRound: true);
@@ -192,7 +192,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
                 Steps.TimeOut(leader, []);
         }
 
-        // Sometimes let the clocks of all other servers run for a long time, during which the witness answers nothing.
+        // Sometimes let the clocks of all servers but the witness run for a long time, during which the witness answers nothing.
         if (isLastRound && !Steps.HasCrashes && Dice.Chance(Odds.Lagging.LongSilence))
             Drawing.Scale.DrawRun(RaftSteps.Nodes(leader, others), Odds.Lagging.SilenceSecondsMax.Seconds());
         for (int left = Steps.HasSnapshots ? Dice.Pick(Odds.Lagging.MissedSnapshots) : 0; left > 0; left--)
@@ -254,7 +254,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     }
 
     // The round whose probabilities are in Odds.Rivals, modeled on figure 8 of the Raft paper. Two servers each get entries that no other
-    // server has. They are then elected alternately, and each spreads its entries without being allowed to commit them.
+    // server has. They are then elected alternately, and each spreads its entries to some of the other servers.
     private void Rivals()
     {
         if (SyncLogs(without: null, hasCommand: true) is not { } leader)

@@ -96,7 +96,7 @@ internal sealed class TransferSearch : HandoverSearch
         Messages.DeliverAmong(RaftSteps.Nodes(target, Quorum(target, _cluster.Leaders)));
     }
 
-    // Runs _beatStep: moves the leader's clock ahead by some heartbeats, which are all held.
+    // Implements _beatStep: moves the leader's clock ahead by some heartbeats, which are all held.
     private void Beat(RaftServer leader, int rounds)
     {
         for (; rounds > 0 && leader.Leads; rounds--)

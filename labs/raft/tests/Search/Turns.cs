@@ -4,8 +4,7 @@ namespace Labs.RaftLab.Tests;
 /// copies.</summary>
 /// <remarks>
 /// <para>The servers are split into two sides, which both need one shared server, the <i>witness</i>, for a majority (see
-/// <see cref="Sides"/>). In a <i>turn</i>, the active side tries to elect a leader and to commit, while the other side hears
-/// nothing.</para>
+/// <see cref="Sides"/>). In a <i>turn</i>, the active side tries to elect a leader and to commit without the other side.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
 /// late. So <c>Steps.TimeOut(server, [])</c> makes a server send requests that nobody gets yet.</para>
 /// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates, so even swapping two conditions can change
@@ -146,7 +145,6 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             Messages.DeliverReplies(server.Node);
     }
 
-    // Whether any reply is being held for which the server is still waiting.
     private bool HasOldReplies(RaftServer server) =>
         Messages.Held.Any(held => held.To == server.Node && held is { IsReply: true, IsAwaited: true });
 }
